@@ -166,6 +166,8 @@ struct TrialTests {
             11_009_495,
             // A leader that had been away took its first lease by a profile that the rest of its log had ended.
             50_008_499,
+            // A heartbeat that later ones had overtaken was taken for a sign of life.
+            50_000_544,
             // Two copies were to be promoted where one node runs resources.
             3_120_061,
             // Two of four voters lost their disks, and what operators may do about that was looked up for another set.

@@ -178,6 +178,7 @@ public struct ClusterSimulator {
             guard isDeliverable(event, to: index, session: session, from: from, fromSession: fromSession) else {
                 return
             }
+            hosts[index].agent?.hears(message, from: from, at: now)
             feed(index, .message(message, from: from))
         case .operationEnds(let index, let incarnation, let operation, let end):
             endOperation(index, incarnation, operation, end)
@@ -220,7 +221,6 @@ public struct ClusterSimulator {
         }
         let known = agent.sessions[Int(from.rawValue)]
         guard fromSession >= known else { return false }
-        agent.heard[Int(from.rawValue)] = now
         if fromSession > known {
             guard let level = levelOfSession(index, from) else { return false }
             agent.sessions[Int(from.rawValue)] = fromSession

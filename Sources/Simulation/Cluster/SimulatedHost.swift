@@ -13,7 +13,9 @@ final class SimulatedHost {
         /// The newest session of each peer that this start has learned, by number of the node.
         var sessions: [Incarnation]
         /// When it last heard each node, by its number.
-        var heard: [TrueTime]
+        private(set) var heard: [TrueTime]
+        /// The newest heartbeat of each.
+        private var beats: [(incarnation: Incarnation, sentAt: ClockEcho)]
         /// Nodes whose fence is ordered, by what the core has applied.
         private(set) var orderedFences = NodeSet()
 
@@ -21,7 +23,18 @@ final class SimulatedHost {
             self.core = core
             sessions = [Incarnation](repeating: 0, count: nodes + 1)
             heard = [TrueTime](repeating: .min / 2, count: nodes + 1)
+            beats = Array(repeating: (0, 0), count: nodes + 1)
             noteFences()
+        }
+
+        /// Notes a sign of life; a heartbeat that a later one has overtaken is none.
+        func hears(_ message: PeerMessage, from node: NodeID, at time: TrueTime) {
+            let number = Int(node.rawValue)
+            if case .consensus(.heartbeat(let beat)) = message {
+                guard (beat.incarnation, beat.sentAt) > beats[number] else { return }
+                beats[number] = (beat.incarnation, beat.sentAt)
+            }
+            heard[number] = time
         }
 
         /// The core's state is another.
