@@ -61,14 +61,6 @@ struct TimingChangeTests {
     }
 
     @Test
-    func `A lease that was taken by longer times is no longer than the present ones`() throws {
-        var (bench, leader, _, _) = try led(.wan)
-        #expect(try #require(bench[leader].leaseEnd) - bench.now > .seconds(2))
-        bench.give(leader, .timing(ConsensusTiming(.fast)))
-        #expect(try #require(bench[leader].leaseEnd) <= bench.now + ConsensusTiming(.fast).lease)
-    }
-
-    @Test
     func `After a change to a shorter profile a winner still waits for the longer leases`() throws {
         var (bench, leader, follower, _) = try led(.wan)
         for number in 1...3 {
@@ -130,6 +122,27 @@ struct TimingChangeTests {
         guard case .lost = bench[leader].peer(NodeID(UInt8(other)))?.state else {
             Issue.record("not lost after its own time")
             return
+        }
+    }
+
+    @Test
+    func `A new leader grants no lease by times that the rest of its log ends`() throws {
+        var (bench, leader, follower, other) = try led(.wan)
+        // Both have the change, and never learn from this leader that it is committed.
+        bench.deaf = [leader]
+        bench.give(leader, .propose([1], token: 1))
+        bench.deliver(among: [1, 2, 3])
+        let rest = [follower, other]
+        for _ in 0..<1000 where !bench.leaders().contains(where: rest.contains) {
+            bench.run(.milliseconds(10), among: Set(rest))
+        }
+        let next = try #require(bench.leaders().first(where: rest.contains))
+        #expect(bench[next].commitIndex == bench[next].lastIndex)
+        #expect(rest.allSatisfy { bench[$0].leaseEnd == nil })
+        for number in rest { bench.give(number, .timing(ConsensusTiming(.fast))) }
+        bench.run(.milliseconds(60), among: Set(rest))
+        for number in rest {
+            #expect(try #require(bench[number].leaseEnd) <= bench.now + ConsensusTiming(.fast).lease)
         }
     }
 }

@@ -7,6 +7,7 @@ extension ConsensusCore {
         if currentRole == .leader {
             if let deadline = checkQuorumDeadline { next = min(next, deadline) }
             if let deadline = leadership?.transfer?.deadline { next = min(next, deadline) }
+            if let due = leadership?.firstLeasesAt { next = min(next, due) }
             if leadership?.isQuorate == true, let end = quorumLeaseEnd { next = min(next, end) }
         } else if mayStand {
             next = min(next, election.deadline)
@@ -45,6 +46,7 @@ extension ConsensusCore {
             return
         }
         if let transfer = leadership?.transfer, transfer.deadline <= clock { abandonTransfer() }
+        if let due = leadership?.firstLeasesAt, due <= clock { grantFirstLeases() }
     }
 
     private mutating func beat() {

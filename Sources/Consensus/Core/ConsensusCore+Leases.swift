@@ -84,6 +84,24 @@ extension ConsensusCore {
         if !held { grantWaiting() }
     }
 
+    /// The first entry of this leader's term is committed.
+    mutating func beginGranting() {
+        leadership?.grantsLeases = true
+        let bringsCommands = log.entries(handedOut + 1...committed).contains { entry in
+            if case .command = entry.payload { true } else { false }
+        }
+        if bringsCommands { leadership?.firstLeasesAt = clock + .nanoseconds(1) } else { grantFirstLeases() }
+    }
+
+    mutating func grantFirstLeases() {
+        leadership?.firstLeasesAt = nil
+        renewOwnLeaseAsLeader()
+        grantWaiting()
+    }
+
+    @inline(__always)
+    private var mayGrant: Bool { leadership?.grantsLeases == true && leadership?.firstLeasesAt == nil }
+
     /// Answers the heartbeats that came while this leader could not grant anything yet; each keeps its own anchor.
     mutating func grantWaiting() {
         for slot in records.indices {
@@ -93,15 +111,13 @@ extension ConsensusCore {
 
     /// The leader's node runs resources under the same lease that bounds what it grants.
     mutating func renewOwnLeaseAsLeader() {
-        guard let leadership, leadership.grantsLeases, !own.denied.contains(id), let end = heldLeaseEnd else {
-            return
-        }
+        guard mayGrant, !own.denied.contains(id), let end = heldLeaseEnd else { return }
         renewLease(until: end, term: currentTerm)
     }
 
     /// Answers a follower's heartbeat: the answer is its lease, bounded by what is left of the leader's own.
     mutating func grantLease(for heartbeat: Heartbeat, to slot: Int) {
-        guard let leadership, leadership.grantsLeases, heartbeat.term == currentTerm, heartbeat.wantsLease,
+        guard mayGrant, heartbeat.term == currentTerm, heartbeat.wantsLease,
             !heartbeat.hasLeft, heartbeat.sentAt > records[slot].answered
         else { return }
         guard !own.denied.contains(records[slot].id), let end = heldLeaseEnd else { return }

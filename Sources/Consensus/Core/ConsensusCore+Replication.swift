@@ -165,11 +165,7 @@ extension ConsensusCore {
         guard let index = quorumIndex(own: written), index > committed else { return }
         guard log.term(at: index) == currentTerm || faults.commitEarlierTerms else { return }
         commit(through: index)
-        if leadership?.grantsLeases == false {
-            leadership?.grantsLeases = true
-            renewOwnLeaseAsLeader()
-            grantWaiting()
-        }
+        if leadership?.grantsLeases == false { beginGranting() }
         for slot in records.indices where records[slot].progress.isReplicating {
             replicate(to: slot, isUrgent: true)
         }

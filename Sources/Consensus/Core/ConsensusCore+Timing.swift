@@ -33,6 +33,7 @@ struct FormerLeases: Hashable, Sendable {
 /// - A new leader takes no lease for ended before it has applied all that earlier leaders may have; then it waits for the
 ///   longest lease that may be left, of the present times and of those before the last change. A second change has to
 ///   wait until none of the latter is left.
+/// - A new leader grants no lease, to itself neither, before it has applied all that earlier leaders committed.
 /// - A peer is lost by this node's own time or by the one that the peer itself states, whichever is longer.
 extension ConsensusCore {
     /// Whether no lease of the times before the last change can be left; the profile is not to be changed before.
@@ -66,12 +67,6 @@ extension ConsensusCore {
             // An earlier leader may have applied this change before this one did.
             let over = leadership.since + leaseCeiling - leadership.leastSinceAcknowledgement
             self.leadership?.earlierLeasesOver = max(leadership.earlierLeasesOver, over)
-        }
-        // A leader that was away may take its first lease by times that the rest of its log has ended: later leaders do not
-        // wait for as long.
-        if new.lease < old.lease, let end = lease.end, end > clock + new.lease {
-            lease.end = clock + new.lease
-            emit(.leaseChanged(lease.end))
         }
         if currentRole == .follower { restartElectionTimer() }
         heartbeatDue = clock + .nanoseconds(1)
