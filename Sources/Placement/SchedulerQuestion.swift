@@ -8,7 +8,8 @@ struct SchedulerQuestion: Sendable {
     let graph: ColocationGraph
     /// For each of the scheduler's resources, where it stands in the configuration; clones stand last.
     ///
-    /// What runs is placed before what does not, so that new resources spread around what is there.
+    /// What runs and prefers to stay is placed first, so that new resources spread around what is there. What has no
+    /// stickiness has the same turn whether it runs or not: else its start could change where it belongs, and its stop again.
     private(set) var order: [Int]
     /// For each resource of the configuration, which of the scheduler's it is.
     let places: [Int]
@@ -38,7 +39,8 @@ struct SchedulerQuestion: Sendable {
                 situation.current[resource.name] == nil
                 && (configuration.clones == nil
                     || configuration.unitNames(of: resource.name).allSatisfy { situation.current[$0] == nil })
-            if isAbsent { absent.append(position) } else { present.append(position) }
+            let isLoose = (resource.stickiness ?? configuration.properties.resourceStickiness) <= Score(0)
+            if isAbsent || isLoose { absent.append(position) } else { present.append(position) }
         }
         order = present + absent
         var places = Array(repeating: 0, count: order.count)
@@ -102,10 +104,15 @@ struct SchedulerQuestion: Sendable {
                 continue
             }
             orders.append(order)
+            let firsts = order.firsts.compactMap { graph.positions[$0] }.map { places[$0] }
+            // A move for balance alone would restart what comes after, and where that starts may undo the balance, for ever.
+            for first in firsts where order.symmetrical && input.resources[first].stickiness == Score(0) {
+                input.resources[first].stickiness = Score(1)
+            }
             let isAboutCopies = order.alternatives.isEmpty && order.firstRole == nil && order.thenRole == nil
             input.orders.append(
                 SchedulerOrder(
-                    first: order.firsts.compactMap { graph.positions[$0] }.map { places[$0] },
+                    first: firsts,
                     minimum: isAboutCopies ? nil : 1,
                     order.firstRole == nil ? .start : .promote,
                     then: places[then],

@@ -31,6 +31,8 @@ public struct Trial: Sendable {
     /// How long faults go on, in milliseconds.
     public let milliseconds: Int64
 
+    /// Seeds below it are regression tests of clusters without `vary`, and stay what they were.
+    private static let firstVariedSeed: UInt64 = 60_000_000
     /// How long a cluster starts up before the first fault.
     private static let prelude = Duration.seconds(2)
     /// How long faults go on where only what comes after them is looked at.
@@ -102,6 +104,7 @@ public struct Trial: Sendable {
         if mayHaveClone, [22, 24, 26, 31].contains(seed % 32) { options.addClonedGroup(notifies: seed % 64 > 32) }
         if !isMixed, mayHaveOrders { options.drawChoice(seed: seed) }
         if mayHaveClone { options.addPolicies(seed: seed) }
+        if mayHaveClone, seed >= Self.firstVariedSeed { options.vary(seed: seed) }
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/safety.md, docs/quorum.md), and
         // nothing that rests on one history would mean anything. So controllers lie only where no voter's death is
@@ -253,6 +256,12 @@ extension ClusterOptions {
         }
         if [37, 59].contains(seed % 64) { configuration.properties.withoutQuorum = .stop }
         if [13, 26, 31, 43].contains(seed % 64) { configuration.clones?[0].ordered = true }
+    }
+
+    /// In one trial of eight nothing prefers to stay where it is, as in Pacemaker.
+    fileprivate mutating func vary(seed: UInt64) {
+        var random = SeededGenerator(seed: seed ^ 0x7A21_ED00)
+        if Int.random(in: 0..<8, using: &random) == 0 { configuration.properties.resourceStickiness = Score(0) }
     }
 
     /// Machines begin with one of the two versions each, in a cluster that was set up by the older one.

@@ -122,4 +122,21 @@ struct PreferenceTests {
             .colocation("x", with: "a", .minusInfinity).colocation("a", with: "a", .minusInfinity)
         #expect(situation.places == [1])
     }
+
+    @Test
+    func `What has no stickiness belongs where it was started`() {
+        let situation = Situation(nodes: 2, "a", "loose", "c", "d").on("a", 1).on("c", 2).on("d", 2)
+            .changed { $0.configuration.resources[1].stickiness = Score(0) }
+        #expect(situation.places == [1, 1, 2, 2])
+        #expect(situation.on("loose", 1).places == [1, 1, 2, 2])
+    }
+
+    @Test
+    func `What others start after is not moved for balance alone`() {
+        let situation = Situation(nodes: 2, "web", "db").on("web", 1).on("db", 1)
+            .changed { $0.configuration.properties.resourceStickiness = Score(0) }
+        #expect(situation.places == [1, 2])
+        let order = OrderConstraint(id: "o", first: "db", then: "web")
+        #expect(situation.changed { $0.configuration.orders = [order] }.places == [1, 1])
+    }
 }

@@ -168,6 +168,8 @@ struct TrialTests {
             50_008_499,
             // A heartbeat that later ones had overtaken was taken for a sign of life.
             50_000_544,
+            // Without stickiness a resource was moved for balance, and what started anew after it undid that, for ever.
+            50_024_261,
             // Two copies were to be promoted where one node runs resources.
             3_120_061,
             // Two of four voters lost their disks, and what operators may do about that was looked up for another set.
