@@ -19,6 +19,8 @@ public struct ColocationGraph: Sendable {
         var isWithUnpromoted = false
         /// Whether it only spells out what another one says, or what promotion means.
         var isImplied = false
+        /// Whether it leads to one of several promoted roles, of which any will do; there is an edge to each.
+        var isOneOfSeveral = false
     }
 
     private struct Copy {
@@ -73,13 +75,15 @@ public struct ColocationGraph: Sendable {
         primaries = Array(repeating: [], count: names.count)
         followers = Array(repeating: [], count: names.count)
         for constraint in configuration.allColocations {
-            for (index, parts) in configuration.parts(of: constraint).enumerated() {
-                guard let resource = positions[parts.follower], let with = positions[parts.primary], resource != with
+            let pairs = configuration.parts(of: constraint).flatMap { parts in parts.primaries.map { (parts, $0) } }
+            for (index, (parts, primary)) in pairs.enumerated() {
+                guard let resource = positions[parts.follower], let with = positions[primary], resource != with
                 else { continue }
                 var edge = Edge(id: constraint.id, resource: resource, with: with, score: parts.score)
                 edge.influence = constraint.influence
                 edge.isWithUnpromoted = constraint.withRole == .unpromoted
                 edge.isImplied = index > 0
+                edge.isOneOfSeveral = parts.primaries.count > 1
                 primaries[resource].append(edge)
             }
         }
@@ -107,8 +111,23 @@ public struct ColocationGraph: Sendable {
     }
 
     /// What a unit must run with on a node and is started after, directly: of what is cloned, the copy there.
-    public func mandatoryPrimaries(of unit: ResourceName, on node: NodeID) -> [ResourceName] {
-        edges(primaries, of: unit) { $0.score == .infinity }.map { self.unit(at: $0.with, on: node) }
+    ///
+    /// - Parameters:
+    ///   - unit: What follows.
+    ///   - node: Where.
+    ///   - isThere: Whether a promoted role is on that node; asked where any of several will do.
+    /// - Returns: The units; of several promoted roles the one that is there, or else the first.
+    public func mandatoryPrimaries(
+        of unit: ResourceName,
+        on node: NodeID,
+        isThere: (ResourceName) -> Bool
+    ) -> [ResourceName] {
+        let all = edges(primaries, of: unit) { $0.score == .infinity }
+        return all.filter { edge in
+            guard edge.isOneOfSeveral else { return true }
+            let roles = all.filter { promoted[$0.with] == promoted[edge.with] }
+            return edge == (roles.first { isThere(names[$0.with]) } ?? roles[0])
+        }.map { self.unit(at: $0.with, on: node) }
     }
 
     /// What must run with a unit on a node and is stopped before it, directly.
@@ -118,10 +137,11 @@ public struct ColocationGraph: Sendable {
 
     /// What must run where a unit runs and may still be elsewhere.
     ///
-    /// Nothing for a copy: what follows elsewhere follows the copy there.
+    /// Nothing for a copy, or for one of several promoted roles: what follows elsewhere follows the one there.
     public func mandatoryFollowers(of unit: ResourceName) -> [ResourceName] {
         guard let position = positions[unit], copies[position] == nil else { return [] }
-        return edges(followers, of: unit) { $0.score == .infinity }.flatMap { units(at: $0.resource) }
+        return edges(followers, of: unit) { $0.score == .infinity && !$0.isOneOfSeveral }
+            .flatMap { units(at: $0.resource) }
     }
 
     /// What must never run on a node where a unit runs.

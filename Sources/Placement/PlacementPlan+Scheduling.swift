@@ -68,7 +68,7 @@ extension PlacementPlan {
     /// What a colocation says of a node, as what is followed was placed; nil for nothing.
     private func score(of constraint: ColocationConstraint, for role: ResourceName, on node: NodeID) -> Score? {
         let isMet = input.configuration.parts(of: constraint).filter { $0.follower == role }.allSatisfy { parts in
-            let isThere = self.node(of: input.configuration.unit(ofPart: parts.primary, on: node)) == node
+            let isThere = input.configuration.primaries(of: parts, on: node).contains { self.node(of: $0) == node }
             return isThere == (parts.score > Score(0))
         }
         if constraint.score == .infinity { return isMet ? .infinity : .minusInfinity }

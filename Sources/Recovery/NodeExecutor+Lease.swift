@@ -86,7 +86,7 @@ extension NodeExecutor {
         for name in graph.namesInOrder {
             guard let cell = cells[name], configuration.requirement(of: name, in: graph) == .fencing else { continue }
             if case .virtualIP = cell.resource.kind { continue }
-            let primaries = graph.mandatoryPrimaries(of: name, on: node)
+            let primaries = graph.mandatoryPrimaries(of: name, on: node) { cells[$0]?.isDown == false }
             if primaries.allSatisfy({ kept.contains($0) || !needsLease($0) }) { kept.insert(name) }
         }
         return kept

@@ -5,9 +5,8 @@ import Placement
 extension NodeExecutor {
     /// Whether all that a resource must run with or after runs, as far as it is to run here.
     func hasWhatItNeeds(_ name: ResourceName, _ graph: ColocationGraph) -> Bool {
-        guard graph.mandatoryPrimaries(of: name, on: node).allSatisfy({ cells[$0]?.phase == .running }) else {
-            return false
-        }
+        func runs(_ other: ResourceName) -> Bool { cells[other]?.phase == .running }
+        guard graph.mandatoryPrimaries(of: name, on: node, isThere: runs).allSatisfy(runs) else { return false }
         guard let sequence else { return true }
         return sequence.orders(before: name).allSatisfy { order in
             // Whether one of several runs anywhere only the leader knows.

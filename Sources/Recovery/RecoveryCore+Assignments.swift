@@ -155,7 +155,10 @@ extension RecoveryCore {
         _ state: ClusterState
     ) -> Bool {
         if let astray = stray(of: resource, state), astray != target { return true }
-        var pending = graph.mandatoryPrimaries(of: resource, on: target)
+        func primaries(of unit: ResourceName) -> [ResourceName] {
+            graph.mandatoryPrimaries(of: unit, on: target) { plan?.node(of: $0) == target }
+        }
+        var pending = primaries(of: resource)
         var seen = Set(pending)
         while let primary = pending.popLast() {
             if let assignment = state.assignments[primary], assignment.node != target,
@@ -163,9 +166,7 @@ extension RecoveryCore {
             {
                 return true
             }
-            for next in graph.mandatoryPrimaries(of: primary, on: target) where seen.insert(next).inserted {
-                pending.append(next)
-            }
+            for next in primaries(of: primary) where seen.insert(next).inserted { pending.append(next) }
         }
         return false
     }
@@ -263,9 +264,8 @@ extension RecoveryCore {
         if let other = state.configuration.copiesInTheWay(of: resource, where: { places[$0] == target }).first {
             return .waitsForResource(other)
         }
-        for primary in graph.mandatoryPrimaries(of: resource, on: target) where places[primary] != target {
-            return .waitsForResource(primary)
-        }
+        let primaries = graph.mandatoryPrimaries(of: resource, on: target) { places[$0] == target }
+        for primary in primaries where places[primary] != target { return .waitsForResource(primary) }
         for opponent in graph.mandatoryOpponents(of: resource, on: target) where places[opponent] == target {
             return .waitsForResource(opponent)
         }

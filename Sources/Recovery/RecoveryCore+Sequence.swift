@@ -70,7 +70,7 @@ extension RecoveryCore {
         _ standing: Standing,
         _ state: ClusterState
     ) -> Bool {
-        if graph.mandatoryPrimaries(of: resource, on: assignment.node).contains(where: standing.paused.contains) {
+        if graph.mandatoryPrimaries(of: resource, on: assignment.node, in: state).contains(where: standing.paused.contains) {
             return true
         }
         let hasBegun = runState.map { !$0.isDown } ?? false
@@ -140,7 +140,7 @@ extension RecoveryCore {
             if isHeldBack || isElsewhere && isStopping { reason = .waitsForOrder(order.then, order: order.id) }
         }
         for follower in graph.mandatoryFollowers(of: resource, on: assignment.node)
-        where standing.heldBack.contains(follower) {
+        where standing.heldBack.contains(follower) && round.state.assignments[follower]?.node == assignment.node {
             reason = .waitsForResource(follower)
         }
         for other in sequence.serialized(with: resource) where isInMotion(other, besides: assignment.node, round) {
@@ -220,12 +220,19 @@ extension RecoveryCore {
             }
             // Its node starts it once something else runs there.
             let before =
-                graph.mandatoryPrimaries(of: next, on: assignment.node)
+                graph.mandatoryPrimaries(of: next, on: assignment.node, in: round.state)
                 + sequence.orders(before: next).flatMap(\.firsts).filter {
                     round.state.assignments[$0]?.node == assignment.node
                 }
             for other in before where seen.insert(other).inserted { pending.append(other) }
         }
         return false
+    }
+}
+
+extension ColocationGraph {
+    /// What a unit must run with on a node, as things are assigned.
+    fileprivate func mandatoryPrimaries(of unit: ResourceName, on node: NodeID, in state: ClusterState) -> [ResourceName] {
+        mandatoryPrimaries(of: unit, on: node) { state.assignments[$0]?.node == node }
     }
 }

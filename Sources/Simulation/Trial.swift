@@ -259,9 +259,16 @@ extension ClusterOptions {
     }
 
     /// In one trial of eight nothing prefers to stay where it is, as in Pacemaker.
+    ///
+    /// Where several copies are promoted, an address follows one of them in half of the trials.
     fileprivate mutating func vary(seed: UInt64) {
         var random = SeededGenerator(seed: seed ^ 0x7A21_ED00)
         if Int.random(in: 0..<8, using: &random) == 0 { configuration.properties.resourceStickiness = Score(0) }
+        if Bool.random(using: &random), configuration.clones?.first?.promoted ?? 0 > 1,
+            let served = configuration.colocations.firstIndex(where: { $0.with == Self.copied })
+        {
+            configuration.colocations[served].withRole = .promoted
+        }
     }
 
     /// Machines begin with one of the two versions each, in a cluster that was set up by the older one.

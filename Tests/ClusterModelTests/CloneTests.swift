@@ -201,8 +201,7 @@ struct CloneTests {
         #expect(
             refusalText(plain, .cloneResource(ResourceClone(of: "App", promoted: 1))).contains("ocf:PROVIDER:TYPE")
         )
-        let two = refusalText(configuration, .cloneResource(ResourceClone(of: "App", promoted: 2)))
-        #expect(two.contains("App has up to 2 promoted copies"))
+        #expect(refusalText(configuration, .cloneResource(ResourceClone(of: "App", promoted: 2))).isEmpty)
     }
 
     @Test

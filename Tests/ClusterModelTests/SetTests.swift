@@ -152,7 +152,8 @@ struct SetTests {
         let follower = try cloned.applying(together(roles)).statedColocations
         #expect(follower.map(\.role) == [.promoted] && follower.map(\.withRole) == [nil])
         cloned.clones?[0].promoted = 2
-        #expect(refusal(together(roles.reversed()), in: cloned).contains("nothing follows one of several"))
+        let several = try cloned.applying(together(roles.reversed()))
+        #expect(several.statedColocations.flatMap(several.parts).map(\.primaries) == [["b:promoted", "b:promoted:2"]])
     }
 
     @Test

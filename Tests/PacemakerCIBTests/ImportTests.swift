@@ -239,11 +239,10 @@ struct ImportTests {
             ResourceClone(of: "nova", name: "api", maximum: 2), ResourceClone(of: "sql", name: "ms", promoted: 3),
         ]
         #expect(cluster.configuration.clones == copies)
-        #expect(cluster.configuration.colocations.isEmpty)
-        #expect(cluster.lost.map { $0.lines[0] } == [4, 5, 7, 12])
+        #expect(cluster.configuration.colocations.map(\.primaryText) == ["Promoted sql"])
+        #expect(cluster.lost.map { $0.lines[0] } == [4, 5, 7])
         #expect(cluster.told[0].contains("haven lb listener create"))
         #expect(cluster.lost[1].element == "notify=true of clone \"api\"")
-        #expect(cluster.told.last?.hasSuffix("nothing follows one of several") == true)
     }
 
     @Test

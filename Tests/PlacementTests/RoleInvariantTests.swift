@@ -7,18 +7,18 @@ import Testing
 struct RoleInvariantTests {
     private static let clone: ResourceName = "db"
 
-    @Test(arguments: 0..<UInt64(600))
-    func `Random plans keep the mandatory constraints on roles, and stay once carried out`(seed: UInt64) {
+    @Test(arguments: 0..<UInt64(600), 1...2)
+    func `Random plans keep the mandatory constraints on roles, and stay once carried out`(seed: UInt64, promoted: Int) {
         var random = SeededGenerator(seed: seed)
-        let situation = Self.randomSituation(&random)
+        let situation = Self.randomSituation(&random).changed { $0.configuration.clones?[0].promoted = promoted }
         let problems = situation.input.configuration.validate()
         if problems.contains(where: { "\($0)".contains("colocation") }) { return }
         let plan = situation.plan
         for constraint in situation.input.configuration.colocations {
             for parts in situation.input.configuration.parts(of: constraint) {
                 guard let node = plan.node(of: parts.follower) else { continue }
-                let primary = situation.input.configuration.unit(ofPart: parts.primary, on: node)
-                let isThere = plan.node(of: primary) == node
+                let primaries = situation.input.configuration.primaries(of: parts, on: node)
+                let isThere = primaries.contains { plan.node(of: $0) == node }
                 if parts.score == .infinity { #expect(isThere, "seed \(seed): \(parts)") }
                 if parts.score == .minusInfinity { #expect(!isThere, "seed \(seed): \(parts)") }
             }

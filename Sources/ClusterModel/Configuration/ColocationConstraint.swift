@@ -65,8 +65,8 @@ public enum FollowedRole: String, Hashable, Codable, Sendable {
 public struct ColocatedParts: Hashable, Sendable {
     /// What follows.
     public let follower: ResourceName
-    /// What is placed first.
-    public let primary: ResourceName
+    /// What is placed first; of several promoted roles any one will do. Never empty.
+    public let primaries: [ResourceName]
     /// The preference; ±INFINITY is mandatory.
     public let score: Score
 }
@@ -81,9 +81,7 @@ extension ClusterConfiguration {
         }
         let followers = colocation.role == nil ? [colocation.resource] : roles(of: colocation.resource)
         func parts(with primaries: [ResourceName], _ score: Score) -> [ColocatedParts] {
-            followers.flatMap { follower in
-                primaries.map { ColocatedParts(follower: follower, primary: $0, score: score) }
-            }
+            primaries.isEmpty ? [] : followers.map { ColocatedParts(follower: $0, primaries: primaries, score: score) }
         }
         switch colocation.withRole {
         case nil: return parts(with: [colocation.with], colocation.score)
@@ -93,6 +91,11 @@ extension ClusterConfiguration {
             return colocation.score == .infinity
                 ? together + parts(with: roles(of: colocation.with), .minusInfinity) : together
         }
+    }
+
+    /// The units that a follower looks for on a node: it is with one of them, or apart from all.
+    public func primaries(of parts: ColocatedParts, on node: NodeID) -> [ResourceName] {
+        parts.primaries.map { unit(ofPart: $0, on: node) }
     }
 
     /// What stands on a node for one of the parts of a colocation: the copy there of what is cloned.

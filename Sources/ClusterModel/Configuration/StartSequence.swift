@@ -49,7 +49,7 @@ public struct StartSequence: Sendable {
         }
         for colocation in together {
             for parts in configuration.parts(of: colocation) where parts.score == .infinity {
-                let with = positions[parts.primary] == nil ? colocation.with : parts.primary
+                let with = parts.primaries.first { positions[$0] != nil } ?? colocation.with
                 if let edge = edge(with, parts.follower, nil) { edges.append(edge) }
             }
         }

@@ -204,11 +204,11 @@ extension ClusterState {
         if rules.orders(before: new.resource).contains(where: { overtakes($0, new) }) { return true }
         func isThere(_ other: ResourceName) -> Bool { assignments[other]?.node == new.node }
         return rules.colocations(with: new.resource).contains { parts in
-            let primary = configuration.unit(ofPart: parts.primary, on: new.node)
+            let primaries = configuration.primaries(of: parts, on: new.node)
             // What a resource follows, it follows in any role.
             let isFollower = parts.follower == resource || parts.follower == new.resource
-            if isFollower, isThere(primary) != (parts.score == .infinity) { return true }
-            return primary == new.resource && parts.score == .minusInfinity
+            if isFollower, primaries.contains(where: isThere) != (parts.score == .infinity) { return true }
+            return primaries.contains(new.resource) && parts.score == .minusInfinity
                 && isThere(configuration.unit(ofPart: parts.follower, on: new.node))
         }
     }

@@ -36,16 +36,13 @@ extension ClusterConfiguration {
                 findings.add(followerPlace, "\(follower) is never promoted", remedy: remedy)
             }
             guard let role = colocation.withRole, told.insert(primary).inserted else { continue }
-            guard let count = clone(of: primary)?.promoted else {
+            guard clone(of: primary)?.promoted != nil else {
                 let remedy = role == .promoted ? "haven resource promotable \(primary)" : "leave \(role.rawValue) out"
                 findings.add(primaryPlace, "\(primary) is never promoted", remedy: remedy)
                 continue
             }
-            if let text = colocation.objection(toFollowingOneOf: count) {
-                let remedy =
-                    role == .promoted
-                    ? "have the load balancer check who can be written to (docs/load-balancer.md)"
-                    : "have it run with Promoted \(primary), or give a score above -INFINITY"
+            if let text = colocation.objectionToRole {
+                let remedy = "have it run with Promoted \(primary), or give a score above -INFINITY"
                 findings.add(primaryPlace, text, remedy: remedy)
             }
         }
@@ -123,18 +120,10 @@ extension ClusterConfiguration {
 }
 
 extension ColocationConstraint {
-    /// Why nothing can follow a role of a clone in that way.
-    ///
-    /// - Parameter count: How many copies of the clone may be promoted.
-    /// - Returns: A sentence; nil when it can.
-    public func objection(toFollowingOneOf count: Int) -> String? {
-        switch withRole {
-        case .promoted where score > Score(0) && count > 1:
-            "\(with) has up to \(count) promoted copies, and nothing follows one of several"
-        case .unpromoted where score == .minusInfinity:
-            "a copy of \(with) that is to be promoted runs unpromoted first, so nothing can be barred from there"
-        default: nil
-        }
+    /// Why nothing can follow a role of a clone in that way, in a sentence; nil when it can.
+    public var objectionToRole: String? {
+        guard withRole == .unpromoted, score == .minusInfinity else { return nil }
+        return "a copy of \(with) that is to be promoted runs unpromoted first, so nothing can be barred from there"
     }
 }
 
@@ -171,7 +160,8 @@ private struct Neighbours {
     init(_ configuration: ClusterConfiguration) {
         for colocation in configuration.allColocations {
             for parts in configuration.parts(of: colocation) where parts.score == .infinity {
-                join(parts.follower, with: parts.primary)
+                for primary in parts.primaries { join(parts.follower, with: primary) }
+                if parts.primaries.count > 1 { cloned.formUnion(parts.primaries) }
             }
         }
         for clone in configuration.clones ?? [] {
@@ -192,7 +182,7 @@ private struct Neighbours {
         var next = [Step(name: parts.follower, isOneOfMany: false)]
         var reached = Set(next)
         while let step = next.popLast() {
-            if step.name == parts.primary { return true }
+            if parts.primaries.contains(step.name) { return true }
             var steps = (followed[step.name] ?? []).map { Step(name: $0, isOneOfMany: cloned.contains($0)) }
             if !step.isOneOfMany {
                 steps += (followers[step.name] ?? []).map { Step(name: $0, isOneOfMany: false) }

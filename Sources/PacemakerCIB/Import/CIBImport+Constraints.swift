@@ -165,7 +165,7 @@ extension CIBImport {
         case .unpromoted where counts[1] != nil: constraint.withRole = .unpromoted
         default: return "\(constraint.with) has no such role to follow"
         }
-        return counts[1].flatMap { constraint.objection(toFollowingOneOf: $0) }
+        return constraint.objectionToRole
     }
 
     private mutating func add(_ constraint: ColocationConstraint, _ element: XMLElement) {

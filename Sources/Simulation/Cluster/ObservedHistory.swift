@@ -199,13 +199,13 @@ struct ObservedHistory: Sendable {
             let resource = UnitName.resource(ofCopy: new.resource) ?? new.resource
             for parts in state.configuration.allColocations.flatMap(state.configuration.parts)
             where [resource, new.resource].contains(parts.follower) {
-                let other = state.assignments[state.configuration.unit(ofPart: parts.primary, on: new.node)]?.node
-                if parts.score == .infinity, other != new.node {
-                    let text = other.map(\.description) ?? "nobody"
-                    fail("S6: \(new.resource) is given to \(new.node), and \(parts.primary) to \(text)")
+                let primaries = state.configuration.primaries(of: parts, on: new.node)
+                let there = primaries.first { state.assignments[$0]?.node == new.node }
+                if parts.score == .infinity, there == nil {
+                    fail("S6: \(new.resource) is given to \(new.node), and \(primaries[0]) is not")
                 }
-                if parts.score == .minusInfinity, other == new.node {
-                    fail("S6: \(new.resource) is given to \(new.node), which has \(parts.primary)")
+                if parts.score == .minusInfinity, let there {
+                    fail("S6: \(new.resource) is given to \(new.node), which has \(there)")
                 }
             }
         }
@@ -267,11 +267,11 @@ struct ObservedHistory: Sendable {
         }
         for parts in known.allColocations.flatMap(known.parts)
         where [configured, resource].contains(parts.follower) && parts.score == .infinity {
-            let primary = known.unit(ofPart: parts.primary, on: host.id)
-            let isStarting = host.operations.values.contains { $0.kind == .start && $0.resource.name == primary }
-            if host.active[primary] == nil && !host.deaths.contains(primary) || isStarting {
-                fail("S6: \(resource) starts on \(host.id) before \(parts.primary) runs there")
+            let runs = known.primaries(of: parts, on: host.id).contains { primary in
+                let isStarting = host.operations.values.contains { $0.kind == .start && $0.resource.name == primary }
+                return (host.active[primary] != nil || host.deaths.contains(primary)) && !isStarting
             }
+            if !runs { fail("S6: \(resource) starts on \(host.id) before \(parts.primaries[0]) runs there") }
         }
     }
 
