@@ -283,6 +283,7 @@ extension NodeExecutor {
             }
         var operation = Operation(id: nextOperation, kind: kind, resource: cell.resource, timeout: timeout)
         operation.notification = kind == .notify ? cell.told : copies(beside: cell.resource, kind)
+        if kind == .stop, operation.notification != nil { operation.notifiesFirst = isUnannouncedDemotion(cell) }
         if kind == .monitor { operation.mayLead = mayLead(cell.resource) }
         if kind == .reload, let offered = cell.offered {
             operation.changed = cell.resource.kind.changedParameters(to: offered.kind) ?? []

@@ -32,4 +32,17 @@ extension NodeExecutor {
         }
         return report
     }
+
+    /// Whether a copy is demoted whose agent has not just heard of that: after the end of the lease, or a failure.
+    ///
+    /// MySQL's and MariaDB's make their database read-only when they hear of it, and not when it is done.
+    func isUnannouncedDemotion(_ cell: ResourceCell) -> Bool {
+        guard let copy = cell.resource.copy, copy.isPromotion, let home = configuration?.node(node)?.name else {
+            return false
+        }
+        guard let own = cells[UnitName.copy(of: copy.resource, on: home)], let told = own.told,
+            own.heard?.number == told.number, own.heard?.failure == nil
+        else { return true }
+        return told.phase != .pre || told.operation != .demote || !told.demoted.contains { $0.node == home }
+    }
 }

@@ -49,6 +49,7 @@ final class OCFAgents {
         switch operation.kind {
         case .probe, .monitor: action = .monitor
         case .start: action = isPromotion ? .promote : .start
+        case .stop where operation.notifiesFirst: return announceAndDemote(operation, specification, finish)
         case .stop: action = isPromotion ? .demote : .stop
         case .notify: action = .notify
         case .reload: return reload(operation, specification, finish)
@@ -58,6 +59,25 @@ final class OCFAgents {
         }
         let call = Call()
         begin(operation, specification, action, call, watch, finish)
+        return { call.cancel() }
+    }
+
+    /// Tells an agent of a demotion in half of the time at most, and has it done in the rest, whatever the agent said.
+    private func announceAndDemote(
+        _ operation: Operation,
+        _ specification: OCFSpecification,
+        _ finish: @escaping Finish
+    ) -> (() -> Void)? {
+        let call = Call()
+        let deadline = Clock.monotonic() + operation.timeout
+        var announcement = operation
+        (announcement.kind, announcement.timeout) = (.notify, operation.timeout / 2)
+        let demote: Finish = { [self] _, _ in
+            var demotion = operation
+            demotion.timeout = max(deadline - Clock.monotonic(), operation.timeout / 2)
+            begin(demotion, specification, .demote, call, { _ in }, finish)
+        }
+        begin(announcement, specification, .notify, call, { _ in }, demote)
         return { call.cancel() }
     }
 
@@ -143,7 +163,7 @@ final class OCFAgents {
             if isChange { try calls.write(ProcessRecord(resource: resource, process: nil)) }
         } catch {
             // A full disk must not keep anything from being stopped.
-            guard operation.kind == .stop else {
+            guard operation.kind == .stop || operation.notifiesFirst else {
                 finish(.failed("\(action.rawValue) failed: \(error)"), nil)
                 return nil
             }

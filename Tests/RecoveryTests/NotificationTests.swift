@@ -294,4 +294,23 @@ struct NotificationTests {
         script.end("notify db:n1", .cancelled)
         #expect(script.pending == ["stop db:n1"])
     }
+
+    @Test(arguments: [false, true])
+    func `An agent hears of its demotion before it, also where no leader said so`(isAnnounced: Bool) throws {
+        var script = Self.running()
+        script.executor.places = ["db:n1": NodeID(1), "db:promoted": NodeID(1)]
+        script.order(["db:n1": 1, "db:promoted": 2], 2)
+        script.end("start db:promoted")
+        if isAnnounced {
+            var news = CloneNotification(number: 5, resource: "db", phase: .pre, operation: .demote)
+            news.demoted = [.init(number: 0, node: "n1")]
+            script.order(["db:n1": 1, "db:promoted": 2], 3, notify: [news])
+            script.end("notify db:n1")
+        }
+        script.give(.lease(until: nil, term: 1))
+        script.wait(15_000)
+        // A monitor that was due is cut short.
+        if script.open["monitor db:n1"] != nil { script.end("monitor db:n1", .cancelled) }
+        #expect(try #require(script.open["stop db:promoted"]).notifiesFirst == !isAnnounced)
+    }
 }

@@ -18,6 +18,8 @@ private let scripted = """
       stubborn-start) trap '' TERM; echo up >$OCF_RESKEY_dir/orphan; sleep 1000; sleep 1000;;
       flood-*) head -c 3000000 /dev/zero; head -c 3000000 /dev/zero >&2; echo >&2
         echo ocf-exit-reason:after the flood >&2; exit 1;;
+      deaf-notify) echo $OCF_RESKEY_CRM_meta_notify_type-$OCF_RESKEY_CRM_meta_notify_operation >$OCF_RESKEY_dir/calls; exit 1;;
+      deaf-demote) echo demote >>$OCF_RESKEY_dir/calls;;
       strange-*) exit 77;;
       die-*) kill -9 $$;;
       missing-*) exit 5;;
@@ -263,5 +265,21 @@ struct OCFTests {
         #expect(try await stand.run(.monitor, resource("")) == .notRunning)
         stand.runner.cancel(slow)
         #expect(try await stand.end(of: slow).outcome == .cancelled)
+    }
+
+    @Test
+    func `A demotion that nobody announced is told first, and done though that fails`() async throws {
+        let stand = try scriptedStand()
+        var configuration = ClusterConfiguration(name: "test", nodes: [Node(id: NodeID(1), name: "n1", addresses: [])])
+        configuration.resources = [resource("deaf")]
+        let name = configuration.resources[0].name
+        configuration.clones = [ResourceClone(of: name, promoted: 1)]
+        let role = try #require(configuration.resource(named: UnitName.promoted(of: name)))
+        var operation = Operation(id: 1, kind: .stop, resource: role, timeout: .seconds(20))
+        operation.notification = CloneNotification(number: 0, resource: name, phase: .pre, operation: .demote)
+        operation.notifiesFirst = true
+        stand.runner.run(operation)
+        #expect(try await stand.end(of: 1).outcome == .succeeded)
+        #expect(scratch.read("calls") == "pre-demote\ndemote\n")
     }
 }
