@@ -135,8 +135,7 @@ extension ConfigurationEdit {
             .setResourceUtilization, .addOrderSet, .addColocationSet, .replaceResources,
             .addColocation(_, _, _, _, _?, _, _), .addColocation(_, _, _, _, _, _?, _),
             .addColocation(_, _, _, _, _, _, _?),
-            .addLocation(_, _, _, _, _?), .addOrder(_, _, _, _, _, _?, _),
-            .addOrder(_, _, _, _, _, _, _?):
+            .addLocation(_, _, _, _, _?), .addOrder:
             2
         default: ProtocolLevel.first
         }

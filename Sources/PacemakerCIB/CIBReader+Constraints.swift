@@ -88,7 +88,7 @@ extension CIBReader {
         set.isSequential = element.attributes["sequential"].map(Options.isTrue) ?? true
         set.requiresAll = element.attributes["require-all"].map(Options.isTrue) ?? true
         set.role = element.attributes["role"].flatMap { ResourceRole(pacemaker: $0) }
-        set.action = element.attributes["action"].flatMap { SchedulerOrder.Action(rawValue: $0) } ?? .start
+        set.action = element.attributes["action"].flatMap { OrderAction(rawValue: $0) } ?? .start
         return set
     }
 
@@ -135,9 +135,9 @@ extension CIBReader {
         guard let first = element.attributes["first"].flatMap({ positions[$0] }),
             let then = element.attributes["then"].flatMap({ positions[$0] })
         else { return }
-        let firstAction = element.attributes["first-action"].flatMap { SchedulerOrder.Action(rawValue: $0) } ?? .start
+        let firstAction = element.attributes["first-action"].flatMap { OrderAction(rawValue: $0) } ?? .start
         let thenAction =
-            element.attributes["then-action"].flatMap { SchedulerOrder.Action(rawValue: $0) } ?? firstAction
+            element.attributes["then-action"].flatMap { OrderAction(rawValue: $0) } ?? firstAction
         let needsAll = element.attributes["require-all"].map(Options.isTrue) ?? true
         input.orders.append(
             SchedulerOrder(

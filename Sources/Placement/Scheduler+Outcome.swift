@@ -10,8 +10,8 @@ extension Scheduler {
         let then: Int
         /// How many of the first it takes; nil for all.
         var minimum: Int?
-        var firstAction = SchedulerOrder.Action.start
-        var thenAction = SchedulerOrder.Action.start
+        var firstAction = OrderAction.start
+        var thenAction = OrderAction.start
         /// Whether it holds for what runs already, too.
         var isSymmetrical = true
 
@@ -116,7 +116,7 @@ extension Scheduler {
     }
 
     /// Whether anything of an item gets where it was to get; what was given no node was to get nowhere.
-    private func canReach(_ action: SchedulerOrder.Action, _ item: Int) -> Bool {
+    private func canReach(_ action: OrderAction, _ item: Int) -> Bool {
         let copies = items[item].kind == .clone ? items[item].members : [item]
         return copies.contains { copy in
             items[copy].node == nil
@@ -126,7 +126,7 @@ extension Scheduler {
         }
     }
 
-    private func isDone(_ action: SchedulerOrder.Action, _ first: Int, _ need: Need, for item: Int) -> Bool {
+    private func isDone(_ action: OrderAction, _ first: Int, _ need: Need, for item: Int) -> Bool {
         switch items[first].kind {
         case .group: return items[first].members.allSatisfy { isDone(action, $0, need, for: item) }
         case .clone:

@@ -74,33 +74,21 @@ public struct SchedulerOrder: Hashable, Sendable {
     /// How many of them it takes; nil for all.
     public var minimum: Int?
     /// What is done with them.
-    public var firstAction: Action
+    public var firstAction: OrderAction
     /// The resource that comes after.
     public var then: Int
     /// What is done with it.
-    public var thenAction: Action
+    public var thenAction: OrderAction
     /// Whether the reverse happens in reverse order.
     public var isSymmetrical: Bool
-
-    /// What is done with a resource.
-    public enum Action: String, Hashable, Sendable, CaseIterable {
-        /// It is started.
-        case start
-        /// It is promoted.
-        case promote
-        /// It is demoted.
-        case demote
-        /// It is stopped.
-        case stop
-    }
 
     /// States a mandatory order; others decide when things happen, never what is the result.
     public init(
         first: [Int],
         minimum: Int? = nil,
-        _ firstAction: Action = .start,
+        _ firstAction: OrderAction = .start,
         then: Int,
-        _ thenAction: Action = .start,
+        _ thenAction: OrderAction = .start,
         isSymmetrical: Bool = true
     ) {
         self.first = first

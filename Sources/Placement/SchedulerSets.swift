@@ -11,7 +11,7 @@ public struct SchedulerSet: Hashable, Sendable {
     /// The role that a colocation is about; nil for any.
     public var role: ResourceRole?
     /// What an order is about.
-    public var action = SchedulerOrder.Action.start
+    public var action = OrderAction.start
 
     /// Resources in order.
     public init(_ resources: [Int]) { self.resources = resources }

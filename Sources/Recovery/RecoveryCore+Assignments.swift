@@ -187,10 +187,7 @@ extension RecoveryCore {
             let known = former ?? formerNames(places, round.state)
             former = known
             let rest = known[UnitName.resource(ofCopy: resource) ?? resource].map(BlockReason.waitsForResource)
-            let obstacle =
-                rest ?? obstacle(to: resource, at: target, places, graph, round.state)
-                ?? roomObstacle(to: resource, at: target, places, plan)
-                ?? startObstacle(to: resource, at: target, places, plan, round)
+            let obstacle = rest ?? hindrance(to: resource, at: target, places, graph, plan, round)
             if let obstacle = obstacle ?? silence(before: resource, at: target, round.state, now: round.now) {
                 round.conditions.append(.blocked(resource, obstacle))
                 // It may wait for long, and is in the way of others where it was.
@@ -246,7 +243,21 @@ extension RecoveryCore {
         }
     }
 
-    /// What keeps a resource from being given to a node now.
+    /// What keeps a resource from being given to a node now: colocations, room and orders.
+    func hindrance(
+        to resource: ResourceName,
+        at target: NodeID,
+        _ places: [ResourceName: NodeID],
+        _ graph: ColocationGraph,
+        _ plan: PlacementPlan,
+        _ round: Round
+    ) -> BlockReason? {
+        obstacle(to: resource, at: target, places, graph, round.state)
+            ?? roomObstacle(to: resource, at: target, places, plan)
+            ?? startObstacle(to: resource, at: target, places, plan, round)
+    }
+
+    /// What is on the wrong node for a resource to be given to this one.
     ///
     /// Colocations hold at every step (S6), so what it must run with is there first, what must run with it has left
     /// elsewhere, and what must be apart from it is gone.

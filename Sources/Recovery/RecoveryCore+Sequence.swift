@@ -15,6 +15,10 @@ struct Standing {
     var active: Set<ResourceName> = []
     /// Resources that are to stop, and wait for others to stop first.
     var heldBack: Set<ResourceName> = []
+    /// Resources that may be active under an agent that is gone; only looked for where starts wait for stops.
+    var lingering: Set<ResourceName> = []
+    /// Resources that count as running though they are to stop, until another one has started; with what they wait for.
+    var kept: [ResourceName: BlockReason] = [:]
 }
 
 /// Orders between resources (`OrderConstraint`).
@@ -27,11 +31,27 @@ extension RecoveryCore {
     /// Looks how everything stands to the orders; everything after what starts before it.
     mutating func weighOrders(_ graph: ColocationGraph, _ plan: PlacementPlan, _ round: inout Round) {
         guard let sequence, !faults.ignoreOrders else { return }
-        var standing = Standing()
+        weigh(sequence, graph, plan, kept: [:], &round)
+        let kept = keptUntilOthersStart(sequence, graph, plan, round)
+        if !kept.isEmpty { weigh(sequence, graph, plan, kept: kept, &round) }
+    }
+
+    private func weigh(
+        _ sequence: StartSequence,
+        _ graph: ColocationGraph,
+        _ plan: PlacementPlan,
+        kept: [ResourceName: BlockReason],
+        _ round: inout Round
+    ) {
+        var standing = Standing(kept: kept)
         for resource in sequence.names {
-            guard let assignment = round.state.assignments[resource], isHeard(assignment.node, round.state) else {
-                continue
+            guard let assignment = round.state.assignments[resource] else { continue }
+            if sequence.steps.delaysStarts, !isAtHome(assignment, assignment.node),
+                activity(of: resource, assignment, &round) != nil
+            {
+                standing.lingering.insert(resource)
             }
+            guard isHeard(assignment.node, round.state) else { continue }
             let isLeftAlone =
                 isHandsOff(resource, assignment.node, round.state) || isBlockedAsDouble(resource, round.state)
             if !isLeftAlone, activity(of: resource, assignment, &round) != nil { standing.active.insert(resource) }
@@ -41,7 +61,7 @@ extension RecoveryCore {
                 if state == .running { standing.running.insert(resource) }
             } else if isToPause(resource, assignment, state, sequence, graph, standing, round.state) {
                 standing.paused.insert(resource)
-            } else if isToLeave(resource, assignment, graph, plan, round.state) {
+            } else if kept[resource] == nil, isToLeave(resource, assignment, graph, plan, round.state) {
                 standing.leaving.insert(resource)
             } else if state == .running {
                 standing.running.insert(resource)
@@ -55,7 +75,7 @@ extension RecoveryCore {
     /// What is known of a resource under its present assignment; nil while its node has not begun with it.
     ///
     /// Of a node that has not reported to this leader nothing is known but what the last one wanted.
-    private func runState(of resource: ResourceName, _ assignment: Assignment) -> ResourceRunState? {
+    func runState(of resource: ResourceName, _ assignment: Assignment) -> ResourceRunState? {
         guard report(of: assignment.node) != nil else { return assignment.epoch > inheritedEpoch ? nil : .running }
         guard let known = report(of: resource, on: assignment.node), known.epoch >= assignment.epoch else { return nil }
         return known.state
@@ -70,7 +90,9 @@ extension RecoveryCore {
         _ standing: Standing,
         _ state: ClusterState
     ) -> Bool {
-        if graph.mandatoryPrimaries(of: resource, on: assignment.node, in: state).contains(where: standing.paused.contains) {
+        if graph.mandatoryPrimaries(of: resource, on: assignment.node, in: state).contains(
+            where: standing.paused.contains
+        ) {
             return true
         }
         let hasBegun = runState.map { !$0.isDown } ?? false
@@ -120,11 +142,12 @@ extension RecoveryCore {
         _ graph: ColocationGraph,
         _ round: inout Round
     ) -> BlockReason? {
+        if let reason = round.standing?.kept[resource] { return reason }
         guard let sequence, let standing = round.standing, withdrawals[resource]?.epoch != assignment.epoch,
             standing.paused.contains(resource) || standing.leaving.contains(resource),
             mayHaveBegun(resource, assignment)
         else { return nil }
-        var reason: BlockReason?
+        var reason = step(beforeStopping: resource, round)
         for order in sequence.orders(after: resource) where order.symmetrical {
             guard standing.active.contains(order.then), let other = round.state.assignments[order.then] else {
                 continue
@@ -165,6 +188,7 @@ extension RecoveryCore {
         _ round: Round
     ) -> BlockReason? {
         guard let sequence, let standing = round.standing else { return nil }
+        if let step = step(beforeStarting: resource, round) { return step }
         for order in sequence.orders(before: resource) {
             let isReady =
                 order.kind == .mandatory
@@ -198,7 +222,7 @@ extension RecoveryCore {
     /// Whether a resource is being started or stopped, other than by that node.
     ///
     /// One that fails again and again is not waited for, nor one whose node does not answer.
-    private func isInMotion(_ resource: ResourceName, besides node: NodeID, _ round: Round) -> Bool {
+    func isInMotion(_ resource: ResourceName, besides node: NodeID?, _ round: Round) -> Bool {
         guard let sequence, let graph, let standing = round.standing else { return false }
         let place = underWay[resource] ?? round.state.assignments[resource]?.node
         if place == node { return false }
@@ -232,7 +256,11 @@ extension RecoveryCore {
 
 extension ColocationGraph {
     /// What a unit must run with on a node, as things are assigned.
-    fileprivate func mandatoryPrimaries(of unit: ResourceName, on node: NodeID, in state: ClusterState) -> [ResourceName] {
+    func mandatoryPrimaries(
+        of unit: ResourceName,
+        on node: NodeID,
+        in state: ClusterState
+    ) -> [ResourceName] {
         mandatoryPrimaries(of: unit, on: node) { state.assignments[$0]?.node == node }
     }
 }

@@ -260,7 +260,8 @@ extension ClusterOptions {
 
     /// In one trial of eight nothing prefers to stay where it is, as in Pacemaker.
     ///
-    /// Where several copies are promoted, an address follows one of them in half of the trials.
+    /// Where several copies are promoted, an address follows one of them in half of the trials. In one of four
+    /// there is an order with a stop.
     fileprivate mutating func vary(seed: UInt64) {
         var random = SeededGenerator(seed: seed ^ 0x7A21_ED00)
         if Int.random(in: 0..<8, using: &random) == 0 { configuration.properties.resourceStickiness = Score(0) }
@@ -269,6 +270,15 @@ extension ClusterOptions {
         {
             configuration.colocations[served].withRole = .promoted
         }
+        guard Int.random(in: 0..<4, using: &random) == 0 else { return }
+        var order = OrderConstraint(id: "steps", first: "solo", then: "app", symmetrical: Bool.random(using: &random))
+        switch Int.random(in: 0..<3, using: &random) {
+        case 0: order.firstAction = .stop
+        case 1: (order.firstAction, order.thenAction, order.symmetrical) = (.stop, .stop, false)
+        // A mandatory one may keep something where it is for ever, by what it says.
+        default: (order.thenAction, order.kind) = (.stop, .optional)
+        }
+        configuration.orders = (configuration.orders ?? []) + [order]
     }
 
     /// Machines begin with one of the two versions each, in a cluster that was set up by the older one.

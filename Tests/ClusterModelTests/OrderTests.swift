@@ -60,15 +60,15 @@ struct OrderTests {
     @Test
     func `An order can be about the promoted role of either resource`() throws {
         func promotion(first: Bool, _ one: ResourceName, _ next: ResourceName) -> ConfigurationEdit {
-            let roles: (ConstraintRole?, ConstraintRole?) = first ? (.promoted, nil) : (nil, .promoted)
+            let actions: (OrderAction, OrderAction) = first ? (.promote, .start) : (.start, .promote)
             return .addOrder(
                 first: one,
                 then: next,
                 .mandatory,
                 symmetrical: true,
                 id: nil,
-                firstRole: roles.0,
-                thenRole: roles.1
+                firstAction: actions.0,
+                thenAction: actions.1
             )
         }
         var configuration = Self.configuration()
@@ -139,5 +139,37 @@ struct OrderTests {
         #expect(state.assignments.isEmpty)
         apply(.assign(["App:ctl1", "web"].map { NewAssignment(resource: $0, node: node, incarnation: 1) }))
         #expect(state.assignments.keys.sorted() == ["App:ctl1", "web"])
+    }
+
+    private static func stops(_ first: ResourceName, _ then: ResourceName, symmetrical: Bool) -> ConfigurationEdit {
+        .addOrder(
+            first: first,
+            then: then,
+            .mandatory,
+            symmetrical: symmetrical,
+            id: nil,
+            firstAction: .stop,
+            thenAction: .stop
+        )
+    }
+
+    @Test
+    func `What stops first starts last, and a group has stopped when its first member has`() throws {
+        func steps(symmetrical: Bool) throws -> [String]? {
+            try Self.configuration().applying(Self.stops("shop", "web", symmetrical: symmetrical)).orders?.first?.steps
+        }
+        #expect(try steps(symmetrical: true) == ["start web", "start fs"])
+        #expect(try steps(symmetrical: false) == ["stop fs", "stop web"])
+    }
+
+    @Test
+    func `Two may stop in the order of their starts, unless something has them stop in reverse`() throws {
+        let stops = Self.stops("db", "web", symmetrical: false)
+        var configuration = try Self.configuration().applying(Self.order("db", "web"))
+        #expect(refusalText(configuration, stops).contains("a circle: web stops before db stops before web;"))
+        configuration.orders?[0].symmetrical = false
+        let sequence = try #require(StartSequence(try configuration.applying(stops)))
+        #expect(sequence.steps.before(stopping: "web").map(\.firsts) == [["db"]])
+        #expect(sequence.orders(before: "web").map(\.firsts) == [["db"]])
     }
 }

@@ -128,7 +128,17 @@ struct GrammarTests {
         ),
         (
             "constraint order stop A then demote B",
-            edit(.addOrder(first: "B", then: "A", .mandatory, symmetrical: true, id: nil, firstRole: .promoted))
+            edit(
+                .addOrder(
+                    first: "A",
+                    then: "B",
+                    .mandatory,
+                    symmetrical: true,
+                    id: nil,
+                    firstAction: .stop,
+                    thenAction: .demote
+                )
+            )
         ),
         ("constraint order remove x", edit(.deleteConstraint(id: "x"))),
         ("constraint delete x", edit(.deleteConstraint(id: "x"))),
@@ -153,7 +163,7 @@ struct GrammarTests {
         ("lb server set l s cookie=x", 2), ("lb server set l s", 2), ("lb listener set l", 2), ("lb drain s --cut", 2),
         ("lb drain s --within 10", 1), ("lb server set l s --unset ports", 2), ("constraint colocation add A B", 2),
         ("constraint colocation add Unpromoted A with B", 2),
-        ("constraint order A B", 2), ("constraint order stop A then B", 2), ("constraint order A then B kind=x", 2),
+        ("constraint order A B", 2), ("constraint order end A then B", 2), ("constraint order A then B kind=x", 2),
         ("constraint location A likes n", 2), ("constraint location add A n", 2), ("plan", 2),
         ("stonith create d fence_x password=secret pcmk_host_list=n", 2), ("node standby a --all", 2),
         ("resource delete VIP", 1), ("resource config VIP", 1), ("apply -f missing", 1),

@@ -95,11 +95,17 @@ struct PlacementWordsTests {
                   set DB action=promote set A C sequential=false (kind:Optional) (id:s)
                 """
         )
-        let yaml = ClusterYAML.text(cluster.configuration)
-        #expect((try? ClusterDocument(yaml: yaml).configuration.orders) == cluster.configuration.orders)
+        for line in ["demote DB then start C", "set A action=stop set B"] {
+            #expect(cluster.run("constraint order \(line)").code == 0)
+            #expect(cluster.run("constraint order config").output.contains("  \(line) (kind:Mandatory)"))
+        }
+        let read = try? ClusterDocument(yaml: ClusterYAML.text(cluster.configuration)).configuration
+        #expect(read?.orders == cluster.configuration.orders && read?.orderSets == cluster.configuration.orderSets)
         for (line, words) in [
-            ("promote A then B", "A is never promoted"), ("stop A then start B", "turn it round: what stops first"),
-            ("set A action=demote set B", "what stops first starts last"), ("run A then B", "give start or promote"),
+            ("promote A then B", "A is never promoted"),
+            ("set A B require-all=false action=stop set C", "for starts and promotions alone"),
+            ("set A action=demote set B", "A is never promoted"),
+            ("run A then B", "give start, stop, promote or demote"),
         ] {
             let result = cluster.run("constraint order \(line)")
             #expect(result.code != 0 && result.errors.contains(words), "\(result.errors)")

@@ -47,6 +47,41 @@ extension IntegrationTests {
             try cluster.wait("it is stopped") { try processes().isEmpty }
         }
 
+        @Test(.enabled(if: hasStateful, "needs the package pacemaker-resource-agents"))
+        func `Copies follow two promoted ones, and stop only once what replaces them runs`() throws {
+            let cluster = try TestCluster.current()
+            try cluster.shell(
+                "ctl1",
+                """
+                set -e
+                haven resource create Disk ocf:pacemaker:Stateful promotable promoted-max=2
+                haven resource create Mount ocf:heartbeat:Dummy meta target-role=Stopped clone
+                haven resource create Spare ocf:heartbeat:Dummy meta target-role=Stopped
+                haven constraint colocation add Mount with Promoted Disk
+                haven resource enable Mount
+                """
+            )
+            func hosts(_ test: String) throws -> [String] {
+                try cluster.lab.hosts.filter { try $0.run(["sh", "-c", test]).isSuccess }.map(\.name)
+            }
+            func mounted() throws -> [String] { try hosts("test -e /run/resource-agents/Dummy-Mount.state") }
+            try cluster.wait("there is one beside each") {
+                try mounted().count == 2 && mounted() == hosts("grep -qx Promoted /run/Stateful-Disk.state")
+            }
+            let place = try #require(try mounted().first)
+            try cluster.shell(
+                "ctl1",
+                "haven constraint order start Spare then stop Mount && haven resource disable Mount"
+            )
+            try cluster.wait("the order is named") {
+                try cluster.haven("ctl2", "why", "Mount:\(place)").contains("waits for Spare (constraint order-Spare-")
+            }
+            #expect(try mounted().count == 2)
+            try cluster.haven("ctl1", "resource", "enable", "Spare")
+            try cluster.wait("they are stopped") { try mounted().isEmpty }
+            for name in ["Mount", "Spare", "Disk"] { try cluster.haven("ctl1", "resource", "delete", name) }
+        }
+
         @Test
         func `Copies that differ know their numbers, and those of a node in standby go elsewhere`() throws {
             let cluster = try TestCluster.current()

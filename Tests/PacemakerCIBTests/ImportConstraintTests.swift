@@ -160,7 +160,7 @@ struct ImportConstraintTests {
             <rsc_order id="o3" first="a" then="d" kind="Serialize"/>
             <rsc_order id="o4"><resource_set id="s"><resource_ref id="a"/><resource_ref id="b"/><resource_ref id="c"/>
             </resource_set></rsc_order>
-            <rsc_order id="o5" first="a" first-action="stop" then="b" then-action="start"/>
+            <rsc_order id="o5" first="a" first-action="stop" then="b" symmetrical="false"/>
             <rsc_order id="o6" first="d" then="a" score="0" symmetrical="false"/>
             <rsc_order id="o7" first="d" then="a"/>
             """
@@ -220,17 +220,19 @@ struct ImportConstraintTests {
                 <rsc_order id="4" first="m" first-action="promote" then="c"/>
                 <rsc_order id="5" first="m" first-action="demote" then="d" then-action="stop"/>
                 <rsc_order id="6" first="b" first-action="stop" then="d" then-action="start"/>
+                <rsc_order id="7" symmetrical="false"><resource_set id="s" action="stop"><resource_ref id="c"/>
+                <resource_ref id="d"/></resource_set></rsc_order>
                 """
             )
         )
-        let orders = cluster.configuration.orders?.map { "\($0.id): \($0.pair.joined(separator: " "))" }
-        #expect(orders == ["2: x:promoted b", "3: c x:promoted", "5: d x:promoted"])
+        let orders = cluster.configuration.orders?.map { "\($0.id): \($0.steps.joined(separator: ", "))" }
         #expect(
-            cluster.lost.map(\.reason) == [
-                "what is to be promoted is no promotable clone",
-                "only starts and promotions are in order here, and stops and demotions in reverse",
+            orders == [
+                "2: promote x, start b", "3: start c, promote x", "5: start d, promote x", "6: stop b, start d",
+                "7: stop c, stop d",
             ]
         )
+        #expect(cluster.lost.map(\.reason) == ["what is to be promoted is no promotable clone"])
     }
 
     @Test

@@ -8,7 +8,8 @@ struct RoleInvariantTests {
     private static let clone: ResourceName = "db"
 
     @Test(arguments: 0..<UInt64(600), 1...2)
-    func `Random plans keep the mandatory constraints on roles, and stay once carried out`(seed: UInt64, promoted: Int) {
+    func `Random plans keep the mandatory constraints on roles, and stay once carried out`(seed: UInt64, promoted: Int)
+    {
         var random = SeededGenerator(seed: seed)
         let situation = Self.randomSituation(&random).changed { $0.configuration.clones?[0].promoted = promoted }
         let problems = situation.input.configuration.validate()

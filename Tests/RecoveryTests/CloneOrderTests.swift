@@ -13,12 +13,6 @@ struct CloneOrderTests {
         return result
     }
 
-    private static func configure(_ script: inout CoreScript, _ change: (inout ClusterConfiguration) -> Void) {
-        var wanted = script.state.configuration
-        change(&wanted)
-        script.apply(.configure(expected: script.state.version, wanted))
-    }
-
     private static func given(_ script: CoreScript) -> [ResourceName] {
         script.proposed.flatMap { if case .assign(let list) = $0 { list.map(\.resource) } else { [ResourceName]() } }
     }
@@ -35,7 +29,7 @@ struct CloneOrderTests {
         script.commit()
         script.report(2, [.running("api:n2", 2), .running("web", 4)])
         script.report(3, [.running("api:n3", 3)])
-        Self.configure(&script) { $0.nodes[0].standby = true }
+        script.configure { $0.nodes[0].standby = true }
         #expect(script.orders(1).isEmpty && script.orders(2) == ["api:n2@2", "web@4"])
     }
 
@@ -58,7 +52,7 @@ struct CloneOrderTests {
         #expect(script.proposed == [.give("web", to: 2)])
         script.commit()
         script.report(2, [.running("db:n2", 2), .running("web", 5)])
-        Self.configure(&script) { $0.resources[0].enabled = false }
+        script.configure { $0.resources[0].enabled = false }
         #expect(script.orders(2).contains("web@5") == false && script.orders(1).contains("db:promoted@4"))
         script.report(2, [.running("db:n2", 2), .down("web", 5)])
         #expect(!script.orders(1).contains("db:promoted@4"))
@@ -76,7 +70,7 @@ struct CloneOrderTests {
         script.report(1, [.running("api:n1", 1)])
         script.report(2, [.running("api:n2", 2), .running("web", 4)])
         script.report(3, [.running("api:n3", 3)])
-        Self.configure(&script) { $0.resources[0].enabled = false }
+        script.configure { $0.resources[0].enabled = false }
         // Its own node knows the order.
         #expect(script.orders(2).isEmpty && script.orders(1) == ["api:n1@1"] && script.orders(3) == ["api:n3@3"])
         #expect(script.core.conditions.contains(.blocked("api:n3", .waitsForOrder("web", order: "o0"))))
@@ -97,10 +91,10 @@ struct CloneOrderTests {
         script.commit()
         script.report(2, [.running("api:n2", 2), .running("web", 4)])
         script.report(3, [.running("api:n3", 3)])
-        Self.configure(&script) { $0.nodes[0].standby = true }
+        script.configure { $0.nodes[0].standby = true }
         #expect(script.orders(1).isEmpty && script.orders(2).contains("web@4"))
         script.report(1, [.down("api:n1", 1)])
-        Self.configure(&script) { $0.nodes[2].standby = true }
+        script.configure { $0.nodes[2].standby = true }
         // Only one would be left.
         #expect(!script.orders(2).contains("web@4") && script.orders(3) == ["api:n3@3"])
     }

@@ -20,12 +20,6 @@ struct CoreOrderTests {
         return script
     }
 
-    private static func configure(_ script: inout CoreScript, _ change: (inout ClusterConfiguration) -> Void) {
-        var wanted = script.state.configuration
-        change(&wanted)
-        script.apply(.configure(expected: script.state.version, wanted))
-    }
-
     @Test
     func `What this leader has just given to a node does not run before that node has said so`() {
         var script = CoreScript(Clusters.three().with(Clusters.process("db"), Clusters.process("web")))
@@ -78,7 +72,7 @@ struct CoreOrderTests {
     func `Before the first is moved the second stops, and it starts again after the first`() {
         var script = Self.running()
         #expect(script.orders(2) == ["web@2"] && script.orders(3) == ["db@1"])
-        Self.configure(&script) { $0.nodes[2].standby = true }
+        script.configure { $0.nodes[2].standby = true }
         #expect(script.orders(2).isEmpty && script.orders(3) == ["db@1"])
         #expect(script.core.conditions.contains(.blocked("db", .waitsForOrder("web", order: "o0"))))
         script.report(2, [.down("web", 2, .stopping)])
@@ -111,10 +105,10 @@ struct CoreOrderTests {
     func `The first does not wait for a second on a node that is lost, or that is left to the operator`() {
         var script = Self.running()
         script.lost(2)
-        Self.configure(&script) { $0.nodes[2].standby = true }
+        script.configure { $0.nodes[2].standby = true }
         #expect(script.orders(3).isEmpty)
         script = Self.running()
-        Self.configure(&script) {
+        script.configure {
             $0.resources[1].managed = false
             $0.nodes[2].standby = true
         }
@@ -140,11 +134,11 @@ struct CoreOrderTests {
         script.commit()
         script.report(1, [.running("log", 3)])
         script.report(3, [.running("db", 1)])
-        Self.configure(&script) { $0.resources[1].enabled = false }
+        script.configure { $0.resources[1].enabled = false }
         #expect(script.orders(1) == ["log@3"] && script.orders(2).isEmpty)
         script.report(2, [.down("web", 2)])
         script.commit()
-        Self.configure(&script) { $0.resources[0].enabled = false }
+        script.configure { $0.resources[0].enabled = false }
         #expect(script.orders(1).isEmpty && script.orders(3) == ["db@1"])
         script.report(1, [.down("log", 3)])
         #expect(script.orders(3).isEmpty)
@@ -153,7 +147,7 @@ struct CoreOrderTests {
     @Test
     func `What is left to the operator and runs is enough for what follows it`() {
         var script = Self.running()
-        Self.configure(&script) {
+        script.configure {
             $0.resources[0].managed = false
             $0.nodes[2].standby = true
         }
@@ -163,7 +157,7 @@ struct CoreOrderTests {
     @Test
     func `What follows something disabled stops first, and the plan says why it runs nowhere`() {
         var script = Self.running()
-        Self.configure(&script) { $0.resources[0].enabled = false }
+        script.configure { $0.resources[0].enabled = false }
         #expect(script.core.plan?.decision(for: "web")?.verdict == .withoutFirst("db", order: "o0"))
         #expect(script.orders(2).isEmpty && script.orders(3) == ["db@1"])
         script.report(2, [.down("web", 2)])
@@ -174,7 +168,7 @@ struct CoreOrderTests {
     @Test
     func `An order that is not symmetrical is about starts alone`() {
         var script = Self.running(Self.plain.ordered("db", then: "web", symmetrical: false))
-        Self.configure(&script) { $0.nodes[2].standby = true }
+        script.configure { $0.nodes[2].standby = true }
         #expect(script.orders(2) == ["web@2"] && script.orders(3).isEmpty)
     }
 
@@ -190,7 +184,7 @@ struct CoreOrderTests {
         script = Self.running(optional)
         script.report(3, [.down("db", 1, .starting)])
         #expect(script.orders(2) == ["web@2"])
-        Self.configure(&script) { configuration in
+        script.configure { configuration in
             for index in [1, 2] { configuration.nodes[index].standby = true }
         }
         #expect(script.orders(2).isEmpty && script.orders(3) == ["db@1"])
@@ -198,7 +192,7 @@ struct CoreOrderTests {
         #expect(script.orders(3).isEmpty)
         // Disabled, the first keeps nobody from starting.
         script = CoreScript(optional)
-        Self.configure(&script) { $0.resources[0].enabled = false }
+        script.configure { $0.resources[0].enabled = false }
         script.settle()
         #expect(script.proposed == [.give("web", to: 2)])
     }
@@ -215,7 +209,7 @@ struct CoreOrderTests {
         #expect(script.proposed == [.give("web", to: 2)])
         script.commit()
         script.report(2, [.running("web", 2)])
-        Self.configure(&script) { configuration in
+        script.configure { configuration in
             for index in [1, 2] { configuration.nodes[index].standby = true }
         }
         #expect(script.orders(2).isEmpty && script.orders(3) == ["db@1"])

@@ -99,6 +99,11 @@ struct CoreScript {
     /// Applies changes as if they had come out of the log.
     mutating func apply(_ changes: Change...) { apply(changes) }
 
+    /// Applies a change of the configuration.
+    mutating func configure(_ change: (inout ClusterConfiguration) -> Void) {
+        apply(.configure(expected: state.version, state.configuration.changed(change)))
+    }
+
     /// Applies what was proposed last.
     mutating func commit() { apply(proposed) }
 

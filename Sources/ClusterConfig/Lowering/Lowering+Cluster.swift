@@ -213,8 +213,8 @@ extension Lowering {
         let first = reference("first", .orders, index, &fields, what)
         let then = reference("then", .orders, index, &fields, what)
         var order = OrderConstraint(id: "", first: first, then: then)
-        order.firstRole = action("first-action", index, &fields)
-        order.thenRole = action("then-action", index, &fields)
+        order.firstAction = action("first-action", index, &fields)
+        order.thenAction = action("then-action", index, &fields)
         (order.kind, order.symmetrical) = orderOptions(.orders, index, &fields)
         order.id = optionalText("id", &fields)?.text ?? order.usualID
         fields.finish(what, &diagnostics)
@@ -222,10 +222,10 @@ extension Lowering {
     }
 
     /// What an order is about at one of its ends; a start where nothing is said.
-    private mutating func action(_ key: String, _ index: Int, _ fields: inout MappingReader) -> ConstraintRole? {
-        guard let text = optionalText(key, &fields) else { return nil }
+    private mutating func action(_ key: String, _ index: Int, _ fields: inout MappingReader) -> OrderAction {
+        guard let text = optionalText(key, &fields) else { return .start }
         places.note(text.at, .orders, index, field: key)
-        return attempt(at: text.at) { () throws(WordProblem) in try OrderWords.role(action: text.text) } ?? nil
+        return attempt(at: text.at) { () throws(WordProblem) in try OrderWords.action(text.text) } ?? .start
     }
 
     /// What an order says beside its resources.

@@ -173,9 +173,9 @@ public enum ClusterYAML {
             if configuration.orders != nil || configuration.orderSets != nil { line("  order:") }
             for order in configuration.orders ?? [] {
                 line("    - first: \(scalar(order.first))")
-                if let role = order.firstRole { line("      first-action: \(OrderWords.action(role))") }
+                if order.firstAction != .start { line("      first-action: \(order.firstAction.rawValue)") }
                 line("      then: \(scalar(order.then))")
-                if let role = order.thenRole { line("      then-action: \(OrderWords.action(role))") }
+                if order.thenAction != .start { line("      then-action: \(order.thenAction.rawValue)") }
                 end(order.kind, order.symmetrical, order.id)
             }
             for order in configuration.orderSets ?? [] {

@@ -213,8 +213,9 @@ extension Facts {
             Setting(name: "first", value: order.first), Setting(name: "then", value: order.then),
             Setting(name: "kind", value: order.kind.rawValue),
         ]
-        for (name, role) in [("first-action", order.firstRole), ("then-action", order.thenRole)] where role != nil {
-            settings.append(Setting(name: name, value: OrderWords.action(role)))
+        for (name, action) in [("first-action", order.firstAction), ("then-action", order.thenAction)]
+        where action != .start {
+            settings.append(Setting(name: name, value: action.rawValue))
         }
         if !order.symmetrical { settings.append(Setting(name: "symmetrical", value: "false")) }
     }

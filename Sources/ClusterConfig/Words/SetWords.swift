@@ -28,13 +28,8 @@ public enum SetWords {
         var result: [Setting] = []
         if !set.sequential { result.append(Setting(name: "sequential", value: "false")) }
         if set.requireAll == false { result.append(Setting(name: "require-all", value: "false")) }
-        if let role = set.role {
-            result.append(
-                isOrder
-                    ? Setting(name: "action", value: OrderWords.action(role))
-                    : Setting(name: "role", value: role.rawValue)
-            )
-        }
+        if isOrder, set.action != .start { result.append(Setting(name: "action", value: set.action.rawValue)) }
+        if !isOrder, let role = set.role { result.append(Setting(name: "role", value: role.rawValue)) }
         return result
     }
 
@@ -90,7 +85,7 @@ public enum SetWords {
         case "require-all" where isOrder:
             let isWanted = try Values.boolean(name, value)
             set.requireAll = isWanted ? nil : false
-        case "action" where isOrder: set.role = try OrderWords.role(action: value)
+        case "action" where isOrder: set.action = try OrderWords.action(value)
         case "kind", "symmetrical", "score", "id":
             throw WordProblem(name, "\(name) is about all sets", remedy: "put it behind setoptions")
         default:

@@ -4,13 +4,21 @@ public struct ResourceSet: Hashable, Codable, Sendable {
     public var resources: [ResourceName]
     /// Whether they are in order among each other too.
     public var sequential = true
-    /// The role in which they follow and are followed in a colocation, or that an order is about (its action is to promote);
+    /// The role in which they follow and are followed in a colocation, or that an order is about (see `action`);
     /// nil for any.
     public var role: ConstraintRole?
     /// Pacemaker's require-all, of orders: false has what comes after the set wait for one of them alone; nil for all.
     ///
     /// They are in no order among each other then, whatever `sequential` says.
     public var requireAll: Bool?
+    /// True where an order is about the end of the role, or of the resources; nil otherwise.
+    private var ends: Bool?
+
+    /// What an order is about.
+    public var action: OrderAction {
+        get { OrderAction(role, ends: ends == true) }
+        set { (role, ends) = (newValue.role, newValue.ends ? true : nil) }
+    }
 
     /// Resources in order.
     public init(_ resources: [ResourceName]) { self.resources = resources }
@@ -50,7 +58,7 @@ public struct OrderSet: Hashable, Codable, Sendable {
     public var orders: [OrderConstraint] {
         func order(_ first: ResourceName, in set: Int, _ then: ResourceName, in next: Int) -> OrderConstraint {
             var order = OrderConstraint(id: id, first: first, then: then, kind: kind, symmetrical: symmetrical)
-            (order.firstRole, order.thenRole) = (sets[set].role, sets[next].role)
+            (order.firstAction, order.thenAction) = (sets[set].action, sets[next].action)
             return order
         }
         if kind == .serialize {
@@ -116,10 +124,16 @@ public struct ColocationSet: Hashable, Codable, Sendable {
 }
 
 extension ClusterConfiguration {
-    /// What starts before what: what operators stated of two, and what sets mean, under the id of their constraint.
+    /// What is done before what: what operators stated of two, and what sets mean, under the id of their constraint.
     public var allOrders: [OrderConstraint] {
-        guard let orderSets else { return orders ?? [] }
-        return (orders ?? []) + orderSets.prefix(ConfigurationLimits.setConstraints).flatMap(\.orders)
+        if orders == nil, orderSets == nil { return [] }
+        let ofSets = (orderSets ?? []).prefix(ConfigurationLimits.setConstraints).flatMap(\.orders)
+        return ((orders ?? []) + ofSets).map(\.normalized)
+    }
+
+    /// Those of them by which something starts only when something else runs.
+    public var mandatoryStartOrders: [OrderConstraint] {
+        allOrders.filter { $0.kind == .mandatory && $0.isAboutStarts }
     }
 
     /// What operators stated to run together or apart: of two, and what sets mean, under the id of their constraint.

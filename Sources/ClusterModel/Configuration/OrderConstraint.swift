@@ -1,4 +1,4 @@
-/// Which of two resources starts first, and stops last, wherever both run.
+/// Which of two resources starts first, and stops last, wherever both run; or which other action comes first.
 public struct OrderConstraint: Hashable, Codable, Sendable {
     /// Its unique name.
     public var id: String
@@ -15,13 +15,50 @@ public struct OrderConstraint: Hashable, Codable, Sendable {
     /// Other resources of which any will do in the place of `first`; only a set says that (`ResourceSet.requireAll`).
     public internal(set) var alternatives: [ResourceName] = []
 
-    /// Pacemaker's first-action: `promoted` has the second wait until a copy of the first is promoted; nil until it runs.
+    /// The role of `firstAction`: `promoted` has the second wait until a copy of the first is promoted; nil until it runs.
     public var firstRole: ConstraintRole?
-    /// Pacemaker's then-action: `promoted` has the second only promoted after the first, and started at any time.
+    /// The role of `thenAction`: `promoted` has the second only promoted after the first, and started at any time.
     public var thenRole: ConstraintRole?
 
+    /// True where the end of the role, or of the resource, is meant; nil otherwise.
+    private var firstEnds: Bool?
+    private var thenEnds: Bool?
+
     /// What is stored: alternatives belong to the set that they come from.
-    private enum CodingKeys: String, CodingKey { case id, first, then, kind, symmetrical, firstRole, thenRole }
+    private enum CodingKeys: String, CodingKey {
+        case id, first, then, kind, symmetrical, firstRole, thenRole, firstEnds, thenEnds
+    }
+
+    /// Pacemaker's first-action.
+    public var firstAction: OrderAction {
+        get { OrderAction(firstRole, ends: firstEnds == true) }
+        set { (firstRole, firstEnds) = (newValue.role, newValue.ends ? true : nil) }
+    }
+
+    /// Pacemaker's then-action.
+    public var thenAction: OrderAction {
+        get { OrderAction(thenRole, ends: thenEnds == true) }
+        set { (thenRole, thenEnds) = (newValue.role, newValue.ends ? true : nil) }
+    }
+
+    /// Whether both of its actions are starts or promotions; see `StepOrder` for others.
+    public var isAboutStarts: Bool { !firstAction.ends && !thenAction.ends }
+
+    /// What it says too if it is symmetrical: the reverse actions in reverse order.
+    public var reversed: OrderConstraint {
+        var result = self
+        (result.first, result.then) = (then, first)
+        (result.firstAction, result.thenAction) = (thenAction.reverse, firstAction.reverse)
+        return result
+    }
+
+    /// The same as an order of starts, where there is one that says as much: what stops first starts last.
+    public var normalized: OrderConstraint {
+        if firstAction.ends, thenAction.ends, symmetrical { return reversed }
+        var result = self
+        if kind == .serialize { (result.firstEnds, result.thenEnds) = (nil, nil) }
+        return result
+    }
 
     /// The resources of which one has to start first.
     public var firsts: [ResourceName] { [first] + alternatives }
@@ -44,12 +81,21 @@ public struct OrderConstraint: Hashable, Codable, Sendable {
     /// What has to start first, in words: `Database`, `Database or Cache`, or `Database:promoted`.
     public var firstText: String { firsts.map { UnitName.part(of: $0, firstRole) }.joined(separator: " or ") }
 
-    /// What it joins: two that join the same say the same, or contradict each other.
+    /// What it joins.
     public var pair: [ResourceName] { [UnitName.part(of: first, firstRole), UnitName.part(of: then, thenRole)] }
+
+    /// Its actions with their resources: two orders of the same say the same, or contradict each other.
+    public var steps: [String] { ["\(firstAction.rawValue) \(first)", "\(thenAction.rawValue) \(then)"] }
 
     /// The id that it gets from an operator who gives none, as pcs makes it.
     public var usualID: String {
-        let names = [(first, firstRole), (then, thenRole)].map { $0 + ($1 == nil ? "" : "-promoted") }
+        let names = [(first, firstAction), (then, thenAction)].map { name, action in
+            switch action {
+            case .start: name
+            case .promote: "\(name)-promoted"
+            case .stop, .demote: "\(name)-\(action.rawValue)"
+            }
+        }
         return "order-\(names[0])-\(names[1])-\(kind.rawValue.lowercased())"
     }
 }

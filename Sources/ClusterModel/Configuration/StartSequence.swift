@@ -8,6 +8,8 @@ public struct StartSequence: Sendable {
     public let names: [ResourceName]
     /// The mandatory and optional orders that hold, by their second resource in the same sequence.
     public let constraints: [OrderConstraint]
+    /// The orders with a stop or a demotion that hold.
+    public let steps: StepOrders
     /// The orders that close a circle.
     let circles: [Circle]
     private let ranks: [ResourceName: Int]
@@ -19,7 +21,7 @@ public struct StartSequence: Sendable {
     struct Circle {
         /// Its place in `ClusterConfiguration.allOrders`.
         var index: Int
-        /// From its second resource to its first, each starting after the one before.
+        /// From its second resource to its first, each starting after the one before; of two stops the other way round.
         var path: [ResourceName]
     }
 
@@ -53,23 +55,38 @@ public struct StartSequence: Sendable {
                 if let edge = edge(with, parts.follower, nil) { edges.append(edge) }
             }
         }
-        for (index, order) in orders.enumerated() where order.kind != .serialize {
+        for (index, order) in orders.enumerated() where order.kind != .serialize && order.isAboutStarts {
             edges += order.firsts.compactMap { edge(UnitName.part(of: $0, order.firstRole), order.pair[1], index) }
         }
         var circles: [Circle] = []
-        if Self.sorted(edges, count: resources.count) == nil {
-            edges = Self.withoutCircles(edges, count: resources.count) { edge, path in
+        func opened(_ edges: [Edge]) -> [Edge] {
+            Self.withoutCircles(edges, count: resources.count) { edge, path in
                 if let order = edge.order { circles.append(Circle(index: order, path: path.map { resources[$0] })) }
             }
         }
+        edges = opened(edges)
+        // Stops have circles of their own: two may well start in the order in which they stop.
+        let stops = orders.enumerated().filter { $1.firstAction.ends && $1.thenAction.ends }
+            .compactMap { edge($1.pair[1], $1.pair[0], $0) }
+        if !stops.isEmpty { _ = opened(edges.filter { $0.order.map { orders[$0].symmetrical } ?? true } + stops) }
+        let circular = Set(circles.map(\.index))
+        steps = StepOrders(
+            orders.enumerated().filter { !$1.isAboutStarts && !circular.contains($0) }.map(\.element),
+            configuration
+        )
         self.circles = circles
         let order = Self.sorted(edges, count: resources.count) ?? Array(resources.indices)
         let sequence = order.map { resources[$0] }
         names = Self.units(sequence, hasRoles: resources.count > configuration.resources.count, configuration)
         ranks = Dictionary(names.enumerated().map { ($1, $0) }, uniquingKeysWith: { first, _ in first })
-        let held = Set(edges.compactMap(\.order)).subtracting(circles.map(\.index)).sorted()
+        let held = Set(edges.compactMap(\.order)).subtracting(circular).sorted()
         let holding = Dictionary(grouping: held.map { orders[$0] }, by: \.then)
         constraints = sequence.flatMap { holding[$0] ?? [] }
+        addUnitOrders(orderedClones, configuration)
+        addSerialized(orders.filter { positions[$0.first] != nil && positions[$0.then] != nil }, configuration)
+    }
+
+    private mutating func addUnitOrders(_ orderedClones: [ResourceClone], _ configuration: ClusterConfiguration) {
         let turns = orderedClones.flatMap { clone in
             let members = configuration.copiedResources(of: clone)
             return UnitOrder.turns(of: clone, members.map { configuration.orderedUnits(of: $0) })
@@ -78,8 +95,10 @@ public struct StartSequence: Sendable {
             for first in order.firsts { after[first, default: []].append(order) }
             before[order.then, default: []].append(order)
         }
+    }
+
+    private mutating func addSerialized(_ orders: [OrderConstraint], _ configuration: ClusterConfiguration) {
         for order in orders where order.kind == .serialize && order.first != order.then {
-            guard positions[order.first] != nil, positions[order.then] != nil else { continue }
             let others = configuration.orderedUnits(of: order.then, as: order.thenRole)
             for unit in configuration.firsts(of: order) {
                 apart[unit, default: []] += others
@@ -132,12 +151,13 @@ public struct StartSequence: Sendable {
 
     /// The edges that close no circle with those before them.
     ///
-    /// Slow with many of them, and only needed for a configuration that is refused.
+    /// Slow where there is one among many, which only a configuration has that is refused.
     private static func withoutCircles(
         _ edges: [Edge],
         count: Int,
         _ closes: (Edge, [Int]) -> Void
     ) -> [Edge] {
+        if sorted(edges, count: count) != nil { return edges }
         var followers = Array(repeating: [Int](), count: count)
         return edges.filter { edge in
             if let path = path(from: edge.then, to: edge.first, followers) {

@@ -62,15 +62,15 @@ public enum ConfigurationEdit: Hashable, Codable, Sendable {
         influence: Bool? = nil,
         role: ConstraintRole? = nil
     )
-    /// States which of two resources starts, or is promoted, first.
+    /// States which of two resources is acted on first.
     case addOrder(
         first: ResourceName,
         then: ResourceName,
         OrderKind,
         symmetrical: Bool,
         id: String?,
-        firstRole: ConstraintRole? = nil,
-        thenRole: ConstraintRole? = nil
+        firstAction: OrderAction = .start,
+        thenAction: OrderAction = .start
     )
     /// States how much a resource wants the nodes whose attributes match a rule; one without an id gets one.
     case addLocationRule(LocationRule)

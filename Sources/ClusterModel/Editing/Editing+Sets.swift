@@ -31,7 +31,9 @@ extension ClusterConfiguration {
     private func named(_ sets: [ResourceSet]) throws(EditError) -> [ResourceSet] {
         var result = sets
         for index in sets.indices {
-            result[index].resources = sets[index].resources.flatMap(members)
+            result[index].resources = sets[index].resources.flatMap { name in
+                sets[index].action.ends ? members(of: name).reversed() : members(of: name)
+            }
             for name in result[index].resources { _ = try position(of: name, in: resources) }
         }
         return result

@@ -54,8 +54,8 @@ extension ClusterConfiguration {
             try addLocation(resource, node, score, id, discovery)
         case .addLocationRule(let rule): try addLocationRule(rule)
         case .addColocation: if let constraint = ColocationConstraint(edit) { try add(constraint) }
-        case .addOrder(let first, let then, let kind, let symmetrical, let id, let firstRole, let thenRole):
-            try addOrder((first, firstRole), (then, thenRole), kind, symmetrical: symmetrical, id)
+        case .addOrder(let first, let then, let kind, let symmetrical, let id, let firstAction, let thenAction):
+            try addOrder((first, firstAction), (then, thenAction), kind, symmetrical: symmetrical, id)
         case .addOrderSet(let constraint): try addOrderSet(constraint)
         case .addColocationSet(let constraint): try addColocationSet(constraint)
         case .deleteConstraint(let id): try deleteConstraint(id)

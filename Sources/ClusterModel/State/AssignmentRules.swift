@@ -16,7 +16,7 @@ struct AssignmentRules {
             }
         }
         let resources = Set(units.map { Self.resource(of: $0) })
-        for order in configuration.allOrders where order.kind == .mandatory {
+        for order in configuration.mandatoryStartOrders {
             let then = Self.resource(of: order.then)
             if resources.contains(then) { orders[then, default: []].append(order) }
         }

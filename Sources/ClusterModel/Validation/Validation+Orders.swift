@@ -11,7 +11,7 @@ extension ClusterConfiguration {
             where role == .promoted && clone(of: name)?.promoted == nil {
                 findings.add(place.at(field), "\(name) is never promoted", remedy: "haven resource promotable \(name)")
             }
-            if !pairs.insert(order.pair).inserted {
+            if !pairs.insert(order.normalized.steps).inserted {
                 findings.add(place, "another one joins \(order.first) and \(order.then)", remedy: "delete one")
             }
             if order.kind == .serialize, !order.symmetrical {
@@ -21,7 +21,10 @@ extension ClusterConfiguration {
         }
         for circle in StartSequence(self)?.circles ?? [] {
             let order = allOrders[circle.index]
-            let path = (circle.path + [order.then]).joined(separator: " before ")
+            let path =
+                order.isAboutStarts
+                ? (circle.path + [order.then]).joined(separator: " before ")
+                : (circle.path.reversed() + [order.then]).joined(separator: " stops before ")
             findings.add(
                 placeOfOrder(circle.index),
                 "it closes a circle: \(path)",

@@ -39,6 +39,10 @@ extension ClusterConfiguration {
             let text = "with kind=\(constraint.kind.rawValue) nothing needs any of them to run"
             findings.add(place, text, remedy: "leave require-all out, or kind")
         }
+        if constraint.sets.contains(where: \.action.ends) {
+            let remedy = "leave require-all out, or say it of the starts"
+            findings.add(place, "one of several is enough for starts and promotions alone", remedy: remedy)
+        }
         if last == constraint.sets.count - 1 {
             let remedy = "say sequential=false if they are in no order"
             findings.add(place, "nothing comes after the last set, so require-all says nothing there", remedy: remedy)

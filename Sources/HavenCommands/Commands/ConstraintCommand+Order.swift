@@ -14,12 +14,16 @@ extension ConstraintCommand {
         /// `constraint order [ACTION] RESOURCE then [ACTION] RESOURCE`, as in pcs.
         struct Add: AgentCommand {
             static let configuration = CommandConfiguration(
-                abstract: "[promote] RESOURCE then [promote] RESOURCE [kind=KIND] [symmetrical=false] [id=ID].",
+                abstract: "[ACTION] RESOURCE then [ACTION] RESOURCE [kind=KIND] [symmetrical=false] [id=ID].",
                 discussion: """
                     haven constraint order Database then Scheduler
                     haven constraint order start VirtualIP then start Scheduler kind=Optional
                     haven constraint order promote Redis then start Scheduler
                     haven constraint order stop Scheduler then demote Redis     (the same)
+                    haven constraint order stop Backup then start Reports
+
+                    Actions: start (the default), stop, promote, demote. An order of a stop and a start says only when
+                    they are done, not that the two never run together.
 
                     Mandatory: the second runs only while the first does, on whatever nodes they are.
                     Optional: the first comes first when both start at the same time, and stops last when both stop.
@@ -51,15 +55,15 @@ extension ConstraintCommand {
                 }
                 let sides = bare.split(separator: "then", omittingEmptySubsequences: false).map(Array.init)
                 guard sides.count == 2 else { throw Self.usage }
-                let (first, then) = try Self.order(sides[0], sides[1], isSymmetrical)
+                let (first, then) = (try Self.side(sides[0]), try Self.side(sides[1]))
                 let edit = ConfigurationEdit.addOrder(
                     first: first.resource,
                     then: then.resource,
                     kind,
                     symmetrical: isSymmetrical,
                     id: id,
-                    firstRole: first.role,
-                    thenRole: then.role
+                    firstAction: first.action,
+                    thenAction: then.action
                 )
                 try session.edit(edit)
             }
@@ -69,28 +73,14 @@ extension ConstraintCommand {
                 "give RESOURCE then RESOURCE, such as Database then Scheduler"
             )
 
-            /// Both sides; two that stop in an order start in the reverse one.
-            private static func order(
-                _ first: [String],
-                _ then: [String],
-                _ isSymmetrical: Bool
-            ) throws(CommandFailure) -> (first: Side, then: Side) {
-                if isSymmetrical, first.count == 2, then.count == 2, let before = OrderWords.reverse(ofStop: then[0]),
-                    let after = OrderWords.reverse(ofStop: first[0])
-                {
-                    return (try side([before, then[1]]), try side([after, first[1]]))
-                }
-                return (try side(first), try side(then))
-            }
-
-            private typealias Side = (resource: ResourceName, role: ConstraintRole?)
+            private typealias Side = (resource: ResourceName, action: OrderAction)
 
             /// One side of an order: a resource, with its action before it as pcs has it.
             private static func side(_ words: [String]) throws(CommandFailure) -> Side {
                 guard let name = words.last, words.count <= 2 else { throw usage }
-                if words.count == 1 { return (name, nil) }
+                if words.count == 1 { return (name, .start) }
                 do throws(WordProblem) {
-                    return (name, try OrderWords.role(action: words[0]))
+                    return (name, try OrderWords.action(words[0]))
                 } catch {
                     throw CommandFailure(.usage, error.description)
                 }

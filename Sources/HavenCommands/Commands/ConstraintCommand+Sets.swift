@@ -15,7 +15,7 @@ extension ConstraintCommand.Order {
 
                 Each resource starts after the one before it, and a set after all of the one before it. With sequential=false \
                 the resources of a set do not wait for each other; with require-all=false neither, and what comes after them \
-                waits for one of them alone. With action=promote a set is about promotions of its clones.
+                waits for one of them alone. With action=promote, stop or demote a set is about that, not starts.
                 """
         )
 

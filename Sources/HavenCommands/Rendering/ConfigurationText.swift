@@ -97,8 +97,8 @@ enum ConfigurationText {
 
     /// An order without its name.
     static func text(_ order: OrderConstraint) -> String {
-        let first = "\(OrderWords.action(order.firstRole)) \(order.firsts.joined(separator: " or "))"
-        let then = "\(OrderWords.action(order.thenRole)) \(order.then)"
+        let first = "\(order.firstAction.rawValue) \(order.firsts.joined(separator: " or "))"
+        let then = "\(order.thenAction.rawValue) \(order.then)"
         return "\(first) then \(then) \(options(order.kind, order.symmetrical))"
     }
 

@@ -5,8 +5,10 @@ struct ListedOrder: Encodable {
     var id: String
     var first: ResourceName?
     var firstRole: ConstraintRole?
+    var firstAction: OrderAction?
     var then: ResourceName?
     var thenRole: ConstraintRole?
+    var thenAction: OrderAction?
     var sets: [ResourceSet]?
     var kind: OrderKind
     var symmetrical: Bool
@@ -17,8 +19,10 @@ struct ListedOrder: Encodable {
                 id: order.id,
                 first: order.first,
                 firstRole: order.firstRole,
+                firstAction: order.firstAction,
                 then: order.then,
                 thenRole: order.thenRole,
+                thenAction: order.thenAction,
                 kind: order.kind,
                 symmetrical: order.symmetrical
             )

@@ -73,13 +73,13 @@ extension CIBImport {
             set.isSequential = part.attributes["sequential"].map(Options.isTrue) ?? true
             set.requiresAll = part.attributes["require-all"].map(Options.isTrue) ?? true
             ids += members
-            let isPromotion = element.name == "rsc_order" && part.attributes["action"] == "promote"
-            if isPromotion { set.action = .promote }
+            let action = element.name == "rsc_order" ? part.attributes["action"].flatMap(OrderAction.init) : nil
+            set.action = action ?? .start
             let role = element.name == "rsc_colocation" ? part.attributes["role"] : nil
             set.role = role.flatMap { ResourceRole(pacemaker: $0) }
             sets.append(set)
             guard role == nil ? Self.isPlain(part.attributes["role"]) : set.role != nil,
-                isPromotion || Self.isPlain(part.attributes["action"])
+                action != nil || Self.isPlain(part.attributes["action"])
             else {
                 findings.missing(part.line, label, Self.onlyStarted)
                 return nil

@@ -24,17 +24,6 @@ struct StartOrder {
     }
 }
 
-extension SchedulerOrder.Action {
-    /// What undoes a stop or a demotion; nil for others.
-    fileprivate var reverse: Self? {
-        switch self {
-        case .stop: .start
-        case .demote: .promote
-        case .start, .promote: nil
-        }
-    }
-}
-
 extension CIBImport {
     /// Reads an order; what colocations and groups imply is not said again.
     mutating func readOrder(_ element: XMLElement, _ implied: inout StartOrder) {
@@ -54,8 +43,7 @@ extension CIBImport {
                 return
             }
             guard let pair = Self.pair(attributes) else {
-                let reason = "only starts and promotions are in order here, and stops and demotions in reverse"
-                return findings.missing(element.line, label, reason)
+                return findings.missing(element.line, label, "its action is none of start, stop, promote and demote")
             }
             (subjects, pairs) = (named, [pair])
         } else {
@@ -75,10 +63,10 @@ extension CIBImport {
             (pair.minimum == nil ? pair.first.map { [$0] } : [pair.first]).map { (firsts: $0, pair: pair) }
         }
         for (number, step) in steps.enumerated() {
-            let firsts = step.firsts.map { subjects[$0].last }
-            (order.first, order.then) = (firsts[0], subjects[step.pair.then].first)
-            order.firstRole = step.pair.firstAction == .promote ? .promoted : nil
-            order.thenRole = step.pair.thenAction == .promote ? .promoted : nil
+            let firsts = step.firsts.map { step.pair.firstAction.ends ? subjects[$0].first : subjects[$0].last }
+            let then = subjects[step.pair.then]
+            (order.first, order.then) = (firsts[0], step.pair.thenAction.ends ? then.last : then.first)
+            (order.firstAction, order.thenAction) = (step.pair.firstAction, step.pair.thenAction)
             guard isPromotable(firsts, order.firstRole), isPromotable([order.then], order.thenRole) else {
                 return findings.missing(element.line, label, "what is to be promoted is no promotable clone")
             }
@@ -88,35 +76,44 @@ extension CIBImport {
                 addChoice(of: firsts, order, element)
                 continue
             }
-            if implied.isStarted(order.pair[1], after: order.pair[0]) || order.first == order.then { continue }
-            let isReversed = implied.isStarted(order.pair[0], after: order.pair[1])
-            if isReversed, kind == .serialize { continue }
-            isImplied = false
-            if isReversed { tellOfReverse(order, element) } else { add(order, element) }
+            if !carryOver(order.normalized, element, &implied) { isImplied = false }
         }
         guard isImplied else { return }
         let stops = isOneWay ? "; they also stop in reverse order" : ""
         findings.note(element.line, label, "it is so because they must run together\(stops)")
     }
 
+    /// Adds an order of two, or tells why not.
+    ///
+    /// - Returns: Whether colocations and groups say it already.
+    private mutating func carryOver(
+        _ order: OrderConstraint,
+        _ element: XMLElement,
+        _ implied: inout StartOrder
+    ) -> Bool {
+        if order.first == order.then { return true }
+        if order.isAboutStarts, implied.isStarted(order.pair[1], after: order.pair[0]) { return true }
+        if order.firstAction.ends, order.thenAction.ends, implied.isStarted(order.pair[1], after: order.pair[0]) {
+            tellOfReverse(order.reversed, element)
+            return false
+        }
+        let isReversed = order.isAboutStarts && implied.isStarted(order.pair[0], after: order.pair[1])
+        if isReversed, order.kind == .serialize { return true }
+        if isReversed { tellOfReverse(order, element) } else { add(order, element) }
+        return false
+    }
+
     private func isPromotable(_ resources: [ResourceName], _ role: ConstraintRole?) -> Bool {
         role == nil || resources.allSatisfy { draft.configuration.clone(of: $0)?.promoted != nil }
     }
 
-    /// The first resource named and the second one, in the order of their starts; nil for what has none here.
+    /// The first resource named and the second one; nil where an action is unknown.
     private static func pair(_ attributes: [String: String]) -> SchedulerOrder? {
         let word = attributes["first-action"] ?? "start"
-        let actions = (
-            SchedulerOrder.Action(rawValue: word), SchedulerOrder.Action(rawValue: attributes["then-action"] ?? word)
-        )
-        guard let first = actions.0, let then = actions.1 else { return nil }
-        switch (first.reverse, then.reverse) {
-        case (nil, nil): return SchedulerOrder(first: [0], first, then: 1, then)
-        // What stops first starts last.
-        case (let after?, let before?) where attributes["symmetrical"].map(Options.isTrue) ?? true:
-            return SchedulerOrder(first: [1], before, then: 0, after)
-        default: return nil
-        }
+        guard let first = OrderAction(rawValue: word),
+            let then = OrderAction(rawValue: attributes["then-action"] ?? word)
+        else { return nil }
+        return SchedulerOrder(first: [0], first, then: 1, then)
     }
 
     /// Pacemaker's kind, which older clusters say by a score; nil for an unknown one.
@@ -139,6 +136,9 @@ extension CIBImport {
             let reason = "with kind=\(order.kind.rawValue) nothing needs any of them to run"
             return findings.missing(element.line, label, reason, "leave require-all out, or kind")
         }
+        guard order.isAboutStarts else {
+            return findings.missing(element.line, label, "one of several is enough for starts and promotions alone")
+        }
         let known = draft.configuration.orderSets ?? []
         guard known.count < ConfigurationLimits.setConstraints else {
             let reason = "a cluster has at most \(ConfigurationLimits.setConstraints) constraints of sets"
@@ -147,7 +147,7 @@ extension CIBImport {
         guard hasRoom(for: element) else { return }
         var set = OrderSet(id: order.id, sets: [ResourceSet(firsts), ResourceSet([order.then])])
         set.sets[0].requireAll = false
-        (set.sets[0].role, set.sets[1].role) = (order.firstRole, order.thenRole)
+        (set.sets[0].action, set.sets[1].action) = (order.firstAction, order.thenAction)
         set.symmetrical = order.symmetrical
         draft.configuration.orderSets = known + [set]
         draft.note(.orderSets, element.line)
@@ -155,7 +155,7 @@ extension CIBImport {
 
     private mutating func add(_ order: OrderConstraint, _ element: XMLElement) {
         let label = Self.label(element)
-        if let index = orderPlaces[order.pair], let known = draft.configuration.orders?[index] {
+        if let index = orderPlaces[order.steps], let known = draft.configuration.orders?[index] {
             let reason = "it joins the same as the constraint on line \(draft.line(.orders, index))"
             if order.kind == known.kind || known.kind == .mandatory {
                 return findings.note(element.line, label, "\(reason), which says as much")
@@ -169,7 +169,7 @@ extension CIBImport {
         }
         guard hasRoom(for: element) else { return }
         if draft.configuration.orders == nil { draft.configuration.orders = [] }
-        orderPlaces[order.pair] = draft.configuration.orders?.count
+        orderPlaces[order.steps] = draft.configuration.orders?.count
         draft.configuration.orders?.append(order)
         draft.note(.orders, element.line)
     }

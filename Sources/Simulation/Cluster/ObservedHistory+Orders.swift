@@ -24,8 +24,8 @@ extension ObservedHistory {
     /// As far as the orders of a leader in office go: that may have ended by itself, or with its machine, and nobody knows
     /// it yet.
     mutating func startsAfterOthers(_ resource: ResourceName, on host: SimulatedHost, at time: TrueTime) {
-        for order in state.configuration.allOrders
-        where order.kind == .mandatory && state.configuration.seconds(of: order, on: host.id).contains(resource) {
+        for order in state.configuration.mandatoryStartOrders
+        where state.configuration.seconds(of: order, on: host.id).contains(resource) {
             let last = state.configuration.firsts(of: order, on: host.id).compactMap { lastRan[$0] }.max()
             if let last, time - last <= Self.slowestNews { continue }
             fail("S6: \(resource) starts on \(host.id), and \(order.first) runs nowhere")

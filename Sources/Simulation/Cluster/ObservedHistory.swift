@@ -213,7 +213,7 @@ struct ObservedHistory: Sendable {
 
     /// S6: what must start after something on another node is given to its node later than that, for that has to run first.
     private mutating func checkOrders(of assignments: [NewAssignment], after newestEpoch: Epoch) {
-        for order in state.configuration.allOrders where order.kind == .mandatory {
+        for order in state.configuration.mandatoryStartOrders {
             for new in assignments where state.configuration.seconds(of: order, on: new.node).contains(new.resource) {
                 let firsts = state.configuration.firsts(of: order, on: new.node).compactMap { state.assignments[$0] }
                 guard let then = state.assignments[new.resource], then.epoch > newestEpoch, !firsts.isEmpty,
