@@ -55,7 +55,12 @@ enum ProxyLimits {
     /// Full reads in a row before a TCP stream is spliced.
     static let fullReadsBeforeSplice: UInt8 = 4
     /// The least rest of a body that is worth a pipe.
-    static let spliceBytes: Int64 = 32_768
+    static let spliceBytes: Int64 = 12_288
+    /// The first read of a response whose body is expected to be spliced: most heads fit.
+    static let splicedHeadBytes = 1024
+    /// Bytes in such bodies, one after the other, from which on another is expected: a wrong guess costs a segment more, which
+    /// is about what splicing so many saves.
+    static let bytesBeforeSplicing: Int64 = 131_072
     /// What is asked of the kernel for a pipe: the best of 64 KiB to 1 MiB, measured, and a user's limit of 64 MiB for
     /// all pipes goes further.
     static let pipeBytes = 1 << 18

@@ -75,7 +75,7 @@ extension Loop {
             let more = haven_recv(source.pointee.fd, target + count, want - count, 0)
             if more == 0 {
                 source.pointee.flags.insert(.ended)
-                return send(sink, target, count, isLast: true)
+                return send(sink, target, count, isCorked: true)
             }
             if more < 0, more != -Int(EAGAIN), more != -Int(EINTR) {
                 // The kernel tells an error only once.
@@ -158,9 +158,9 @@ extension Loop {
         _ sink: SlotPointer,
         _ bytes: UnsafeMutablePointer<UInt8>,
         _ count: Int,
-        isLast: Bool = false
+        isCorked: Bool = false
     ) -> PumpResult {
-        var sent = transmit(sink, bytes, count, isLast: isLast)
+        var sent = transmit(sink, bytes, count, isCorked: isCorked)
         if sent == count { return .done }
         if sent < 0 {
             guard sent == -Int(EAGAIN) || sent == -Int(EINTR) else { return .sinkFailed }
@@ -194,7 +194,7 @@ extension Loop {
 
     // MARK: Splicing
 
-    private mutating func wantsSplice(_ source: SlotPointer) -> Bool {
+    func wantsSplice(_ source: SlotPointer) -> Bool {
         // What is encrypted on either side has to be looked at.
         if source.pointee.tls != nil || source.pointee.peer?.pointee.tls != nil { return false }
         return switch source.pointee.framing {
@@ -204,6 +204,17 @@ extension Loop {
                 >= (source.pointee.flags.contains(.bulk) ? 1 : ProxyLimits.fullReadsBeforeSplice)
         case .none, .chunked: false
         }
+    }
+
+    /// Takes what has come of a long body into a pipe before its head is sent.
+    ///
+    /// - Returns: Whether anything is in the pipe. An end or a failure of the source is left for `pump` to find.
+    mutating func spliceAhead(_ source: SlotPointer) -> Bool {
+        guard source.pointee.framing == .length, source.pointee.flags.contains(.readable), wantsSplice(source),
+            takePipe(source)
+        else { return false }
+        _ = fillPipe(source)
+        return source.pointee.pipeCount > 0
     }
 
     /// Moves bytes from the source into its pipe without copying them.

@@ -36,9 +36,7 @@ extension Loop {
         while server.pointee.flags.contains(.readable) {
             let held = Int(server.pointee.input.end)
             let target = server.pointee.input.base ?? (scratch + ProxyLimits.headRoom)
-            // After a long body another is likely, of which as little as can be is copied.
-            let first = server.pointee.flags.contains(.bulk) ? ProxyLimits.headReadBytes : ProxyLimits.readBytes
-            let want = held > 0 ? headRead(client) - held : first
+            let want = held > 0 ? headRead(client) - held : server.pointee.forecast.firstRead
             let count = receive(server, target + held, want)
             if count == -Int(EAGAIN) {
                 server.pointee.flags.remove(.readable)
@@ -137,7 +135,8 @@ extension Loop {
         if retryForStatus(client, server) { return }
         server.pointee.framing = responseHead.framing
         server.pointee.bodyLeft = max(0, responseHead.contentLength)
-        if server.pointee.bodyLeft < ProxyLimits.spliceBytes { server.pointee.flags.remove(.bulk) }
+        server.pointee.flags.remove(.bulk)
+        server.pointee.forecast.note(wantsSplice(server) ? server.pointee.bodyLeft : 0)
         server.pointee.chunks = ChunkScanner()
         let isUnreadable = server.pointee.framing == .chunked && client.pointee.flags.contains(.oldVersion)
         guard !isUnreadable, let body = account(server, base + end, count - end) else {
@@ -163,9 +162,9 @@ extension Loop {
         server.pointee.phase = .body
         let isWhole =
             server.pointee.framing == .none || (server.pointee.framing == .length && server.pointee.bodyLeft == 0)
-        // The connection ends with it: both leave in one piece.
-        let isLast = isWhole && !client.pointee.flags.contains(.keepAlive)
-        let sent = sendResponse(client, server, base + end, body, headBytes: length, isLast: isLast)
+        // The end of the connection, or more of the body, leaves in one piece with it.
+        let isCorked = isWhole ? !client.pointee.flags.contains(.keepAlive) : spliceAhead(server)
+        let sent = sendResponse(client, server, base + end, body, headBytes: length, isCorked: isCorked)
         if server.pointee.input.base != nil { blocks.release(&server.pointee.input) }
         if case .sinkFailed = sent { return closeClient(client) }
         if isWhole { return finishResponse(client, server) }
@@ -179,17 +178,17 @@ extension Loop {
         _ body: UnsafeMutablePointer<UInt8>,
         _ count: Int,
         headBytes: Int,
-        isLast: Bool = false
+        isCorked: Bool = false
     ) -> PumpResult {
         // An interim response that is still on its way out goes first.
         if !client.pointee.output.isEmpty { return append(client, body, count, headBytes: headBytes) }
         if body - scratch >= headBytes, body - scratch <= ProxyLimits.headRoom + ProxyLimits.readBytes {
             let start = body - headBytes
             start.update(from: out, count: headBytes)
-            return send(client, start, headBytes + count, isLast: isLast)
+            return send(client, start, headBytes + count, isCorked: isCorked)
         }
         (out + headBytes).update(from: body, count: count)
-        return send(client, out, headBytes + count, isLast: isLast)
+        return send(client, out, headBytes + count, isCorked: isCorked)
     }
 
     /// Puts a response behind output that waits already; rare.

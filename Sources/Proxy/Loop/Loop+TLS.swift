@@ -19,19 +19,19 @@ extension Loop {
     ///   - slot: Whose socket.
     ///   - bytes: What to write.
     ///   - count: How many bytes.
-    ///   - isLast: Whether the end of the connection, or of its sending side, follows at once: the kernel keeps an
-    ///     unfinished segment back for it.
+    ///   - isCorked: Whether more bytes, or the end of the sending side, follow at once: the kernel keeps an
+    ///     unfinished segment back for them.
     /// - Returns: How many were taken.
     @inline(__always)
     mutating func transmit(
         _ slot: SlotPointer,
         _ bytes: UnsafeMutablePointer<UInt8>,
         _ count: Int,
-        isLast: Bool = false
+        isCorked: Bool = false
     ) -> Int {
-        let flags = isLast ? Int32(MSG_MORE) : 0
+        let flags = isCorked ? Int32(MSG_MORE) : 0
         guard let session = slot.pointee.tls else { return haven_send(slot.pointee.fd, bytes, count, flags) }
-        if isLast { slot.pointee.wire.state |= HAVEN_WIRE_MORE }
+        if isCorked { slot.pointee.wire.state |= HAVEN_WIRE_MORE }
         defer { slot.pointee.wire.state &= ~HAVEN_WIRE_MORE }
         return transmit(session, bytes, count)
     }

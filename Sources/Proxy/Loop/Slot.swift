@@ -143,6 +143,7 @@ struct Slot {
     // Bulk: the pipe that carries what is read from this socket.
     var pipe = Pipe()
     var pipeCount: Int64 = 0
+    var forecast = BodyForecast()
     var fullReads: UInt8 = 0
 
     /// Server: when its connection was begun.
