@@ -170,6 +170,8 @@ struct TrialTests {
             50_000_544,
             // Without stickiness a resource was moved for balance, and what started anew after it undid that, for ever.
             50_024_261,
+            // A node that was added right behind the entry that raised the level was taken for one that had been there.
+            60_008_074,
             // Two copies were to be promoted where one node runs resources.
             3_120_061,
             // Two of four voters lost their disks, and what operators may do about that was looked up for another set.

@@ -69,18 +69,7 @@ struct ClusterObserver: Sendable {
 
     /// See ``ObservedHistory``.
     mutating func applied(on index: Int, _ hosts: [SimulatedHost], _ table: ValueTable, unwritten: [NodeEffect]) {
-        let history = hosts[index].history
-        let level = histories[history].state.protocolLevel
-        histories[history].applied(on: index, hosts, table, unwritten: unwritten)
-        if histories[history].state.protocolLevel > level { checkRaised(histories[history].state, hosts) }
-    }
-
-    /// S9: what every node has to read by now every machine could read once.
-    private mutating func checkRaised(_ state: ClusterState, _ hosts: [SimulatedHost]) {
-        let level = state.protocolLevel
-        for host in hosts where state.configuration.node(host.id) != nil && host.newestLevel < level {
-            fail("S9: the cluster is raised to level \(level), which \(host.id) never spoke")
-        }
+        histories[hosts[index].history].applied(on: index, hosts, table, unwritten: unwritten)
     }
 
     mutating func wroteVote(_ host: SimulatedHost, before: (term: Term, votedFor: NodeID?)) {

@@ -161,12 +161,13 @@ struct ObservedHistory: Sendable {
     private mutating func decide(_ entry: LogEntry, _ hosts: [SimulatedHost], _ table: ValueTable) {
         entries.append(entry)
         if case .command(let bytes) = entry.payload, let command = table.command(bytes) {
-            let newestEpoch = state.lastEpoch
+            let (newestEpoch, level) = (state.lastEpoch, state.protocolLevel)
             _ = state.apply(command)
             switch command.change {
             case .assign(let assignments):
                 checkColocations(of: assignments, after: newestEpoch)
                 checkOrders(of: assignments, after: newestEpoch)
+            case .raiseLevel where state.protocolLevel > level: checkRaised(hosts)
             case .fenceOrdered: hasOrderedFences = true
             case .fenceEnded(let node, let incarnation, nil, _), .fenceConfirmed(let node, let incarnation):
                 checkFenced(node, incarnation, hosts)
@@ -221,6 +222,14 @@ struct ObservedHistory: Sendable {
                 else { continue }
                 fail("S6: \(new.resource) is given to \(then.node) together with \(order.first) to \(firsts[0].node)")
             }
+        }
+    }
+
+    /// S9: what every node has to read by now every machine could read once; one that is added later is refused if it cannot.
+    private mutating func checkRaised(_ hosts: [SimulatedHost]) {
+        let level = state.protocolLevel
+        for host in hosts where state.configuration.node(host.id) != nil && host.newestLevel < level {
+            fail("S9: the cluster is raised to level \(level), which \(host.id) never spoke")
         }
     }
 
