@@ -8,8 +8,9 @@ import LinuxIO
 /// that requests per second say little about the proxy. The systems take turns, and medians over the turns count.
 struct LoadBalancerBenchmark {
     private var workloads = Workload.all
-    private var runs = 3
-    private var seconds = 2
+    /// Many short turns: a shared machine changes its speed by half within seconds.
+    private var runs = 15
+    private var seconds = 1
     private var proxy = Programs.beside("haven-proxy")
 
     /// Latencies at the far end vary more than sums of time.

@@ -2,18 +2,22 @@ import CLinux
 import FoundationEssentials
 import LinuxIO
 
+extension [Double] {
+    /// 0 of nothing.
+    fileprivate var median: Double {
+        guard !isEmpty else { return 0 }
+        let sorted = sorted()
+        return (sorted[(count - 1) / 2] + sorted[count / 2]) / 2
+    }
+}
+
 /// The medians of one system in one workload.
 struct Row {
     var workload: Workload
     var system: System
     var samples: [Sample]
 
-    func median(_ value: (Sample) -> Double) -> Double {
-        let sorted = samples.map(value).sorted()
-        guard !sorted.isEmpty else { return 0 }
-        let middle = sorted.count / 2
-        return sorted.count.isMultiple(of: 2) ? (sorted[middle - 1] + sorted[middle]) / 2 : sorted[middle]
-    }
+    func median(_ value: (Sample) -> Double) -> Double { samples.map(value).median }
 
     /// What the workload is about: CPU time, a late answer, or memory for each connection.
     func figure(of sample: Sample) -> Double {
@@ -63,11 +67,13 @@ struct Report {
         }
     }
 
-    /// Against HAProxy's figure of the same workload.
-    private func ratio(_ row: Row) -> Double {
-        guard let rival = rival(of: row), rival.figure > 0 else { return 0 }
-        return row.figure / rival.figure
+    /// Each turn against HAProxy's of the same round: turns that came one after the other had the same neighbours.
+    private func ratios(_ row: Row) -> [Double] {
+        zip(row.samples, rival(of: row)?.samples ?? []).filter { row.figure(of: $1) > 0 }
+            .map { row.figure(of: $0) / row.figure(of: $1) }
     }
+
+    private func ratio(_ row: Row) -> Double { ratios(row).median }
 
     /// How haven-proxy did where something was promised.
     private func score(_ row: Row) -> Score? {
@@ -81,10 +87,7 @@ struct Report {
         guard let rival = rival(of: row), rival.figure > 0 else {
             return Score(goal: goal, figure: .infinity, noise: 0, decimals: 2)
         }
-        // Turns that came one after the other had the same neighbours.
-        let pairs = zip(row.samples, rival.samples).filter { row.figure(of: $1) > 0 }
-        let noise = Judgement.noise(pairs.map { row.figure(of: $0) / row.figure(of: $1) })
-        return Score(goal: goal, figure: ratio(row), noise: noise, decimals: 2)
+        return Score(goal: goal, figure: ratio(row), noise: Judgement.noise(ratios(row)), decimals: 2)
     }
 
     /// What was missed, for the end; nil where nothing was.
