@@ -110,7 +110,7 @@ extension IntegrationTests {
             try followRule(cluster, node, other)
             try cluster.lab.power(.off, node)
             try cluster.waitUntil("it is lost", on: other) { $0.state(of: node) == .lost }
-            try cluster.haven(other, "stonith", "confirm", node, "--yes")
+            try cluster.confirmOff(node, on: other)
             let left = try attributes()
             #expect(left.contains("data-status=LATEST") && !left.contains("master-db") && !left.contains("pings"))
         }

@@ -95,7 +95,7 @@ extension IntegrationTests {
                 view.state(of: other) == .lost && view.quorum.isQuorate
                     && rest.allSatisfy { view.state(of: $0) == .online }
             }
-            try cluster.haven("ctl3", "stonith", "confirm", other, "--yes")
+            try cluster.confirmOff(other, on: "ctl3")
             #expect(cluster.status("ctl3")?.fence(of: other)?.outcome == .verified)
             try cluster.lab.power(.on, other)
             try waitForVoters(Self.three, cluster)

@@ -36,6 +36,16 @@ struct TestCluster: Sendable {
         try lab.host(host).run(words, timeout: timeout)
     }
 
+    /// Says that a lost node is off, as soon as the heartbeats of the others have said that they miss it too.
+    func confirmOff(_ node: String, on host: String) throws {
+        try wait("nobody hears \(node)") {
+            let result = try run(host, ["haven", "stonith", "confirm", node, "--yes"])
+            let (isDone, errors) = (result.isSuccess, result.errors.text)
+            try #require(isDone || errors.contains("is heard by another node"), "\(errors)")
+            return isDone
+        }
+    }
+
     /// Runs a command of the operator on a host; it must succeed.
     @discardableResult
     func haven(_ host: String, _ words: String...) throws -> String {

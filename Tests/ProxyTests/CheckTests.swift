@@ -251,7 +251,8 @@ struct CheckTests {
         plan.isPassive = true
         try proxy.apply([plan])
         #expect(try proxy.eventually { $0.listeners[0].servers[0].lastCheck != nil })
-        #expect(server.connections == 1)
+        // The kernel answers a check before the server has taken its connection.
+        #expect(try proxy.eventually { _ in server.connections == 1 })
         plan.isPassive = false
         try proxy.apply([plan])
         #expect(try proxy.eventually { _ in server.connections == 2 })
