@@ -65,7 +65,7 @@ public enum FollowedRole: String, Hashable, Codable, Sendable {
 public struct ColocatedParts: Hashable, Sendable {
     /// What follows.
     public let follower: ResourceName
-    /// What is placed first; of several promoted roles any one will do. Never empty.
+    /// What is placed first, never empty; of several promoted roles any one will do.
     public let primaries: [ResourceName]
     /// The preference; ±INFINITY is mandatory.
     public let score: Score

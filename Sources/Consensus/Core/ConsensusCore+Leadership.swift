@@ -19,7 +19,7 @@ struct LeadershipState: Sendable {
     /// to be so, a fence under way included, and a node with a fence under way gets no lease.
     var grantsLeases = false
     /// When the first leases are due, where commands were committed with that entry: until the shell has applied them, the
-    /// profile and the nodes that are denied a lease may be those of long ago. Nil otherwise, and after that.
+    /// profile and the nodes that are denied a lease may be those of long ago; nil otherwise, and after that.
     var firstLeasesAt: Instant?
     var transfer: Transfer?
     /// No move of leadership for better reach before this instant.
