@@ -15,6 +15,11 @@ public struct NodeID: RawRepresentable, Hashable, Comparable, Codable, Sendable,
     @inlinable
     public static func < (left: NodeID, right: NodeID) -> Bool { left.rawValue < right.rawValue }
 
+    // swift-format-ignore: NoLeadingUnderscores
+    /// What sets and dictionaries ask for in place of SipHash, which is slow and protects nothing among 256 keys.
+    @inlinable
+    public func _rawHashValue(seed: Int) -> Int { Int(rawValue) ^ seed }
+
     /// The text form.
     public var description: String { "node \(rawValue)" }
 }

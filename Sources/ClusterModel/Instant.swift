@@ -45,8 +45,9 @@ extension Instant? {
         earlier(earlier(first, second), earlier(third, fourth))
     }
 
+    /// The first of two.
     @inlinable
-    static func earlier(_ left: Self, _ right: Self) -> Self {
+    public static func earlier(_ left: Self, _ right: Self) -> Self {
         guard let left else { return right }
         return right.map { Swift.min(left, $0) } ?? left
     }
@@ -66,6 +67,12 @@ extension Duration {
         if Int128(low) == all { return low / 1_000_000_000 }
         let parts = components
         return parts.seconds * 1_000_000_000 + parts.attoseconds / 1_000_000_000
+    }
+
+    /// As `self * factor / divisor`, which is generic too.
+    @inlinable
+    public func scaled(by factor: Int, over divisor: Int = 1) -> Duration {
+        Duration(attoseconds: attoseconds * Int128(factor) / Int128(divisor))
     }
 
     /// The whole duration in milliseconds, rounded towards zero.

@@ -109,7 +109,7 @@ public struct ConsensusTiming: Hashable, Sendable {
 
     /// A time that one node grants and measures, as another node must wait it out: both clocks may be off by ρ.
     func stretched(_ time: Duration) -> Duration {
-        time * (100 + clockRateErrorPercent) / (100 - clockRateErrorPercent)
+        time.scaled(by: Int(100 + clockRateErrorPercent), over: Int(100 - clockRateErrorPercent))
     }
 
     /// The first rule that these times break, in words for an operator; nil when they fit each other.

@@ -9,6 +9,7 @@ public struct NodeSet: Hashable, Sendable, CustomStringConvertible {
     public init() { words = (0, 0, 0, 0) }
 
     /// The set of the given nodes.
+    @inlinable
     public init(_ nodes: some Sequence<NodeID>) {
         self.init()
         for node in nodes { insert(node) }

@@ -35,19 +35,19 @@ struct PeerRecord: Sendable {
     }
 
     /// The newest heartbeat of this incarnation.
-    var said: Heartbeat? {
-        get { hasSpoken ? newest : nil }
-        set {
-            hasSpoken = newValue != nil
-            newest = newValue ?? .silence
-        }
+    var said: Heartbeat? { hasSpoken ? newest : nil }
+
+    /// Takes a heartbeat for the newest.
+    mutating func hear(_ heartbeat: Heartbeat) {
+        newest = heartbeat
+        hasSpoken = true
     }
 
     /// The peer runs as a new incarnation: nothing that the old one said holds.
     mutating func restart(_ incarnation: Incarnation, now: Instant) {
         self.incarnation = incarnation
         detector = FailureDetector(now: now)
-        said = nil
+        (newest, hasSpoken) = (.silence, false)
         deafSince = nil
         roundTrip = nil
         acknowledgedSend = nil
@@ -76,7 +76,7 @@ struct PeerRecord: Sendable {
         if newest.hasLeft {
             derived = .left
         } else {
-            let verdict = detector.verdict(now: now, limits: silenceLimits(timing))
+            let verdict = detector.verdict(now: now, limits: SilenceLimits(timing, stated: newest.lostAfter))
             switch isForeign(to: branch) ? .lost : verdict {
             case .alive: derived = .alive(holdsLease: newest.holdsLease)
             case .suspect: derived = .suspect
@@ -112,7 +112,7 @@ struct SilenceLimits: Hashable, Sendable {
     /// As long as this node's own times say, or as the peer says if that is longer.
     init(_ timing: ConsensusTiming, stated: Duration) {
         // Nearly always; a division of a duration is not cheap, and this is asked of every peer at every message.
-        let isOwn = stated <= timing.lostAfter
+        let isOwn = stated.attoseconds <= timing.lostAfter.attoseconds
         suspectAfter = isOwn ? timing.suspectAfter : max(timing.suspectAfter, stated / 2)
         lostAfter = isOwn ? timing.lostAfter : stated
     }
@@ -144,9 +144,8 @@ struct FailureDetector: Sendable {
     mutating func stalled(_ time: Duration, now: Instant) { silentSince = min(silentSince + time, now) }
 
     func verdict(now: Instant, limits: SilenceLimits) -> Verdict {
-        let silence = now - silentSince
-        if silence >= limits.lostAfter { return .lost }
-        return silence >= limits.suspectAfter || lastHeard == nil ? .suspect : .alive
+        if now >= silentSince + limits.lostAfter { return .lost }
+        return now >= silentSince + limits.suspectAfter || lastHeard == nil ? .suspect : .alive
     }
 }
 

@@ -1,3 +1,5 @@
+public import ClusterModel
+
 /// Numbers batches in the order in which they must reach the disk.
 public typealias PersistID = UInt64
 
@@ -8,7 +10,7 @@ public typealias PersistID = UInt64
 /// can be neither seen nor sent too early, whichever thread writes, and heartbeats never wait for a disk.
 public struct PersistBatch: Sendable {
     /// What to write, in one transaction, synced to the disk before the body returns.
-    public let writes: DurableWrites
+    @Indirect public private(set) var writes: DurableWrites
     /// Batches reach the disk in ascending order.
     public let id: PersistID
 

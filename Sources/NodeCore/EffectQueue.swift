@@ -29,7 +29,7 @@ struct EffectQueue<Effect: Sendable>: Sendable {
 
     /// Nobody wants them any more.
     mutating func forget() {
-        effects.removeAll(keepingCapacity: true)
+        if !effects.isEmpty { effects.removeAll(keepingCapacity: true) }
         done = 0
     }
 }

@@ -16,9 +16,8 @@ extension NodeCore {
     /// Only with nothing under way, so that it is neither proposed twice nor in the way of an operator's change.
     mutating func endDrains(now: Instant, into effects: inout [NodeEffect]) {
         nextDrain = drains.next(after: now)
-        let over = drains.over(at: now)
-        guard !over.isEmpty, leadsWithNothingUnderWay, appliedIndex == consensus.commitIndex else { return }
-        let change = Change.configure(expected: state.version, state.configuration.ending(over))
+        guard drains.isAnyOver(at: now), leadsWithNothingUnderWay, appliedIndex == consensus.commitIndex else { return }
+        let change = Change.configure(expected: state.version, state.configuration.ending(drains.over(at: now)))
         proposeOwn(change, now: now, into: &effects)
     }
 }

@@ -39,6 +39,9 @@ extension NodeCore {
         guard state.protocolLevel < level, leadsWithNothingUnderWay, appliedIndex == consensus.commitIndex else {
             return
         }
+        // During an upgrade this is asked after every message, and nearly always somebody is known to lag.
+        let lags = state.configuration.nodes.contains { sessions[$0.id]?.level == state.protocolLevel }
+        if lags, !faults.raiseLevelEarly { return }
         let spoken = nodesThatRead.map { node -> UInt8 in
             if node == id { return level }
             guard case .alive? = consensus.state(of: node) else { return 0 }

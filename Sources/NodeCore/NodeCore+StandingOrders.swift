@@ -22,9 +22,8 @@ extension NodeCore {
     /// Only with nothing under way, so that an order which an operator has just given anew is not ended with the old one.
     mutating func endStandingOrders(now: Instant, into effects: inout [NodeEffect]) {
         nextOrderEnd = standingOrders.next(after: now)
-        let over = standingOrders.over(at: now)
-        guard !over.isEmpty, leadsWithNothingUnderWay, appliedIndex == consensus.commitIndex,
-            let first = state.standingOrders?.first(where: over.contains)
+        guard standingOrders.isAnyOver(at: now), leadsWithNothingUnderWay, appliedIndex == consensus.commitIndex,
+            let first = state.standingOrders?.first(where: standingOrders.over(at: now).contains)
         else { return }
         proposeOwn(.clear(resource: first.resource, node: first.node), now: now, into: &effects)
     }

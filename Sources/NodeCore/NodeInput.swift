@@ -109,7 +109,7 @@ public enum NodeEffect: Sendable {
     /// End an operation.
     case cancel(operation: UInt64)
     /// Power a node off and verify it.
-    case fence(node: NodeID, incarnation: Incarnation, FencingPlan)
+    indirect case fence(node: NodeID, incarnation: Incarnation, FencingPlan)
     /// Power a node on by all of these devices, which have powered it off: the node that was to do it is gone.
     case powerOn(node: NodeID, [FenceDevice])
     /// Send no "off" any more to a node that this node was powering off: it does not lead any more, or the node runs anew.
@@ -118,9 +118,9 @@ public enum NodeEffect: Sendable {
     /// can be.
     case checkFenceDevices(number: UInt64, [FenceCheck])
     /// As `fence`; half of the voters needs it to decide, so nothing can be committed before it.
-    case fenceForQuorum(node: NodeID, incarnation: Incarnation, FencingPlan)
+    indirect case fenceForQuorum(node: NodeID, incarnation: Incarnation, FencingPlan)
     /// What became of an operator's request.
-    case answer(request: Random128, ChangeOutcome)
+    indirect case answer(request: Random128, ChangeOutcome)
     /// `state` or what is known of peers changed: whatever is derived from it is to be derived again.
     case changed
     /// Something for the log and the history.
@@ -175,7 +175,7 @@ public enum NodeEvent: Hashable, Sendable {
     /// A start of a node can never act again.
     case provenDead(DeathFact)
     /// Who votes by the newest entry of the log.
-    case voters(ListedVoters, isCommitted: Bool)
+    indirect case voters(ListedVoters, isCommitted: Bool)
     /// A start of a node runs that was reported powered off: the devices that did so, if the cluster knows them, are not used
     /// any more until an operator enables them.
     case deathDisproved(NodeID, Incarnation, devices: [String])

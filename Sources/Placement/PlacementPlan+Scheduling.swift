@@ -3,25 +3,34 @@ public import ClusterModel
 extension PlacementPlan {
     /// Places every resource.
     public init(for input: PlacementInput) {
-        let question = SchedulerQuestion(input)
+        self.init(for: input, ColocationGraph(input.configuration), StartSequence(input.configuration))
+    }
+
+    /// The same for who has read the colocations and the orders of that configuration already.
+    public init(for input: PlacementInput, _ graph: ColocationGraph, _ sequence: StartSequence?) {
+        let question = SchedulerQuestion(input, graph, sequence)
         let schedule = Schedule(for: question.input)
-        self.input = input
-        self.question = question
-        self.schedule = schedule
         let units = input.configuration.units
         let instances = question.instances(of: units, in: schedule)
-        self.instances = instances
-        positions =
+        let positions =
             input.configuration.clones == nil
             ? question.graph.positions
             : Dictionary(units.enumerated().map { ($1.name, $0) }, uniquingKeysWith: { old, _ in old })
-        decisions = zip(units, instances).map { unit, instance in
+        let decisions = zip(units, instances).map { unit, instance in
             let verdict = instance.map { question.verdict(on: unit, $0, in: schedule, input.configuration) }
             return PlacementDecision(
                 resource: unit.name,
                 verdict: verdict ?? question.verdict(withoutInstance: unit, in: schedule)
             )
         }
+        self.init(
+            decisions: decisions,
+            input: input,
+            question: question,
+            schedule: schedule,
+            positions: positions,
+            instances: instances
+        )
     }
 
     /// How every node was weighed for a unit, by number of node; empty for one that is not configured.

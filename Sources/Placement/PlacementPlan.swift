@@ -5,9 +5,9 @@ public struct PlacementPlan: Sendable {
     /// One for every unit, in the order of the configuration.
     public let decisions: [PlacementDecision]
     /// What it was made from.
-    public let input: PlacementInput
-    let question: SchedulerQuestion
-    let schedule: Schedule
+    @Indirect public private(set) var input: PlacementInput
+    @Indirect private(set) var question: SchedulerQuestion
+    @Indirect private(set) var schedule: Schedule
     /// Where in `decisions` each unit is.
     let positions: [ResourceName: Int]
     /// For each decision the schedule's instance that it is about; nil for none.

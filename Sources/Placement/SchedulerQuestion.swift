@@ -28,11 +28,11 @@ struct SchedulerQuestion: Sendable {
     /// Where promoted roles are, by number of node.
     private var promotedAt: [ResourceName: Int] = [:]
 
-    init(_ situation: PlacementInput) {
+    init(_ situation: PlacementInput, _ graph: ColocationGraph, _ sequence: StartSequence?) {
         let configuration = situation.configuration
         let resources = configuration.resources
         nodes = configuration.nodes.sorted { $0.id < $1.id }
-        graph = ColocationGraph(configuration)
+        self.graph = graph
         var (present, absent): ([Int], [Int]) = ([], [])
         for (position, resource) in resources.enumerated() {
             let isAbsent =
@@ -76,7 +76,7 @@ struct SchedulerQuestion: Sendable {
             constraint.isMutual = spreads.contains(edge.id)
             input.colocations.append(constraint)
         }
-        addOrders(configuration)
+        if let sequence { addOrders(sequence, configuration) }
     }
 
     /// Says how much room nodes have and resources need, by kind.
@@ -95,8 +95,7 @@ struct SchedulerQuestion: Sendable {
         }
     }
 
-    private mutating func addOrders(_ configuration: ClusterConfiguration) {
-        guard let sequence = StartSequence(configuration) else { return }
+    private mutating func addOrders(_ sequence: StartSequence, _ configuration: ClusterConfiguration) {
         for order in sequence.constraints where order.kind == .mandatory {
             guard let then = graph.positions[order.then] else { continue }
             // To the scheduler an order is about a clone as a whole; members of a cloned group have their own.

@@ -28,6 +28,9 @@ public struct DrainWatch: Sendable {
         )
     }
 
+    /// Whether the time of one is over.
+    public func isAnyOver(at now: Instant) -> Bool { orders.isAnyOver(at: now) }
+
     /// Drains whose time is over.
     public func over(at now: Instant) -> Set<DrainedServer> { orders.over(at: now) }
 

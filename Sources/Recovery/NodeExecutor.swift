@@ -21,17 +21,17 @@ public struct NodeExecutor: Sendable {
 
     /// Mistakes for the simulation to find.
     package var faults = RecoveryFaults()
-    var configuration: ClusterConfiguration?
+    @Indirect var configuration: ClusterConfiguration?
     var version: ConfigurationVersion = 0
     /// The newest log entry that this node is known to have applied.
     var applied: LogIndex = 0
-    var graph: ColocationGraph?
+    @Indirect var graph: ColocationGraph?
     /// Where everything is as far as the log says, while there are copies whose agents want to know that.
     public var places: [ResourceName: NodeID] = [:]
     /// The highest promoted-max that a clone has had: of a copy that was promoted under it the role may still be here.
     var mostPromoted = 0
     /// What starts after what; nil without orders.
-    var sequence: StartSequence?
+    @Indirect var sequence: StartSequence?
     /// What the present sheet wants left alone.
     var left: Set<ResourceName> = []
     /// The names of what is configured to run here, or could be.

@@ -16,10 +16,10 @@ struct NodeView {
     /// Since when it is lost; nil while it is not.
     private(set) var lostSince: Instant?
     /// The newest report of the newest session.
-    private(set) var report: NodeReport?
+    @Indirect private(set) var report: NodeReport?
     private var reported: [ResourceName: ResourceReport] = [:]
     /// The newest orders that were sent to the newest session.
-    var sent: SentSheet?
+    @Indirect var sent: SentSheet?
 
     /// The incarnation and session that are heard now.
     var present: (incarnation: Incarnation, session: SessionID)? {

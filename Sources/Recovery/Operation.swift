@@ -66,11 +66,11 @@ public enum OperationOutcome: Hashable, Sendable {
 /// What a node's executor is told.
 public enum ExecutorInput: Sendable {
     /// Orders arrived.
-    case sheet(OrderSheet, from: NodeID)
+    indirect case sheet(OrderSheet, from: NodeID)
     /// The node's lease was renewed, or is known to be over (nil), in this term.
     case lease(until: Instant?, term: Term)
     /// A configuration was applied.
-    case configuration(ClusterConfiguration, version: ConfigurationVersion)
+    indirect case configuration(ClusterConfiguration, version: ConfigurationVersion)
     /// What a probe of many resources at once found; those not named are probed one by one.
     case probeFinished([ResourceName: Bool])
     /// An operation ended.
@@ -96,9 +96,9 @@ public enum ExecutorEffect: Hashable, Sendable {
     /// Take every virtual IP of the cluster from this node's interfaces now, whatever else is under way.
     case dropAllVirtualIPs
     /// Run an operation; answered by one `operationEnded`.
-    case run(Operation)
+    indirect case run(Operation)
     /// End that operation now; answered by its `operationEnded`.
     case cancel(operation: UInt64)
     /// Send the leader this report, if there is one.
-    case report(NodeReport)
+    indirect case report(NodeReport)
 }

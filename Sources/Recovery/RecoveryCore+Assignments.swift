@@ -158,17 +158,9 @@ extension RecoveryCore {
         func primaries(of unit: ResourceName) -> [ResourceName] {
             graph.mandatoryPrimaries(of: unit, on: target) { plan?.node(of: $0) == target }
         }
-        var pending = primaries(of: resource)
-        var seen = Set(pending)
-        while let primary = pending.popLast() {
-            if let assignment = state.assignments[primary], assignment.node != target,
-                !isHeard(assignment.node, state)
-            {
-                return true
-            }
-            for next in primaries(of: primary) where seen.insert(next).inserted { pending.append(next) }
+        return Precedence.reached(from: primaries(of: resource), by: primaries).contains { primary in
+            state.assignments[primary].map { $0.node != target && !isHeard($0.node, state) } ?? false
         }
-        return false
     }
 
     private mutating func assign(
@@ -181,7 +173,7 @@ extension RecoveryCore {
         keepAssignmentsUnderWay(held, &places, round.now)
         var former: [ResourceName: ResourceName]?
         var batch: [NewAssignment] = []
-        for resource in inStartOrder(graph) where places[resource] == nil {
+        for resource in startOrder where places[resource] == nil {
             guard let target = plan.node(of: resource) else { continue }
             guard round.state.configuration.isManaged(resource, on: target) else { continue }
             let known = former ?? formerNames(places, round.state)

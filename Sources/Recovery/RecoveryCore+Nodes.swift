@@ -78,10 +78,10 @@ extension RecoveryCore {
         if let change = round.state.configuration.nextDateChange(after: wallTime) {
             round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), RecoveryLimits.dateInterval))
         }
-        guard plan == nil || planned != input else { return }
-        plan = PlacementPlan(for: input)
+        if let plan, plan.input == input { return }
+        guard let graph else { return }
+        plan = PlacementPlan(for: input, graph, sequence)
         plansMade += 1
-        planned = input
     }
 
     private func currentPlaces(_ state: ClusterState) -> [ResourceName: CurrentPlace] {

@@ -124,15 +124,8 @@ extension RecoveryCore {
     /// Everything that is assigned, each before what it was started after.
     func inStopOrder(_ round: Round) -> [(key: ResourceName, value: Assignment)] {
         guard let sequence, round.standing != nil else { return round.state.assignments.sorted { $0.key < $1.key } }
-        return round.state.assignments.sorted {
-            (sequence.rank(of: $1.key), $0.key) < (sequence.rank(of: $0.key), $1.key)
-        }
-    }
-
-    /// All resources, each after what it follows and what starts before it.
-    func inStartOrder(_ graph: ColocationGraph) -> [ResourceName] {
-        guard let sequence else { return graph.namesInOrder }
-        return graph.namesInOrder.sorted { sequence.rank(of: $0) < sequence.rank(of: $1) }
+        let ranked = round.state.assignments.map { (rank: sequence.rank(of: $0.key), entry: $0) }
+        return ranked.sorted { ($1.rank, $0.entry.key) < ($0.rank, $1.entry.key) }.map(\.entry)
     }
 
     /// What has to stop before a resource may be taken from its node; asked in the order of `inStopOrder`.

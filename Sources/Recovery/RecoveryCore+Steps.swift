@@ -81,10 +81,10 @@ extension RecoveryCore {
                 && withdrawals[unit]?.epoch != assignment.epoch && !mustStop(unit, assignment, round.state)
         }
         func needs(_ unit: ResourceName) -> Set<ResourceName> {
-            Self.reached(from: unit) { graph.mandatoryPrimaries(of: $0, on: node, in: round.state) }
+            Precedence.reached(from: [unit]) { graph.mandatoryPrimaries(of: $0, on: node, in: round.state) }
         }
         guard needs(unit).allSatisfy(canGoOn) else { return nil }
-        return Self.reached(from: unit) { member in
+        return Precedence.reached(from: [unit]) { member in
             let followers = graph.mandatoryFollowers(of: member)
                 .filter { plan.node(of: $0) != nil && needs($0).allSatisfy(canGoOn) }
             return (followers + needs(member)).filter(standing.leaving.contains)
@@ -101,7 +101,7 @@ extension RecoveryCore {
     ) -> Bool {
         guard let sequence, let standing = round.standing else { return false }
         let places = round.state.assignments.mapValues(\.node)
-        let awaited = Self.reached(from: unit) { next in
+        let awaited = Precedence.reached(from: [unit]) { next in
             guard let target = plan.node(of: next), !standing.running.contains(next) else { return [] }
             var result = graph.mandatoryPrimaries(of: next, on: target) { plan.node(of: $0) == target }
             result += graph.mandatoryFollowers(of: next)
@@ -131,13 +131,5 @@ extension RecoveryCore {
             guard isHeard(assignment.node, round.state), !standing.active.contains(unit) else { return false }
         }
         return hindrance(to: unit, at: target, round.state.assignments.mapValues(\.node), graph, plan, round) == nil
-    }
-
-    /// A unit, and all that it leads to.
-    private static func reached(from unit: ResourceName, by next: (ResourceName) -> [ResourceName]) -> Set<ResourceName>
-    {
-        var (seen, pending): (Set<ResourceName>, [ResourceName]) = ([unit], [unit])
-        while let current = pending.popLast() { pending += next(current).filter { seen.insert($0).inserted } }
-        return seen
     }
 }

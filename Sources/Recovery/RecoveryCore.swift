@@ -30,14 +30,15 @@ public struct RecoveryCore: Sendable {
     private(set) var recoverByLeaseAt: Instant
     private(set) var grace: Duration
     let startedAt: Instant
-    var state: ClusterState?
+    @Indirect var state: ClusterState?
     /// The highest epoch that was given out before this leader's first decision.
     var inheritedEpoch: Epoch = 0
-    var graph: ColocationGraph?
+    @Indirect var graph: ColocationGraph?
     var graphVersion: ConfigurationVersion?
     /// What starts after what; nil without orders.
-    var sequence: StartSequence?
-    var planned: PlacementInput?
+    @Indirect var sequence: StartSequence?
+    /// All units, each after what it follows and what starts before it.
+    var startOrder: [ResourceName] = []
     var nodes = NodeMap<NodeView>()
     var proposals = Proposals()
     var withdrawals: [ResourceName: Withdrawal] = [:]
@@ -99,7 +100,7 @@ public struct RecoveryCore: Sendable {
     public mutating func receive(_ input: RecoveryInput, now: Instant, into effects: inout [RecoveryEffect]) {
         switch input {
         case .applied(let state):
-            if self.state == nil { inheritedEpoch = state.lastEpoch }
+            if case nil = self.state { inheritedEpoch = state.lastEpoch }
             self.state = state
         case .node(let node, let liveness):
             guard nodes[node]?.liveness != liveness else { return }
@@ -164,9 +165,11 @@ public struct RecoveryCore: Sendable {
     }
 
     private mutating func refreshGraph(_ state: ClusterState) {
-        guard graphVersion != state.version || graph == nil else { return }
+        guard graphVersion != state.version else { return }
         graph = ColocationGraph(state.configuration)
         sequence = StartSequence(state.configuration)
+        startOrder = graph?.namesInOrder ?? []
+        if let sequence { startOrder.sort { sequence.rank(of: $0) < sequence.rank(of: $1) } }
         graphVersion = state.version
     }
 

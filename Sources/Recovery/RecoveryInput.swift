@@ -4,13 +4,13 @@ public import ClusterModel
 public enum RecoveryInput: Sendable {
     /// The whole replicated state after newly applied entries. The first one must include the entry with which this
     /// leader's term began, so that everything its predecessors committed is known.
-    case applied(ClusterState)
+    indirect case applied(ClusterState)
     /// A node is heard or not, changed or not. At the start every configured node is told once.
     case node(NodeID, NodeLiveness)
     /// Which of the nodes that this leader does not hear a voter with a lease does: leadership may be about to move there.
     case heardElsewhere(Set<NodeID>)
     /// A node's report, the leader's own node included.
-    case report(NodeReport)
+    indirect case report(NodeReport)
     /// An attempt to power a node off ended; nil means verified off.
     case fenceResult(node: NodeID, incarnation: Incarnation, failure: String?)
     /// Whether a quorum answers the leader: without one it decides nothing. Before `true` every node is told anew.

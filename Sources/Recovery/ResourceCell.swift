@@ -3,7 +3,7 @@ import ClusterModel
 /// One resource on one node, as its executor knows it.
 struct ResourceCell: Sendable {
     /// The resource as it was started last, or as it would be started.
-    var resource: Resource
+    @Indirect var resource: Resource
     /// What the executor knows of it.
     var phase = Phase.unprobed
     /// The operation that runs; every resource has one at most.
@@ -40,9 +40,9 @@ struct ResourceCell: Sendable {
     /// Whether the kill is done and only the look at its success is left.
     var isVerifying = false
     /// The resource with new parameters that its agent was asked to take while it runs; nil where nobody asked.
-    var offered: Resource?
+    @Indirect var offered: Resource?
     /// What the agent is being told, or was told last.
-    var told: CloneNotification?
+    @Indirect var told: CloneNotification?
     /// What came of the newest notification; nil before the first.
     var heard: Hearing?
 

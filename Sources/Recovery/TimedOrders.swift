@@ -10,6 +10,8 @@ public import ClusterModel
 /// longer than was asked for at each upgrade of the cluster.
 public struct TimedOrders<Order: Hashable & Sendable>: Sendable {
     private var ends: [Order: Instant] = [:]
+    /// All ends, the earliest first: they are asked for with every message.
+    @usableFromInline var moments: [Instant] = []
 
     /// Nothing to watch.
     public init() {}
@@ -33,17 +35,19 @@ public struct TimedOrders<Order: Hashable & Sendable>: Sendable {
             fresh[order] = ends[order] ?? now + .milliseconds(lasts.count - age)
         }
         ends = fresh
+        moments = fresh.values.sorted()
     }
+
+    /// Whether the time of one is over.
+    @inlinable
+    public func isAnyOver(at now: Instant) -> Bool { moments.first.map { $0 <= now } ?? false }
 
     /// Orders whose time is over.
-    public func over(at now: Instant) -> Set<Order> {
-        ends.isEmpty ? [] : Set(ends.lazy.filter { $0.value <= now }.map(\.key))
-    }
+    public func over(at now: Instant) -> Set<Order> { Set(ends.lazy.filter { $0.value <= now }.map(\.key)) }
 
-    /// When the next one is over after that moment; nil when none is: asked with every message, and nearly always so.
-    public func next(after now: Instant) -> Instant? {
-        ends.isEmpty ? nil : ends.values.lazy.filter { $0 > now }.min()
-    }
+    /// When the next one is over after that moment; nil when none is.
+    @inlinable
+    public func next(after now: Instant) -> Instant? { moments.first { $0 > now } }
 
     /// How long an order still holds; nil for one without an end.
     public func left(of order: Order, now: Instant) -> Duration? { ends[order].map { max(.zero, $0 - now) } }

@@ -11,4 +11,9 @@ struct InstantTests {
         #expect(Instant?.earliest(nil, early, nil, late) == early)
         #expect(Instant?.earliest(nil, nil, nil, late) == late)
     }
+
+    @Test(arguments: [Duration.zero, .nanoseconds(1), .milliseconds(-700), .seconds(86_400)])
+    func `A scaled duration is what the operators make of it`(time: Duration) {
+        #expect(time.scaled(by: 105, over: 95) == time * 105 / 95)
+    }
 }

@@ -70,7 +70,7 @@ public struct ClusterConfiguration: Hashable, Codable, Sendable {
 
     /// What is done when a resource is active twice; nil for one that is not configured.
     public func multipleActive(of name: ResourceName) -> MultipleActive? {
-        place(of: name).flatMap { resources[$0].multipleActive }
+        place(of: name) { $0.multipleActive != nil }.flatMap { resources[$0].multipleActive }
     }
 
     /// The addresses of all virtual IPs.

@@ -8,7 +8,7 @@ extension ClusterConfiguration {
     /// - Returns: False in maintenance of the cluster or the node, and for an unmanaged resource.
     public func isManaged(_ resource: ResourceName, on node: NodeID?) -> Bool {
         if let node, isInMaintenance(node) { return false }
-        return !properties.maintenanceMode && place(of: resource).map { resources[$0].managed } ?? true
+        return !properties.maintenanceMode && place(of: resource) { !$0.managed } == nil
     }
 
     /// Whether nothing is done to a node and on it.

@@ -25,4 +25,14 @@ public enum Precedence {
         }
         return order.count == count ? order : nil
     }
+
+    /// Some units, and all that they lead to.
+    public static func reached(
+        from units: [ResourceName],
+        by next: (ResourceName) -> [ResourceName]
+    ) -> Set<ResourceName> {
+        var (seen, pending) = (Set(units), units)
+        while let current = pending.popLast() { pending += next(current).filter { seen.insert($0).inserted } }
+        return seen
+    }
 }

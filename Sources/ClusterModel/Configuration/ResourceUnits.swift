@@ -54,10 +54,17 @@ extension ClusterConfiguration {
         return copyNames(of: resource, clone) + UnitName.promotions(of: resource, clone.promoted)
     }
 
+    /// Those of some names that are units of enabled resources.
+    func enabledUnits(among names: Set<ResourceName>) -> Set<ResourceName> {
+        let meant = Set(names.map { UnitName.resource(ofCopy: $0) ?? $0 })
+        let enabled = resources.indices.filter { resources[$0].enabled && meant.contains(resources[$0].name) }
+        return names.intersection(enabled.flatMap { unitNames(of: resources[$0].name) })
+    }
+
     /// The names of the copies of a cloned resource.
     func copyNames(of resource: ResourceName, _ clone: ResourceClone) -> [ResourceName] {
-        let places = nodes.filter(\.role.runsResources)
-        guard clone.copiesPerNode != nil else { return places.map { UnitName.copy(of: resource, on: $0.name) } }
+        let places = nodes.indices.filter { nodes[$0].role.runsResources }
+        guard clone.copiesPerNode != nil else { return places.map { UnitName.copy(of: resource, on: nodes[$0].name) } }
         return (0..<(clone.maximum ?? places.count)).map { UnitName.copy(of: resource, number: $0) }
     }
 
@@ -146,7 +153,24 @@ extension ClusterConfiguration {
     /// The unit of that name of a cloned resource.
     func copy(named name: ResourceName) -> Resource? {
         guard let place = place(ofCopy: name) else { return nil }
-        return units(of: resources[place])?.first { $0.name == name }
+        let resource = resources[place]
+        if let clone = clone(of: resource.name), clone.copiesPerNode == nil {
+            let places = nodes.indices.filter { nodes[$0].role.runsResources }
+            if let number = places.firstIndex(where: { UnitName.copy(of: resource.name, on: nodes[$0].name) == name }) {
+                return unit(of: resource, clone, count: places.count, number, on: nodes[places[number]])
+            }
+        }
+        return units(of: resource)?.first { $0.name == name }
+    }
+
+    /// Where in `resources` a unit's resource is if it has a property, which few have: that is quicker to see than whether there
+    /// is such a copy.
+    func place(of unit: ResourceName, where hasProperty: (Resource) -> Bool) -> Int? {
+        let name = clones == nil ? unit : UnitName.resource(ofCopy: unit) ?? unit
+        guard let index = resources.firstIndex(where: { $0.name == name }), hasProperty(resources[index]) else {
+            return nil
+        }
+        return name == unit ? index : place(ofCopy: unit)
     }
 
     /// Where in `resources` the cloned resource is that a unit belongs to.
@@ -154,9 +178,10 @@ extension ClusterConfiguration {
         guard clones != nil, let resource = UnitName.resource(ofCopy: name), let clone = clone(of: resource) else {
             return nil
         }
+        let node = String(name.utf8.dropFirst(resource.utf8.count + 1))
         let isKnown =
             clone.copiesPerNode == nil
-            ? nodes.contains { $0.role.runsResources && UnitName.copy(of: resource, on: $0.name) == name }
+            ? nodes.contains { $0.role.runsResources && $0.name == node }
             : copyNames(of: resource, clone).contains(name)
         guard isKnown || UnitName.promotions(of: resource, clone.promoted).contains(name) else { return nil }
         return resources.firstIndex { $0.name == resource }
@@ -166,13 +191,13 @@ extension ClusterConfiguration {
 /// Names of copies: a resource, a colon and a node, or a number where copies differ; no configured name holds a colon.
 public enum UnitName {
     /// The name of a resource's copy for a node.
-    public static func copy(of resource: ResourceName, on node: NodeName) -> ResourceName { "\(resource):\(node)" }
+    public static func copy(of resource: ResourceName, on node: NodeName) -> ResourceName { resource + ":" + node }
 
     /// The name of one of a resource's copies that differ.
     static func copy(of resource: ResourceName, number: Int) -> ResourceName { "\(resource):\(number)" }
 
     /// The name of the promoted role of a resource; of several the first.
-    public static func promoted(of resource: ResourceName) -> ResourceName { "\(resource):\(rolePlace)" }
+    public static func promoted(of resource: ResourceName) -> ResourceName { copy(of: resource, on: rolePlace) }
 
     /// What a constraint is about that names a role: the first promoted role of a resource, or itself.
     static func part(of resource: ResourceName, _ role: ConstraintRole?) -> ResourceName {
@@ -192,17 +217,25 @@ public enum UnitName {
 
     /// Whether a name is that of a promoted role.
     public static func isPromotion(_ name: ResourceName) -> Bool {
-        let parts = name.split(separator: ":", maxSplits: 2)
-        return parts.count > 1 && parts[1] == rolePlace
+        let place = name.utf8.drop { $0 != separator }.dropFirst().prefix { $0 != separator }
+        return place.elementsEqual(rolePlace.utf8)
     }
+
+    private static let separator = UInt8(ascii: ":")
 
     /// What stands in the place of the node; no node has that name where there is such a role.
     static let rolePlace = "promoted"
 
     /// The resource that a copy, or the promoted role, is of; nil for any other name.
     public static func resource(ofCopy name: ResourceName) -> ResourceName? {
-        guard let colon = name.utf8.firstIndex(of: UInt8(ascii: ":")) else { return nil }
+        guard let colon = name.utf8.firstIndex(of: separator) else { return nil }
         return String(name[..<colon])
+    }
+
+    /// Whether a name is that of a copy of a resource, or of its promoted role.
+    public static func isCopy(_ name: ResourceName, of resource: ResourceName) -> Bool {
+        name.utf8.count > resource.utf8.count && name.utf8.starts(with: resource.utf8)
+            && Self.resource(ofCopy: name) == resource
     }
 
     /// The resources of which copies are among some units, each with one of these.

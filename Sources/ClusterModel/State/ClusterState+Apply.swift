@@ -133,7 +133,7 @@ extension ClusterState {
     ///
     /// Assignments stay: a deleted resource that was given to a node may be active there until its stop is known.
     private mutating func forgetWhatIsGone() {
-        let resources = Set(configuration.units.map(\.name))
+        let resources = Set(configuration.resources.flatMap { configuration.unitNames(of: $0.name) })
         let nodes = Set(configuration.nodes.map(\.id))
         failures = failures.filter { resources.contains($0.key) || assignments[$0.key] != nil }
             .mapValues { records in records.filter { nodes.contains($0.key) } }
@@ -149,8 +149,7 @@ extension ClusterState {
     }
 
     private mutating func assign(_ wanted: [NewAssignment]) {
-        let named = Set(wanted.map(\.resource))
-        let runnable = Set(configuration.units.lazy.filter { $0.enabled && named.contains($0.name) }.map(\.name))
+        let runnable = configuration.enabledUnits(among: Set(wanted.map(\.resource)))
         let copied = UnitName.copied(in: assignments.keys)
         let rules = AssignmentRules(of: runnable, in: configuration)
         for new in wanted where runnable.contains(new.resource) && copied[new.resource] == nil && accepts(new, rules) {
@@ -355,11 +354,11 @@ extension ClusterConfiguration {
             colocationSets == other.colocationSets,
             groups == other.groups, clones == other.clones
         else { return false }
-        let known = Dictionary(resources.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
+        let pairs = resources.map { ($0.name, $0.requires ?? $0.kind.defaultRequirement) }
+        let known = Dictionary(pairs, uniquingKeysWith: { first, _ in first })
         return other.resources.allSatisfy { resource in
             guard let before = known[resource.name] else { return true }
-            return (before.requires ?? before.kind.defaultRequirement)
-                == (resource.requires ?? resource.kind.defaultRequirement)
+            return before == resource.requires ?? resource.kind.defaultRequirement
         }
     }
 }

@@ -35,9 +35,9 @@ public struct RequestOrigin: Hashable, Codable, Sendable {
 /// What an entry changes.
 public enum Change: Hashable, Codable, Sendable {
     /// Replaces the configuration if its version is still `expected`.
-    case configure(expected: ConfigurationVersion, ClusterConfiguration)
+    indirect case configure(expected: ConfigurationVersion, ClusterConfiguration)
     /// The same, where only what is new is written down.
-    case amend(expected: ConfigurationVersion, ConfigurationAmendment)
+    indirect case amend(expected: ConfigurationVersion, ConfigurationAmendment)
     /// Gives resources to nodes under fresh epochs; each must be unassigned or assigned to the same node and incarnation.
     case assign([NewAssignment])
     /// Takes a resource from its node: its stop was acknowledged, or its node cannot run it any more.

@@ -114,14 +114,10 @@ extension ConsensusCore {
     }
 
     /// Whether a node of another branch is heard: until one history has given way nothing is started or changed.
-    public var isMeeting: Bool {
-        // Inlined, for a call would take a copy of the core.
-        @inline(__always) get { metSlot != nil }
-    }
+    public var isMeeting: Bool { metSlot != nil }
 
     private var met: Heartbeat? { metSlot.flatMap { records[$0].said } }
 
-    @inline(__always)
     private var metSlot: Int? {
         for slot in records.indices where records[slot].isForeign(to: branch) {
             guard records[slot].said?.hasLeft == false, records[slot].detector.lastHeard != nil else { continue }
@@ -161,7 +157,7 @@ extension ConsensusCore {
         for slot in records.indices where records[slot].isHeard && !records[slot].isForeign(to: branch) {
             for branch in records[slot].said?.gaveWay ?? [] where !result.contains(branch) { result.append(branch) }
         }
-        return result.suffix(ConsensusLimits.branchesGone)
+        return result.isEmpty ? result : result.suffix(ConsensusLimits.branchesGone)
     }
 
     /// A heartbeat of another branch came.

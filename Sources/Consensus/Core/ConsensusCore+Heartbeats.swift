@@ -67,7 +67,7 @@ extension ConsensusCore {
             return
         }
         let didCount = counts(at: slot)
-        records[slot].said = heartbeat
+        records[slot].hear(heartbeat)
         if !heartbeat.hears.isEmpty {
             records[slot].deafSince = nil
         } else if records[slot].deafSince == nil {

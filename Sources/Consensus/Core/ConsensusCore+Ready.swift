@@ -13,6 +13,12 @@ struct Outbox: Sendable {
     var endsIncarnation = false
     /// This input made the node begin a branch.
     var beginsAnew = false
+
+    /// Makes it ready for the next input; `writes` is large, and nearly always empty as it is.
+    mutating func forgetAllButWrites() {
+        (sendNow, held, events) = ([], [], [])
+        (ownVote, endsIncarnation, beginsAnew) = (nil, false, false)
+    }
 }
 
 /// Batches on their way to the disk, with what waits for them.
@@ -98,6 +104,7 @@ extension ConsensusCore {
             )
             pending.flights.append(flight)
             pending.nextID += 1
+            outbox.writes = DurableWrites()
         } else if outbox.held.isEmpty {
             // Nothing to write and nothing that waits.
         } else if let last = pending.flights.indices.last {
@@ -107,9 +114,8 @@ extension ConsensusCore {
         } else {
             releaseHeld()
         }
-        var done = Outbox()
-        swap(&done, &outbox)
-        return Ready(persist: batch, sendNow: done.sendNow, events: done.events, committed: entries)
+        defer { outbox.forgetAllButWrites() }
+        return Ready(persist: batch, sendNow: outbox.sendNow, events: outbox.events, committed: entries)
     }
 
     private mutating func releaseHeld() {

@@ -193,7 +193,7 @@ extension ConsensusCore {
         guard let slot = slot(of: node), settings.eligible.contains(node) else { return nil }
         guard case .alive = records[slot].state, records[slot].progress.isReplicating,
             records[slot].progress.match >= committed,
-            let sent = records[slot].answeredSend, clock - sent <= timing.heartbeatInterval * 2
+            let sent = records[slot].answeredSend, clock - sent <= timing.heartbeatInterval.scaled(by: 2)
         else { return nil }
         let voter = Voter(node: node, incarnation: records[slot].incarnation)
         return deaths.cover(voter) ? nil : voter

@@ -66,6 +66,7 @@ public struct ConsensusCore: Sendable {
     var snapshotWanted = false
     var pending = PendingWrites()
     var outbox = Outbox()
+    private let inPlace = InPlace()
 
     /// Test only.
     package var faults = PlantedFaults() {
@@ -232,9 +233,6 @@ public struct ConsensusCore: Sendable {
     /// Whether it takes part and its own vote may count.
     ///
     /// A node that an entry takes out of the set may be needed until that entry is committed (Raft thesis §4.2.2).
-    ///
-    /// Inlined, for a call would take a copy of the core.
-    @inline(__always)
     var mayStand: Bool { takesPart && !abstains && own.leaveBy == nil && votingNodes.contains(id) }
 }
 

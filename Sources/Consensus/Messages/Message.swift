@@ -19,7 +19,7 @@ public enum Message: Hashable, Sendable {
     /// Yes or no.
     case voteAnswer(VoteAnswer)
     /// Entries of the leader's log.
-    case append(Append)
+    indirect case append(Append)
     /// How far the follower's log agrees.
     case appendAnswer(AppendAnswer)
     /// A part of a snapshot.
@@ -105,9 +105,9 @@ public typealias ClockEcho = UInt64
 
 extension ByteReader {
     /// A term or index.
-    mutating func readOrdinal(_ name: WireError.StaticName) throws(WireError) -> UInt64 {
+    mutating func readOrdinal(_ name: @autoclosure () -> WireError.StaticName) throws(WireError) -> UInt64 {
         let value = try readUInt64()
-        guard value < ConsensusLimits.highestOrdinal else { throw .invalid(name) }
+        guard value < ConsensusLimits.highestOrdinal else { throw .invalid(name()) }
         return value
     }
 

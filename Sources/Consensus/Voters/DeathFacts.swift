@@ -93,6 +93,7 @@ public struct DeathFacts: Hashable, Sendable {
     public init(parsing reader: inout ByteReader) throws(WireError) {
         let count = Int(try reader.readUInt8())
         guard count <= ConsensusLimits.deathFacts else { throw .invalid("death fact count") }
+        list.reserveCapacity(count)
         for _ in 0..<count {
             let node = NodeID(try reader.readUInt8())
             guard let proof = ProofOfDeath(rawValue: try reader.readUInt8()), node != NodeID(0) else {

@@ -94,15 +94,16 @@ struct Quorum: Sendable {
         var alone = NodeSet()
         alone.insert(own.node)
         if holds(rule, alone) { return .alone }
-        var best: Value?
+        var (best, tooHigh): (Value?, Value?)
         for index in peers.indices {
             guard let candidate = value(peers[index]) else { continue }
             if let best, candidate <= best { continue }
+            if let tooHigh, candidate >= tooHigh { continue }
             var granted = alone
             for other in peers.indices {
                 if let reached = value(peers[other]), reached >= candidate { granted.insert(peers[other].id) }
             }
-            if holds(rule, granted) { best = candidate }
+            if holds(rule, granted) { best = candidate } else { tooHigh = candidate }
         }
         return best.map { .through($0) } ?? .never
     }
