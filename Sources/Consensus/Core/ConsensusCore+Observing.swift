@@ -2,8 +2,8 @@ package import ClusterModel
 
 /// What the simulation asks of a core after every event.
 ///
-/// Mutating although nothing is changed: so the core is looked at where it stands. It is large, and a copy for each
-/// question would cost more than all that the core does.
+/// What is asked from outside of the node's core is mutating although nothing is changed: so this one is looked at where it
+/// stands. It is large, and a copy for each question would cost more than all that it does.
 extension ConsensusCore {
     /// See `observeRole`.
     package struct ObservedRole {
@@ -19,20 +19,16 @@ extension ConsensusCore {
         package let voterSets: [VoterSet]
     }
 
-    /// Whether this leader decides now, and one of these nodes whose lease it would take for ended then.
+    /// One of these nodes whose lease this leader would take for ended now.
     ///
     /// A leader without a quorum may believe what it likes.
-    package mutating func observe(
-        leasesOf nodes: NodeSet,
-        at now: Instant
-    ) -> (decides: Bool, takesForEnded: NodeID?) {
-        guard leadership?.isQuorate == true, let end = quorumLeaseEnd, end > now else { return (false, nil) }
+    package func takesForEnded(leaseOfOneOf nodes: NodeSet, at now: Instant) -> NodeID? {
         var rest = nodes
         while let node = rest.lowest {
-            if now >= leaseOver(of: node) { return (true, node) }
+            if now >= leaseOver(of: node) { return decides(at: now) ? node : nil }
             rest.remove(node)
         }
-        return (true, nil)
+        return nil
     }
 
     /// An entry in the log; nil when it is compacted away or not there.

@@ -13,7 +13,9 @@ struct ClusterObserver: Sendable {
     var needsActivityCheck = false
     /// The history of the newest election.
     private(set) var newest = 0
-    private let initial: ClusterState
+    /// What `hasRivals` said last, and at which sum of the machines' `changes`.
+    private var rivalry = (changes: 0, exists: false)
+    @Indirect private var initial: ClusterState
     private let addresses: Set<ResourceName>
     private var configuration: ClusterConfiguration { initial.configuration }
 
@@ -83,7 +85,9 @@ struct ClusterObserver: Sendable {
 
     mutating func begins(_ operation: Operation, on host: SimulatedHost, _ hosts: [SimulatedHost], at time: TrueTime) {
         // What has to run before may be news of this very moment.
-        if operation.kind == .start { histories[host.history].noteRunning(hosts, host.history, at: time) }
+        if operation.kind == .start {
+            histories[host.history].noteRunning(hosts, host.history, changes: Self.changes(hosts), at: time)
+        }
         histories[host.history].begins(operation, on: host, at: time)
     }
 
@@ -113,12 +117,27 @@ struct ClusterObserver: Sendable {
 
     /// S1, S2 and S5, after every event.
     mutating func check(_ hosts: [SimulatedHost], at time: TrueTime) {
+        let changes = Self.changes(hosts)
         for index in histories.indices {
             histories[index].checkLeases(hosts, at: time)
-            histories[index].noteRunning(hosts, index, at: time)
+            histories[index].noteRunning(hosts, index, changes: changes, at: time)
         }
         guard needsActivityCheck else { return }
         needsActivityCheck = false
+        if rivalry.changes != changes { rivalry = (changes, Self.hasRivals(hosts)) }
+        if rivalry.exists { checkActivity(hosts, at: time) }
+    }
+
+    private static func changes(_ hosts: [SimulatedHost]) -> Int { hosts.reduce(0) { $0 + $1.changes } }
+
+    /// Whether two things are on machines that must not be active at once; then it depends on leases whether they are.
+    private static func hasRivals(_ hosts: [SimulatedHost]) -> Bool {
+        let names = hosts.flatMap { $0.active.keys }
+        return names.indices.contains { index in names[..<index].contains { excludes($0, names[index]) } }
+    }
+
+    /// S1.
+    private mutating func checkActivity(_ hosts: [SimulatedHost], at time: TrueTime) {
         // Histories that have parted know nothing of each other: that is what parting means.
         for history in histories.indices {
             // In a list: there are few, and looking through them is quicker than hashing one.
@@ -138,7 +157,7 @@ struct ClusterObserver: Sendable {
 
     /// Whether two names must not be active at once: they are the same, or one is a copy of the other.
     private static func excludes(_ one: ResourceName, _ other: ResourceName) -> Bool {
-        one == other || UnitName.resource(ofCopy: one) == other || UnitName.resource(ofCopy: other) == one
+        one == other || UnitName.isCopy(one, of: other) || UnitName.isCopy(other, of: one)
     }
 
     /// Whether a resource disturbs another copy of it now.

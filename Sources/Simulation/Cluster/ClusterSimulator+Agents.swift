@@ -129,7 +129,7 @@ extension ClusterSimulator {
             host.contacts = agent.core.state.configuration.nodes.map(\.id)
             host.keepsContacts = true
         }
-        effects.removeAll(keepingCapacity: true)
+        if !effects.isEmpty { effects.removeAll(keepingCapacity: true) }
         swap(&effects, &self.effects)
         armWake(index)
     }

@@ -25,17 +25,19 @@ extension ClusterSimulator {
     }
 
     /// What of a message arrives on a machine that may be of another version: it goes through the bytes of their level.
-    func carried(_ message: PeerMessage, from index: Int, to target: Int) -> PeerMessage? {
+    mutating func carried(_ message: PeerMessage, from index: Int, to target: Int) -> PeerMessage? {
         let level = min(hosts[index].level, hosts[target].level)
         guard level < ProtocolLevel.newest else { return message }
         guard message.level <= level else { return nil }
         guard case .consensus(let content) = message else { return message }
+        if let last = lastCarried, last.level == level, last.sent == content { return .consensus(last.read) }
         var writer = ByteWriter(capacity: 256)
         content.encode(into: &writer, level: level)
         let bytes = writer.bytes
         // SAFETY: the bytes outlive the reader, which does not leave this function.
         var reader = unsafe ByteReader(bytes.span.bytes)
         guard let read = try? Message(parsing: &reader, level: level), (try? reader.finish()) != nil else { return nil }
+        lastCarried = (content, level, read)
         return .consensus(read)
     }
 

@@ -311,10 +311,10 @@ extension ClusterSimulator {
             // In the same history only the leader's word counts, from whom the next token is.
             let isOld = members.contains {
                 (isOther || $0 === first)
-                    && ($0.agent?.core.newestIncarnation(of: host.id) ?? 0) > host.disk.incarnation
+                    && ($0.agent?.core.observedIncarnation(of: host.id) ?? 0) > host.disk.incarnation
             }
             let knowsFuture = members.contains {
-                (host.agent?.core.newestIncarnation(of: $0.id) ?? 0) > $0.disk.incarnation
+                (host.agent?.core.observedIncarnation(of: $0.id) ?? 0) > $0.disk.incarnation
             }
             if isOld || knowsFuture && isOther { return true }
         }
@@ -332,7 +332,7 @@ extension ClusterSimulator {
                 let tells = hosts.contains {
                     told.contains($0.id) && known.contains($0.id)
                         && ($0.history == first.history || host.history == first.history)
-                        && (host.agent?.core.newestIncarnation(of: $0.id) ?? 0) <= $0.disk.incarnation
+                        && (host.agent?.core.observedIncarnation(of: $0.id) ?? 0) <= $0.disk.incarnation
                 }
                 if tells { told.insert(host.id) }
             }

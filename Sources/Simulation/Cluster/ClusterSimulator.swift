@@ -17,7 +17,7 @@ public struct ClusterSimulator {
         case start(Int)
         case crash(Int, Incarnation, downFor: TrueTime)
         case operationEnds(Int, Incarnation, UInt64, OperationEnd)
-        case tell(Int, Incarnation, NodeInput)
+        indirect case tell(Int, Incarnation, NodeInput)
         case command(PowerCommand)
         case cutPower(Int)
         case fenceEnds(PowerCommand, worked: Bool, lies: Bool)
@@ -26,7 +26,7 @@ public struct ClusterSimulator {
         case joinsBriefly(Int, for: TrueTime)
         case qualityChanges
         case link(from: NodeID, to: NodeID, isCut: Bool, repairs: Int)
-        case operate(Errand, Int, attempts: Int)
+        indirect case operate(Errand, Int, attempts: Int)
         case asksArbiter(Int, Incarnation)
     }
 
@@ -48,7 +48,7 @@ public struct ClusterSimulator {
     }
 
     /// What the run is made of.
-    public let options: ClusterOptions
+    @Indirect public private(set) var options: ClusterOptions
     /// Repeats it.
     public let seed: UInt64
     /// The nodes that the cluster begins with.
@@ -66,6 +66,8 @@ public struct ClusterSimulator {
     let story: Story
     let table = ValueTable()
     var effects: [NodeEffect] = []
+    /// The last message that went through the bytes of an older level: a heartbeat goes to all.
+    var lastCarried: (sent: Message, level: UInt8, read: Message)?
     /// True time.
     public internal(set) var now: TrueTime = 0
     /// Events carried out so far.

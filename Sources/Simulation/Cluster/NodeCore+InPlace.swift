@@ -5,16 +5,22 @@ import NodeCore
 /// What the simulation asks of a core after every event. Mutating although nothing is changed: so the core is looked at
 /// where it stands, and not copied out of its object first, which would cost more than all that it does.
 extension NodeCore {
-    /// Whether this leader decides now, and one of these nodes whose lease it would take for ended then.
-    mutating func observe(leasesOf nodes: NodeSet, at now: Instant) -> (decides: Bool, takesForEnded: NodeID?) {
-        consensus.observe(leasesOf: nodes, at: now)
+    /// One of these nodes whose lease this leader would take for ended now.
+    mutating func takesForEnded(leaseOfOneOf nodes: NodeSet, at now: Instant) -> NodeID? {
+        consensus.takesForEnded(leaseOfOneOf: nodes, at: now)
     }
+
+    /// Whether this leader decides now.
+    mutating func decides(at now: Instant) -> Bool { consensus.decides(at: now) }
 
     /// Whether a node may speak to this one.
     mutating func isPeer(_ node: NodeID) -> Bool { consensus.knows(node) }
 
     /// An entry in the log; nil when it is compacted away or not there.
     mutating func entryInLog(at index: LogIndex) -> LogEntry? { consensus.entryInLog(at: index) }
+
+    /// The newest start of a node that is known here.
+    mutating func observedIncarnation(of node: NodeID) -> Incarnation { newestIncarnation(of: node) }
 
     /// The cluster's level of the protocol, as far as it is applied.
     mutating func observedLevel() -> UInt8 { state.protocolLevel }

@@ -22,8 +22,8 @@ struct ObservedHistory: Sendable {
     private var hasOrderedFences = false
     /// When each node's fence was known to the newest leader: from then on it grants nothing.
     private var deniedSince: [NodeID: (at: TrueTime, incarnation: Incarnation, term: Term)] = [:]
-    /// When what others start after was last seen running.
-    var lastRan: [ResourceName: TrueTime] = [:]
+    /// What was seen of all that others start after.
+    var sightings = Sightings()
 
     /// The history that the cluster begins with.
     init(_ initial: ClusterState) {
@@ -56,7 +56,7 @@ struct ObservedHistory: Sendable {
         entries = Array(parent.entries.prefix(Int(shared)))
         state = initial
         states = [state]
-        lastRan = parent.lastRan
+        sightings = parent.sightings.handedOn
         for entry in entries {
             if case .command(let bytes) = entry.payload, let command = table.command(bytes) { _ = state.apply(command) }
             states.append(state)
@@ -160,6 +160,7 @@ struct ObservedHistory: Sendable {
 
     private mutating func decide(_ entry: LogEntry, _ hosts: [SimulatedHost], _ table: ValueTable) {
         entries.append(entry)
+        sightings.changes = nil
         if case .command(let bytes) = entry.payload, let command = table.command(bytes) {
             let (newestEpoch, level) = (state.lastEpoch, state.protocolLevel)
             _ = state.apply(command)
@@ -333,13 +334,13 @@ struct ObservedHistory: Sendable {
             holders.insert(host.id)
         }
         if holders.isEmpty { return }
-        let (decides, ended) = agent.core.observe(leasesOf: holders, at: now)
+        let ended = agent.core.takesForEnded(leaseOfOneOf: holders, at: now)
         // One that was taken out of the cluster while it ran was given nothing since, whatever lease it got from a
         // leader that did not know of it yet.
         if let ended, agent.core.state.configuration.node(ended) != nil {
             fail("S2: \(leader.id) takes the lease of \(ended) for ended, which it still holds")
         }
-        guard hasOrderedFences, decides else { return }
+        guard hasOrderedFences, agent.core.decides(at: now) else { return }
         for host in hosts where holders.contains(host.id) { checkDenial(of: host, by: leader, agent, at: time) }
     }
 

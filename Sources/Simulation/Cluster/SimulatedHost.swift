@@ -76,13 +76,15 @@ final class SimulatedHost {
     var leaseSince: TrueTime = 0
     var wakeAt: TrueTime?
     /// What may be active; ends with the power, not with the agent.
-    var active: [ResourceName: Activity] = [:]
+    var active: [ResourceName: Activity] = [:] { didSet { changes += 1 } }
     /// What ended by itself and was not started since.
-    var deaths: Set<ResourceName> = []
+    var deaths: Set<ResourceName> = [] { didSet { changes += 1 } }
     /// Whether the agent was told to leave.
     var isLeaving = false
     /// Operations under way.
-    var operations: [UInt64: Operation] = [:]
+    var operations: [UInt64: Operation] = [:] { didSet { changes += 1 } }
+    /// How often `active`, `deaths` and `operations` were written: what follows from them holds until this is another number.
+    private(set) var changes = 0
     /// Starts that the guard has killed.
     var killed: Set<UInt64> = []
     /// When its agent woke last, and how often at that moment.

@@ -55,9 +55,7 @@ final class ValueTable: Sendable {
 
     private static func place(_ bytes: [UInt8]) -> Int? {
         guard bytes.count == 32 else { return nil }
-        let places = stride(from: 0, to: 32, by: 8).map { start in
-            bytes[start..<start + 8].reversed().reduce(0) { $0 << 8 | Int($1) }
-        }
-        return places.allSatisfy { $0 == places[0] } ? places[0] : nil
+        guard (8..<32).allSatisfy({ bytes[$0] == bytes[$0 - 8] }) else { return nil }
+        return bytes[..<8].reversed().reduce(0) { $0 << 8 | Int($1) }
     }
 }
