@@ -38,7 +38,7 @@ extension AgentLoop {
 
     /// When something is to be written down next; nil while that cannot be.
     var attributesDeadline: Instant? {
-        .earliest(canRecordAttributes ? attributes.nextDeadline : nil, unwritten.map(\.until).min(), nil, nil)
+        .earliest(canRecordAttributes ? attributes.nextDeadline : nil, unwritten.lazy.map { $0.until }.min(), nil, nil)
     }
 
     /// Takes over what an agent says.

@@ -18,7 +18,7 @@ extension AgentLoop {
     private static let viewPatience = Duration.seconds(2)
 
     /// When a round wants to go on.
-    var roundsDeadline: Instant? { rounds.map(\.round.nextDeadline).min() }
+    var roundsDeadline: Instant? { rounds.lazy.map { $0.round.nextDeadline }.min() }
 
     /// Stops all nodes, this one too; answered once each other node has taken the order.
     ///

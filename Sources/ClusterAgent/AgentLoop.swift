@@ -156,21 +156,22 @@ final class AgentLoop {
         while ending == nil {
             refreshIfNeeded()
             let beforeWait = Clock.monotonic()
-            let deadline = nextDeadline(now: beforeWait)
+            let linksDue = links.nextDeadline
+            let deadline = nextDeadline(linksDue: linksDue, now: beforeWait)
             report(stall: stalls.willWait(until: deadline, now: beforeWait))
             events.removeAll(keepingCapacity: true)
             try poller.wait(until: deadline, now: beforeWait, into: &events)
             report(stall: stalls.didWake(now: Clock.monotonic()))
             for event in events { handle(event) }
-            tick()
+            tick(linksDue: linksDue)
         }
         shutDown()
         return ending ?? .left
     }
 
-    private func nextDeadline(now: Instant) -> Instant {
+    private func nextDeadline(linksDue: Instant?, now: Instant) -> Instant {
         let next = Instant?.earliest(
-            .earliest(core.nextDeadline, desk.nextDeadline, links.nextDeadline, joins.nextDeadline),
+            .earliest(core.nextDeadline, desk.nextDeadline, linksDue, joins.nextDeadline),
             .earliest(roundsDeadline, keysDeadline, watch.nextDeadline, arbiterWatch.nextDeadline),
             .earliest(diskHealth.nextDeadline, nextStickLook, attributesDeadline, nil),
             now + Self.longestSleep
@@ -256,13 +257,14 @@ final class AgentLoop {
         }
     }
 
-    private func tick() {
+    private func tick(linksDue: Instant?) {
         let now = Clock.monotonic()
         report(stall: stalls.look(now: now))
         leaseWord.lastPass = now
         guarding.look(now: now)
         if guarding.lookAtWatchdog(now: now) { feed(.watchdog(guarding.watchdog)) }
-        for news in links.tick(now: now) { handle(news) }
+        // What has become due since the wait began ends the next one at once.
+        if let linksDue, linksDue <= now { for news in links.tick(now: now) { handle(news) } }
         joins.tick(now: now)
         advanceKeys(now: now)
         if let deadline = core.nextDeadline, deadline <= now { feed(.tick) }

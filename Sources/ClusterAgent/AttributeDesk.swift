@@ -118,8 +118,8 @@ struct AttributeDesk {
             if isApplied || now >= written.until { forgetSent() }
         }
         guard underWay == nil, nextTry.map({ now >= $0 }) ?? true else { return nil }
+        guard wishes.values.contains(where: { $0.due <= now }) || isOutlived(recorded) else { return nil }
         let due = wishes.lazy.filter { $0.value.due <= now }.sorted { $0.value.number < $1.value.number }
-        if due.isEmpty, !isOutlived(recorded) { return nil }
         let chosen = due.prefix(Self.largestBatch)
         underWay = Dictionary(uniqueKeysWithValues: chosen.map { ($0.key, $0.value.number) })
         lastBatch += 1

@@ -218,7 +218,7 @@ final class PeerLinks {
         return flush()
     }
 
-    /// Does what is due, once per pass.
+    /// Does what is due at `nextDeadline`.
     func tick(now: Instant) -> [PeerNews] {
         transport.tick(now: now, into: &output)
         return flush()

@@ -73,6 +73,7 @@ public struct JoinIssuer: ~Copyable, Sendable {
 
     /// Ends tokens that are too old.
     public mutating func tick(now: Instant) {
+        if secrets.isEmpty { return }
         table.expire(now: now)
         forgetOld()
     }

@@ -201,7 +201,7 @@ public struct Transport: ~Copyable, Sendable {
         return result
     }
 
-    /// Does what is due; to be called once in each pass of the loop.
+    /// Does what is due; before `nextDeadline` that is nothing.
     public mutating func tick(now: Instant, into output: inout TransportOutput) {
         machine.tick(now: now, into: &effects)
         seal(into: &output)

@@ -39,7 +39,7 @@ struct LinkQuality: Sendable {
         lossOut = RecentNumbers.lossPerMille(report.received, of: report.echo)
         let elapsed = now - sentAt[Int(report.echo % 64)] - .nanoseconds(Int64(report.held) * 1000)
         guard elapsed >= .zero else { return }
-        roundTrip = roundTrip.map { ($0 * 7 + elapsed) / 8 } ?? elapsed
+        roundTrip = roundTrip.map { $0.scaled(by: 7, over: 8) + elapsed.scaled(by: 1, over: 8) } ?? elapsed
     }
 }
 

@@ -35,7 +35,7 @@ struct PartQueue: Sendable {
 
     /// When there is something to do.
     var deadline: Instant? {
-        let forget = sent.map(\.until).min()
+        let forget = sent.reduce(nil) { Instant?.earlier($0, $1.until) }
         guard !isEmpty else { return forget }
         let send = paced ?? .zero
         return forget.map { min($0, send) } ?? send

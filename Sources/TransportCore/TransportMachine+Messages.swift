@@ -22,7 +22,7 @@ extension TransportMachine {
         now: Instant,
         into effects: inout TransportEffects
     ) -> SendResult {
-        guard let peer = peers[node], let current = peer.current else {
+        guard let current = peers[node]?.current else {
             counters.drop(.noSession)
             return .noSession
         }
@@ -31,7 +31,7 @@ extension TransportMachine {
                 counters.drop(.queueFull)
                 return .tooLarge
             }
-            sendOnEveryLink(bytes, to: node, peer, current, now: now, into: &effects)
+            sendOnEveryLink(bytes, to: node, current, now: now, into: &effects)
             return .taken
         }
         guard bytes.count <= payload(to: node) else {
@@ -45,14 +45,13 @@ extension TransportMachine {
     private mutating func sendOnEveryLink(
         _ bytes: [UInt8],
         to node: NodeID,
-        _ peer: PeerState,
         _ current: PeerState.Current,
         now: Instant,
         into effects: inout TransportEffects
     ) {
         let number = current.sentNumber + 1
         peers[node]?.current?.sentNumber = number
-        for link in peer.links.indices {
+        for link in peers[node]?.links.indices ?? 0..<0 {
             guard let report = peers[node]?.links[link].quality.report(number: number, now: now) else { continue }
             var writer = ByteWriter(capacity: 1 + LinkReport.size + bytes.count)
             writer.write(MessageClass.heartbeat.rawValue)

@@ -44,7 +44,7 @@ public struct TransportMachine: ~Copyable, Sendable {
     /// Silence after which a link counts as down.
     public var linkSilence = Duration.milliseconds(300)
 
-    var peers: [NodeID: PeerState] = [:]
+    var peers = PeerTable()
     /// Other versions that came from the peers' addresses, and those of them that the agent does not know of yet.
     private var toldVersions: [NodeID: Set<UInt8>] = [:]
     private var untoldVersions: [(node: NodeID, version: UInt8)] = []
@@ -82,7 +82,7 @@ public struct TransportMachine: ~Copyable, Sendable {
             if let link = state.current?.link, link >= state.links.count { state.current?.link = 0 }
             next[node] = state
         }
-        peers = next
+        peers = PeerTable(next)
     }
 
     /// Refuses sessions of a peer below this incarnation from now on, also the present one.
@@ -111,7 +111,9 @@ public struct TransportMachine: ~Copyable, Sendable {
     public func level(of node: NodeID) -> UInt8? { peers[node]?.current?.level }
 
     /// Peers that are alive and have no level in common with this node, with what they offered last.
-    public var foreignLevels: [NodeID: LevelOffer] { peers.compactMapValues(\.foreignLevels) }
+    public var foreignLevels: [NodeID: LevelOffer] {
+        peers.nodes.reduce(into: [:]) { $0[$1] = peers[$1]?.foreignLevels }
+    }
 
     /// The cluster's level is that: no session begins below it any more.
     public mutating func learn(clusterLevel: UInt8) {
@@ -120,7 +122,10 @@ public struct TransportMachine: ~Copyable, Sendable {
     }
 
     /// When `tick` has something to do.
-    public var nextDeadline: Instant? { peers.values.map { $0.deadline(linkSilence: linkSilence) }.min() }
+    public var nextDeadline: Instant? {
+        guard untoldVersions.isEmpty else { return .zero }
+        return peers.nodes.reduce(nil) { .earlier($0, peers[$1]?.deadline(linkSilence: linkSilence)) }
+    }
 
     /// Checks everything that can be checked without opening the box; nil when the datagram was dropped.
     public mutating func examine(_ bytes: RawSpan, from: Endpoint, now: Instant) -> DatagramHeader? {
@@ -152,7 +157,7 @@ public struct TransportMachine: ~Copyable, Sendable {
         guard let version = try? reader.readUInt8() else { return }
         // A datagram of this product has at least a header of its time; noise seldom looks like one.
         guard version > 0, version < 16, bytes.byteCount >= DatagramHeader.size,
-            let node = peers.first(where: { $0.value.link(at: from) != nil })?.key,
+            let node = peers.nodes.first(where: { peers[$0]?.link(at: from) != nil }),
             toldVersions[node, default: []].insert(version).inserted
         else { return }
         untoldVersions.append((node, version))
@@ -230,7 +235,7 @@ public struct TransportMachine: ~Copyable, Sendable {
     public mutating func tick(now: Instant, into effects: inout TransportEffects) {
         for (node, version) in untoldVersions { effects.events.append(.otherVersion(node, version: version)) }
         untoldVersions.removeAll()
-        for node in peers.keys.sorted() {
+        for node in peers.nodes {
             greet(node, now: now, into: &effects)
             tendLinks(node, now: now, into: &effects)
             pump(node, now: now, into: &effects)

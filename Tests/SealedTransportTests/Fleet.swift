@@ -83,6 +83,8 @@ final class Fleet {
     /// Lets all agents do what is due, and carries datagrams until none is on its way.
     func settle() {
         for agent in agents.values.sorted(by: { $0.node < $1.node }) {
+            // As the agent does: whatever the deadline forgets is never done.
+            guard let due = agent.transport.nextDeadline, due <= now else { continue }
             var output = TransportOutput()
             agent.transport.tick(now: now, into: &output)
             take(output, from: agent)

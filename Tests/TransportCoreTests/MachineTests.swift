@@ -119,6 +119,21 @@ struct MachineTests {
     }
 
     @Test
+    func `Another version of the format makes a tick due at once`() throws {
+        let link = try #require(Endpoint("10.0.0.1:5480"))
+        var machine = Self.machine([link])
+        var effects = TransportEffects()
+        machine.tick(now: .zero, into: &effects)
+        let later = machine.nextDeadline
+        #expect(later != .zero)
+        let datagram = [9] + [UInt8](repeating: 0, count: 200)
+        _ = machine.examine(datagram.span.bytes, from: link, now: .zero)
+        #expect(machine.nextDeadline == .zero)
+        machine.tick(now: .zero, into: &effects)
+        #expect(machine.nextDeadline == later)
+    }
+
+    @Test
     func `A heartbeat goes out on every link, everything else on the one in use`() throws {
         let links = ["10.0.0.1:5480", "10.1.0.1:5480"].compactMap { Endpoint($0) }
         var machine = Self.machine(links)
