@@ -298,7 +298,7 @@ public final class ProxyProcess {
         for ping in pings where ping.beat <= beat {
             guard let session = sessions[ping.session] else { continue }
             do throws(ProxyControlError) {
-                try session.send(ControlFrame(.pong, [String: String]()))
+                try session.send(ControlFrame(.pong))
             } catch { sessions[ping.session] = nil }
         }
         pings.removeAll { $0.beat <= beat || sessions[$0.session] == nil }

@@ -6,6 +6,8 @@ internal import LinuxIO
 struct ControlChannel: ~Copyable {
     private let socket: Descriptor
     private var buffer: [UInt8] = []
+    /// Room for one read.
+    private var chunk = [UInt8](repeating: 0, count: 65_536)
     private var descriptors: [Int32] = []
 
     init(path: String) throws(ProxyControlError) { socket = try Self.connect(path) }
@@ -59,7 +61,6 @@ struct ControlChannel: ~Copyable {
     mutating func receive(deadline: Instant) throws(ProxyControlError) -> ControlFrame {
         while true {
             if let frame = try ControlFrame.take(from: &buffer) { return frame }
-            var chunk = [UInt8](repeating: 0, count: 65_536)
             var numbers = [Int32](repeating: -1, count: ControlFrame.descriptors)
             var lent: Int32 = 0
             let count = haven_recv_descriptors(socket.number, &chunk, chunk.count, &numbers, &lent)

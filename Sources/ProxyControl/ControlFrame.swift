@@ -80,6 +80,9 @@ public struct ControlFrame: Sendable {
         return bytes + payload
     }
 
+    /// A message that is all in its kind; it carries an empty object.
+    public init(_ kind: Kind) { self.init(kind: kind, descriptorCount: 0, payload: Array("{}".utf8)) }
+
     private init(kind: Kind, descriptorCount: Int, payload: [UInt8]) {
         self.kind = kind
         self.descriptorCount = descriptorCount

@@ -185,7 +185,7 @@ public final class ProxyClient: Sendable {
     /// - Throws: `timeout` for a proxy that hangs.
     public func heartbeat(patience: Duration, busyPatience: Duration = .zero) throws(ProxyControlError) {
         try state.withLock { (state) throws(ProxyControlError) in
-            try state.channel.send(ControlFrame(.ping, [String: String]()), deadline: Clock.monotonic() + patience)
+            try state.channel.send(ControlFrame(.ping), deadline: Clock.monotonic() + patience)
             let slices = max(1, patience.milliseconds / Self.slice.milliseconds)
             let busySlices = busyPatience.milliseconds / Self.slice.milliseconds
             var waited: Int64 = 0
