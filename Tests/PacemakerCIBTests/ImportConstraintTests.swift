@@ -175,6 +175,23 @@ struct ImportConstraintTests {
         )
     }
 
+    @Test(arguments: [
+        ("start", "stop", true), ("promote", "start", true), ("start", "promote", false), ("demote", "stop", false),
+    ])
+    func `An order of a resource with itself is lost, unless it holds anyway`(
+        first: String,
+        then: String,
+        isLost: Bool
+    ) throws {
+        let clone = "<clone id=\"m\">\(ImportText.meta("promotable", "true"))\(ImportText.dummy("x"))</clone>"
+        let order = """
+            <rsc_order id="o" first="m" first-action="\(first)" then="m" then-action="\(then)" symmetrical="false"/>
+            """
+        let cluster = try ImportText.imported(ImportText.cib(clone, order))
+        #expect(cluster.lost.map(\.reason) == (isLost ? ["it joins x with itself"] : []))
+        #expect(cluster.configuration.orders == nil)
+    }
+
     @Test
     func `Sets of orders become pairs, and a circle is told as what has to be corrected`() throws {
         let cluster = try Self.cluster(

@@ -12,12 +12,8 @@ struct StartOrder {
     /// Whether a resource starts only when another one runs, and stops before it.
     mutating func isStarted(_ resource: ResourceName, after other: ResourceName) -> Bool {
         if let reached = known[resource] { return reached.contains(other) }
-        var reached: Set<ResourceName> = []
-        var pending = [resource]
-        while let next = pending.popLast() {
-            for primary in graph.mandatoryPrimaries(of: next) where reached.insert(primary).inserted {
-                pending.append(primary)
-            }
+        let reached = Precedence.reached(from: graph.mandatoryPrimaries(of: resource)) {
+            graph.mandatoryPrimaries(of: $0)
         }
         known[resource] = reached
         return reached.contains(other)
@@ -91,7 +87,14 @@ extension CIBImport {
         _ element: XMLElement,
         _ implied: inout StartOrder
     ) -> Bool {
-        if order.first == order.then { return true }
+        if order.first == order.then {
+            let actions = [order.firstAction, order.thenAction]
+            if actions[0] == actions[1] || actions == [.start, .promote] || actions == [.demote, .stop] {
+                return true
+            }
+            findings.missing(element.line, Self.label(element), "it joins \(order.first) with itself")
+            return false
+        }
         if order.isAboutStarts, implied.isStarted(order.pair[1], after: order.pair[0]) { return true }
         if order.firstAction.ends, order.thenAction.ends, implied.isStarted(order.pair[1], after: order.pair[0]) {
             tellOfReverse(order.reversed, element)
