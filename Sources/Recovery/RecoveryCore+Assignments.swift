@@ -188,8 +188,8 @@ extension RecoveryCore {
                 }
                 continue
             }
-            guard let present = present(target),
-                round.state.incarnations[target] == present.incarnation
+            guard let present = present(target), round.state.incarnations[target] == present.incarnation,
+                takes(resource, target, plan)
             else { continue }
             places[resource] = target
             underWay[resource] = target
@@ -197,6 +197,14 @@ extension RecoveryCore {
             batch.append(NewAssignment(resource: resource, node: target, incarnation: present.incarnation))
         }
         if !batch.isEmpty { round.effects.append(.propose(.assign(batch))) }
+    }
+
+    /// Whether a node can be given now what the plan has for it.
+    ///
+    /// The plan promotes the best copy also on a node that only keeps what it has: a worse one may lack data. The role waits
+    /// until that node is fit for it, or lost; given before, it would be stuck on one that nothing can prove off.
+    private func takes(_ resource: ResourceName, _ node: NodeID, _ plan: PlacementPlan) -> Bool {
+        plan.input.nodes[node] != .keepsOnly || plan.input.current[resource]?.node == node
     }
 
     /// Resources that may still run under the name that they had before they were cloned, or while they were, with that

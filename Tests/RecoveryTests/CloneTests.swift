@@ -313,4 +313,24 @@ struct CloneTests {
         let given = script.proposed.compactMap { if case .assign(let list) = $0 { list } else { nil } }.joined()
         #expect(given.map(\.resource) == ["db:promoted"] && given.first?.node == NodeID(2))
     }
+
+    @Test
+    func `A copy is not promoted before its node has reported, nor a worse one in its place`() {
+        var script = CoreScript(
+            NotificationTests.database.changed { $0.clones?[0].notify = nil },
+            after: .give("db:n1", to: 1),
+            .give("db:n2", to: 2),
+            .give("db:n3", to: 3)
+        )
+        for node: UInt8 in [2, 3] { script.report(node, [.running("db:n\(node)", Epoch(node))]) }
+        // Longer than a new leader waits for all reports.
+        script.wait(1000)
+        script.commit()
+        #expect(script.state.assignments["db:promoted"] == nil)
+        var cutOff = script
+        cutOff.lost(1)
+        #expect(cutOff.proposed.contains(.give("db:promoted", to: 2)))
+        script.report(1, [.running("db:n1", 1)])
+        #expect(script.proposed == [.give("db:promoted", to: 1)])
+    }
 }

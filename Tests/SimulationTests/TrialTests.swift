@@ -176,6 +176,8 @@ struct TrialTests {
             3_120_061,
             // Two of four voters lost their disks, and what operators may do about that was looked up for another set.
             2_809_844,
+            // A node that had not reported, and that nothing could prove off, was given a promoted role for an old copy.
+            70_026_253,
         ] as [UInt64]
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }
