@@ -52,7 +52,25 @@ struct ForecastAnswer {
                 moves.append(.init(resource: name, from: from.map(self.name), to: to.map(self.name), reason: reason))
             }
         }
-        return Forecast(moves: moves, notes: notes(wanted, lost: lost))
+        let held = looks.last.map { heldBack(moves, by: $0) } ?? []
+        return Forecast(moves: moves, notes: held + notes(wanted, lost: lost))
+    }
+
+    /// Which stops would wait for a start that the plan does not bring; what is on a lost node waits for nothing.
+    private func heldBack(_ moves: [Forecast.Move], by plan: PlacementPlan) -> [String] {
+        guard let steps = StartSequence(plan.input.configuration)?.steps else { return [] }
+        return moves.compactMap { move in
+            guard let node = state.assignments[move.resource]?.node, plan.input.nodes[node] == .available else {
+                return nil
+            }
+            let unmet = steps.before(stopping: move.resource).first { order in
+                order.isMandatory && !order.awaitsStop && order.firsts.allSatisfy { plan.node(of: $0) == nil }
+            }
+            return unmet.map { order in
+                "but \(move.resource) would stay on \(name(node)), with what must run with it, "
+                    + "until \(order.first) runs (order \(order.id))"
+            }
+        }
     }
 
     /// Whether those that are left would decide.

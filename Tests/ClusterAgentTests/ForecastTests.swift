@@ -64,6 +64,20 @@ struct ForecastTests {
         #expect(moves.allSatisfy { $0.to == "ctl1" })
     }
 
+    @Test(arguments: [OrderKind.mandatory, .optional], [true, false])
+    func `A stop that would wait for a start that does not come is told`(kind: OrderKind, starts: Bool) throws {
+        let leader = try leader()
+        var file = leader.core.state.configuration
+        file.resources.append(Resource(name: "new", kind: .process(ProcessSpecification(command: ["/bin/new"]))))
+        (file.resources[0].enabled, file.resources[1].enabled) = (false, starts)
+        var order = OrderConstraint(id: "relay", first: "new", then: "app", kind: kind, symmetrical: false)
+        order.thenAction = .stop
+        file.orders = [order]
+        let note = "but app would stay on ctl1, with what must run with it, until new runs (order relay)"
+        let notes = try forecast(leader, Supposition(configuration: file)).notes
+        #expect(notes == (kind == .mandatory && !starts ? [note] : []))
+    }
+
     @Test
     func `A node that does not exist is named`() throws {
         let leader = try leader()
