@@ -54,6 +54,8 @@ enum ProxyLimits {
     static let idleServer: Int64 = 30_000
     /// Full reads in a row before a TCP stream is spliced.
     static let fullReadsBeforeSplice: UInt8 = 4
+    /// Small pieces in a row before it is copied again: one more than the end of a long message and the head of the next.
+    static let smallSplicesBeforeCopy: UInt8 = 3
     /// The least rest of a body that is worth a pipe.
     static let spliceBytes: Int64 = 12_288
     /// The first read of a response whose body is expected to be spliced: most heads fit.
@@ -61,14 +63,14 @@ enum ProxyLimits {
     /// Bytes in such bodies, one after the other, from which on another is expected: a wrong guess costs a segment more, which
     /// is about what splicing so many saves.
     static let bytesBeforeSplicing: Int64 = 131_072
-    /// What is asked of the kernel for a pipe: the best of 64 KiB to 1 MiB, measured, and a user's limit of 64 MiB for
-    /// all pipes goes further.
-    static let pipeBytes = 1 << 18
+    /// What is asked of the kernel for a pipe: a larger one takes fewer calls, and a user's limit of 64 MiB for all pipes is
+    /// enough for 128 peers that are slow at once; for further ones bytes are copied.
+    static let pipeBytes = 1 << 19
     /// The most bytes that are put into a pipe at once: it has room for so many pages, and what comes from this machine or in
     /// large segments has more than one page's bytes in each place.
     static let spliceBytesAtOnce = 1 << 20
     /// Pipes kept for reuse, per thread.
-    static let pooledPipes = 64
+    static let pooledPipes = 32
     /// How long a refused client may take to read the answer, in milliseconds.
     static let linger: Int64 = 2000
     /// Pause before a listener that ran out of connections or descriptors tries again, in milliseconds.

@@ -54,12 +54,7 @@ struct ChaosTests {
         let client = try TestClient(endpoint)
         #expect(try proxy.eventually { $0.connections == 1 })
         var silent = try (0..<few).map { _ in try TestClient(endpoint) }
-        let folder = "/proc/\(proxy.client.hello.process)/fd"
-        #expect(
-            try proxy.eventually { _ in
-                (try? FileManager.default.contentsOfDirectory(atPath: folder).count) == few
-            }
-        )
+        #expect(try proxy.eventually { _ in (try? proxy.descriptors().count) == few })
         try client.send("GET /x HTTP/1.1\r\nHost: a\r\n\r\n")
         // The loop has seen the request when it has come round.
         for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
@@ -100,13 +95,7 @@ private struct Remains: CustomStringConvertible {
         #expect(try proxy.eventually { $0.listeners.isEmpty })
         // A loop closes what it no longer needs after it has said that it follows the plan.
         try proxy.client.heartbeat(patience: .seconds(30))
-        let folder = "/proc/\(proxy.client.hello.process)/fd"
-        let names = try FileManager.default.contentsOfDirectory(atPath: folder)
-        descriptors =
-            names.filter { name in
-                let target = try? FileManager.default.destinationOfSymbolicLink(atPath: "\(folder)/\(name)")
-                return target.map { !$0.hasPrefix("pipe:") } ?? false
-            }.count
+        descriptors = try proxy.descriptors().count { !$0.hasPrefix("pipe:") }
         bytes = try proxy.status().residentBytes
     }
 }

@@ -1,6 +1,7 @@
 import Balancing
 import CLinux
 import ClusterModel
+import FoundationEssentials
 import LinuxIO
 import Processes
 import Proxy
@@ -101,6 +102,14 @@ final class TestProxy {
     func plan(_ listeners: [PlannedListener]) -> ProxyPlan {
         generation += 1
         return ProxyPlan(generation: generation, listeners: listeners)
+    }
+
+    /// What the descriptors of its process stand for, as `/proc` says it.
+    func descriptors() throws -> [String] {
+        let folder = "/proc/\(client.hello.process)/fd"
+        return try FileManager.default.contentsOfDirectory(atPath: folder).compactMap {
+            try? FileManager.default.destinationOfSymbolicLink(atPath: "\(folder)/\($0)")
+        }
     }
 
     func status() throws -> ProxyStatus { try client.status(deadline: Self.soon) }

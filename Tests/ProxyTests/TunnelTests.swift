@@ -81,4 +81,20 @@ struct TunnelTests {
         try proxy.apply([PlannedListener(.test(endpoint, [origin], mode: .tcp) { $0.timeouts.client = 100 })])
         #expect(try TestClient(endpoint).isClosed())
     }
+
+    @Test
+    func `Connections that have carried much hold no pipe while they are idle`() throws {
+        let proxy = try TestProxy(programWith: 1024, threads: 1)
+        let origin = try Origin("s1")
+        let endpoint = try TestNet.freeEndpoint()
+        try proxy.apply([PlannedListener(Listener.test(endpoint, [origin], mode: .tcp))])
+        let pipeEnds = { try proxy.descriptors().count { $0.hasPrefix("pipe:") } }
+        let before = try pipeEnds()
+        let body = Origin.pattern(4_000_000)
+        let clients = try (0..<6).map { _ in try TestClient(endpoint) }
+        for client in clients { #expect(try client.get("/big?\(body.count)").body == body) }
+        // One pipe has served them all.
+        #expect(try pipeEnds() <= before + 2)
+        withExtendedLifetime((clients, origin)) {}
+    }
 }

@@ -233,15 +233,23 @@ extension Loop {
             want,
             UInt32(SPLICE_F_MOVE | SPLICE_F_NONBLOCK)
         )
-        if moved <= 0 { return readEnded(source, moved) }
+        if moved <= 0 {
+            releasePipe(source)
+            return readEnded(source, moved)
+        }
         source.pointee.flags.insert(.bulk)
-        // Where no length tells, the next piece is taken to be as large as this one.
-        if source.pointee.framing == .untilClose { source.pointee.fullReads = moved >= ProxyLimits.readBytes ? 1 : 0 }
+        if source.pointee.framing == .untilClose {
+            // Where no length tells, more large pieces are expected until some small ones in a row have come.
+            let patience = ProxyLimits.smallSplicesBeforeCopy
+            source.pointee.fullReads =
+                moved >= ProxyLimits.readBytes ? patience : min(source.pointee.fullReads, patience) - 1
+        }
         source.pointee.pipeCount += Int64(moved)
         if source.pointee.framing == .length { source.pointee.bodyLeft -= Int64(moved) }
         return .done
     }
 
+    /// Hands on what is in the source's pipe, and gives that back: a connection may be idle for hours after it.
     private mutating func emptyPipe(_ source: SlotPointer, _ sink: SlotPointer) -> PumpResult {
         while source.pointee.pipeCount > 0 {
             let moved = haven_splice(
@@ -258,6 +266,7 @@ extension Loop {
             guard moved > 0 else { return .sinkFailed }
             source.pointee.pipeCount -= Int64(moved)
         }
+        releasePipe(source)
         return .done
     }
 }
