@@ -62,19 +62,22 @@ fuzz: ground
 # Whole clusters in virtual time under faults: SEEDS=A..+N runs the seeds from A on, on all processors; ends with 1 if a
 # promise is broken. ARGS="--nodes 5 --mode safety --seconds 60 --verbose" says more; see docs/reliability.md.
 simulate: simulator
-	.build/release/simulate run --seeds $(or $(SEEDS),1..+200) $(ARGS)
+	.build-simulate/release/simulate run --seeds $(or $(SEEDS),1..+200) $(ARGS)
 
 # Breaks the cores in every known way, one by one: each has to be noticed.
 planted-bugs: simulator
-	.build/release/simulate planted-bugs
+	.build-simulate/release/simulate planted-bugs
 
 # Clusters of two to five nodes, cut in every way.
 partitions: simulator
-	.build/release/simulate partitions
+	.build-simulate/release/simulate partitions
 
+# Linked and optimised as a whole, in a build of its own, it is a fifth faster: an event is hundreds of small calls between
+# modules. It also touches its machines dozens of times for each; the tests keep the checks of exclusive access for that.
 .PHONY: simulator
 simulator: ground
-	swift build -c release --product simulate
+	swift build -c release --product simulate --scratch-path .build-simulate --static-swift-stdlib \
+	  --experimental-lto-mode full -Xswiftc -use-ld=lld -Xswiftc -enforce-exclusivity=unchecked
 
 # What an idle agent costs in clusters of 5 and 32, all on this machine in a network of their own.
 bench-heartbeat: ground

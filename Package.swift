@@ -287,10 +287,6 @@ let package = Package(
     ]
 )
 
-// The simulator touches its machines dozens of times for each event. Tests, which are built for debugging, keep these checks.
-package.targets.first { $0.name == "Simulation" }?.swiftSettings?
-    .append(.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)))
-
 // libFuzzer brings the main function of this program, so it only exists where that is linked: in `make fuzz`.
 if Context.environment["HAVEN_FUZZ"] != nil {
     package.targets.append(
