@@ -56,8 +56,8 @@ enum ProxyLimits {
     static let fullReadsBeforeSplice: UInt8 = 4
     /// Small pieces in a row before it is copied again: one more than the end of a long message and the head of the next.
     static let smallSplicesBeforeCopy: UInt8 = 3
-    /// The least rest of a body that is worth a pipe.
-    static let spliceBytes: Int64 = 12_288
+    /// The least rest of a body that is worth a pipe, which takes three system calls more than copying.
+    static let spliceBytes: Int64 = 32_768
     /// The first read of a response whose body is expected to be spliced: most heads fit.
     static let splicedHeadBytes = 1024
     /// Bytes in such bodies, one after the other, from which on another is expected: a wrong guess costs a segment more, which

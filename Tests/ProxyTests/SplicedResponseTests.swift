@@ -21,7 +21,7 @@ struct SplicedResponseTests {
         let server = try ScriptedServer { peer in
             while case let request = peer.hear(), !request.isEmpty {
                 let isNext = request.starts(with: "GET /next".utf8)
-                peer.send(isNext ? next : Self.answer(16_384))
+                peer.send(isNext ? next : Self.answer(40_000))
                 if isNext, closes { return }
             }
         }
@@ -32,39 +32,39 @@ struct SplicedResponseTests {
         listener.servers = [Server(name: "s", endpoint: server.endpoint)]
         try proxy.apply([PlannedListener(listener)])
         let client = try TestClient(endpoint)
-        for _ in 0..<10 { #expect(try client.get("/").body == Origin.pattern(16_384)) }
+        for _ in 0..<10 { #expect(try client.get("/").body == Origin.pattern(40_000)) }
         try withExtendedLifetime(proxy) { try body(client, server) }
     }
 
     @Test
     func `A long body is expected after enough of them, and not after a short one`() {
         var forecast = BodyForecast()
-        let reads = ([16_384, 16_384, 100_000, .max, 128, 16_384] as [Int64]).map { length in
+        let reads = ([40_000, 40_000, 100_000, .max, 128, 40_000] as [Int64]).map { length in
             forecast.note(length)
             return forecast.firstRead
         }
         #expect(reads == [65_536, 65_536, 1024, 1024, 65_536, 65_536])
     }
 
-    @Test(arguments: [0, 100, 5000, 13_300, 30_000], [0, 965, 3000])
+    @Test(arguments: [0, 100, 5000, 33_800, 60_000], [0, 965, 3000])
     func `Whatever comes instead is passed on whole, and its connection is kept`(length: Int, padding: Int) throws {
         try afterLongOnes(Self.answer(length, padding: padding)) { client, server throws in
             #expect(try client.get("/next").body == Origin.pattern(length))
-            #expect(try client.get("/").body == Origin.pattern(16_384) && server.connections == 1)
+            #expect(try client.get("/").body == Origin.pattern(40_000) && server.connections == 1)
         }
     }
 
     @Test
     func `Bytes behind a spliced body are nobody's answer`() throws {
-        try afterLongOnes(Self.answer(16_384) + Self.answer(5)) { client, server throws in
-            for path in ["/next", "/"] { #expect(try client.get(path).body == Origin.pattern(16_384)) }
+        try afterLongOnes(Self.answer(40_000) + Self.answer(5)) { client, server throws in
+            for path in ["/next", "/"] { #expect(try client.get(path).body == Origin.pattern(40_000)) }
             #expect(server.connections == 2)
         }
     }
 
     @Test(arguments: [1024, 9000])
     func `A body that ends early is cut`(sent: Int) throws {
-        try afterLongOnes(Array(Self.answer(16_384).prefix(sent)), closes: true) { client, _ in
+        try afterLongOnes(Array(Self.answer(40_000).prefix(sent)), closes: true) { client, _ in
             try client.send("GET /next HTTP/1.1\r\nHost: a.test\r\n\r\n")
             do {
                 _ = try client.response()
