@@ -14,6 +14,9 @@ struct Gathering {
     /// Whether the next events come in any case, and too few came at once.
     var isWorthwhile: Bool { socketsBefore >= ProxyLimits.busySockets && events < ProxyLimits.gatheredEvents }
 
+    /// For how long, in nanoseconds: the more sockets are busy, the more the peers have to go on with meanwhile.
+    var time: Int { min(socketsBefore * ProxyLimits.gatheringPerSocket, ProxyLimits.longestGathering) }
+
     /// A pass begins with so many events, at a time in milliseconds.
     mutating func begin(_ now: Int64, events: Int) {
         self.events = events

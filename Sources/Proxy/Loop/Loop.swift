@@ -143,7 +143,7 @@ struct Loop {
 
     mutating func run() {
         while !mailbox.pointee.stop.load(ordering: .relaxed) {
-            if gathering.isWorthwhile, runHead == nil { haven_pause(ProxyLimits.gatheringTime) }
+            if gathering.isWorthwhile, runHead == nil { haven_pause(gathering.time) }
             let count = haven_epoll_wait_ms(epoll, events, Int32(ProxyLimits.eventsPerPass), waitLimit())
             now = haven_clock(CLOCK_BOOTTIME) / 1_000_000
             gathering.begin(now, events: max(0, count))
