@@ -67,6 +67,29 @@ struct ResponseStrictnessTests {
     }
 
     @Test
+    func `Bytes behind a last chunk that comes later are not the next client's answer`() throws {
+        let (proxy, server, endpoint) = try start("")
+        defer { _ = proxy }
+        let desk = WorkDesk()
+        server.say { peer in
+            while !peer.hear().isEmpty {
+                peer.send("HTTP/1.1 200 X\r\nTransfer-Encoding: chunked\r\n\r\n")
+                desk.serve("/hold")
+                peer.send("0\r\n\r\nHTTP/1.1 418 X\r\nContent-Length: 0\r\n\r\n")
+            }
+        }
+        for _ in 0..<2 {
+            let client = try TestClient(endpoint)
+            try client.send("GET / HTTP/1.1\r\nHost: a.test\r\n\r\n")
+            let status = try client.response(toHead: true).status
+            desk.release()
+            try #require(status == 200)
+            #expect(try client.read(5) == Array("0\r\n\r\n".utf8))
+        }
+        #expect(server.connections == 2)
+    }
+
+    @Test
     func `Interim responses pass, but not without an end`() throws {
         func statuses(_ count: Int) throws -> [Int] {
             let interim = String(repeating: "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n", count: count)

@@ -252,7 +252,7 @@ extension Loop {
     private mutating func finishResponse(_ client: SlotPointer, _ server: SlotPointer) {
         let isReusable =
             server.pointee.flags.contains(.keepAlive) && client.pointee.flags.contains(.requestDone)
-            && server.pointee.output.isEmpty && !server.pointee.flags.contains(.hup)
+            && server.pointee.output.isEmpty && server.pointee.input.isEmpty && !server.pointee.flags.contains(.hup)
             && isKept(server) && isDrained(server)
         endNotes(client, isCut: false)
         client.pointee.peer = nil
