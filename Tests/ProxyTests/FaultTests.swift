@@ -60,6 +60,34 @@ struct FaultTests {
     }
 
     @Test
+    func `A long head has room where it began behind another request`() throws {
+        let (proxy, endpoint) = try start([Origin("s1")]) { $0.headSize = 65_536 }
+        defer { _ = proxy }
+        let client = try TestClient(endpoint)
+        let value = String(repeating: "x", count: 65_000)
+        for _ in 0..<4 {
+            try client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\nHost: a\r\nX: ")
+            #expect(try client.response().status == 200)
+            try client.send(value + "\r\n\r\n")
+            #expect(try client.response().text.contains("X: \(value)\r\n"))
+        }
+    }
+
+    @Test(arguments: [(16_384, 65_536, 100, 200), (65_536, 16_384, 30_000, 431)])
+    func `A head that has begun is measured by a new limit`(from: Int, to: Int, begun: Int, status: Int) throws {
+        let origin = try Origin("s1")
+        let (proxy, endpoint) = try start([origin]) { $0.headSize = from }
+        let client = try TestClient(endpoint)
+        try client.send("GET / HTTP/1.1\r\nHost: a\r\nX: " + String(repeating: "x", count: begun))
+        #expect(try proxy.eventually { $0.connections == 1 })
+        // The loop has read it when it has come round.
+        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        try proxy.apply([PlannedListener(.test(endpoint, [origin]) { $0.headSize = to })])
+        try client.send(String(repeating: "x", count: 60_000 - begun) + "\r\n\r\n")
+        #expect(try client.response().status == status)
+    }
+
+    @Test
     func `A malformed chunk in the middle of a body ends the request with 400`() throws {
         let (proxy, endpoint) = try start([Origin("s1")])
         defer { _ = proxy }

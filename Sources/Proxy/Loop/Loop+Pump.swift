@@ -139,7 +139,7 @@ extension Loop {
         }
     }
 
-    /// Keeps bytes that follow a message, for the next one, with room for as many as are read then.
+    /// Keeps bytes that follow a message, or begin one, for later.
     mutating func keepInput(
         _ slot: SlotPointer,
         _ bytes: UnsafeMutablePointer<UInt8>,

@@ -51,7 +51,7 @@ extension Loop {
         }
         while client.pointee.flags.contains(.readable) {
             let held = Int(client.pointee.input.end)
-            let want = headRead(client) - held
+            let want = makeRoomForHead(client)
             let target = client.pointee.input.base ?? (scratch + ProxyLimits.headRoom)
             let count = receive(client, target + held, want)
             if count == -Int(EAGAIN) {
@@ -73,9 +73,18 @@ extension Loop {
         registerInput(client)
     }
 
-    /// The most that is read of a client's head, with what comes behind it.
-    func headRead(_ client: SlotPointer) -> Int {
-        max(ProxyLimits.headReadBytes, listener(client.pointee.listener).pointee.heads.bytes)
+    /// How much of a head, and of what comes behind it, may be read now; a buffer that holds its start is made to fit that.
+    ///
+    /// The listener's limit may be another one than when the head began. Of a head that is beyond it one more byte is read,
+    /// so that it is looked at again, and refused.
+    @inline(__always)
+    mutating func makeRoomForHead(_ slot: SlotPointer) -> Int {
+        let most = max(ProxyLimits.headReadBytes, listener(slot.pointee.listener).pointee.heads.bytes)
+        guard let base = slot.pointee.input.base else { return most }
+        let held = Int(slot.pointee.input.end)
+        let want = max(1, most - held)
+        if held + want > slot.pointee.input.capacity { keepInput(slot, base, held, room: held + want) }
+        return want
     }
 
     /// Looks at what is there of a head; true when the connection has moved on.
@@ -95,7 +104,7 @@ extension Loop {
                     wheel.set(client, now + listener(client.pointee.listener).pointee.request)
                 }
             }
-            if fromScratch { keepInput(client, base, count, room: headRead(client)) }
+            if fromScratch { keepInput(client, base, count) }
             return false
         case .refused(let fault):
             client.pointee.flags.remove([.keepAlive, .requestDone, .responseStarted])

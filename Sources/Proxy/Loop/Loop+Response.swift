@@ -35,8 +35,8 @@ extension Loop {
     private mutating func readResponse(_ client: SlotPointer, _ server: SlotPointer) {
         while server.pointee.flags.contains(.readable) {
             let held = Int(server.pointee.input.end)
+            let want = held > 0 ? makeRoomForHead(server) : server.pointee.forecast.firstRead
             let target = server.pointee.input.base ?? (scratch + ProxyLimits.headRoom)
-            let want = held > 0 ? headRead(client) - held : server.pointee.forecast.firstRead
             let count = receive(server, target + held, want)
             if count == -Int(EAGAIN) {
                 server.pointee.flags.remove(.readable)
@@ -66,7 +66,7 @@ extension Loop {
             switch responseHead.read(bytes.span, to: client.pointee.method, mayUpgrade: mayUpgrade, within: bounds) {
             case .incomplete:
                 // In front of the buffer, where the next read expects it; an interim head may have gone before.
-                keepInput(server, base + start, count - start, room: headRead(client))
+                keepInput(server, base + start, count - start)
                 return false
             case .refused:
                 noteBadAnswer(server.pointee.server)
