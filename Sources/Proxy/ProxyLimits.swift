@@ -1,5 +1,6 @@
 import ClusterModel
 import HTTP1
+import ProxyProtocol
 
 /// Every bound of the data plane in one place.
 enum ProxyLimits {
@@ -13,6 +14,8 @@ enum ProxyLimits {
     static let headRoom = 4096
     /// Where heads are rewritten: a longest head with what is added, and the body bytes that came with it.
     static let outBytes = 2 * HeadLimits.longestHead + headRoom
+    /// Where reads go, and where a rewritten request is put behind its header of the PROXY protocol.
+    static let scratchBytes = max(headRoom + readBytes, ProxyHeaderBytes.most + outBytes)
     /// The longest Set-Cookie value of our own: a name, a value, dates, and all attributes that a plan may have.
     static let cookieBytes = 4096
     /// Clients that wait for one server, or for any server of one listener: more are refused.

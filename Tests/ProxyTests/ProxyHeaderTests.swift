@@ -37,6 +37,29 @@ struct ProxyHeaderTests {
     // MARK: Clients
 
     @Test
+    func `The header has room in front of a request that rewriting has made longer than any read`() throws {
+        let server = try ScriptedServer { peer in
+            var count = 0
+            while case let more = peer.hear(), !more.isEmpty, more.last != UInt8(ascii: "!") { count += more.count }
+            peer.send("HTTP/1.1 \(count > 80_000 ? 200 : 500) X\r\nContent-Length: 0\r\n\r\n")
+        }
+        let (proxy, endpoint) = try start([]) {
+            $0.headSize = 65_536
+            $0.cookie = CookiePersistence(name: "SRV", indirect: true)
+            $0.servers = [Server(name: "s", endpoint: server.endpoint)]
+            $0.servers[0].sendProxy = .v1
+        }
+        let client = try TestClient(endpoint)
+        // Each of these cookies gets a blank behind it.
+        let cookies = String(repeating: "a;", count: 20_000)
+        try client.send(Self.line + Array("POST / HTTP/1.1\r\nHost: a\r\nCookie: SRV=s;\(cookies)\r\n".utf8))
+        #expect(try proxy.eventually { $0.connections == 1 })
+        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        try client.send("Content-Length: 25001\r\n\r\n" + String(repeating: "x", count: 25_000) + "!")
+        #expect(try client.response().status == 200)
+    }
+
+    @Test
     func `A client is who the header says, for all its requests`() throws {
         let (proxy, endpoint) = try start([Origin("s1")])
         for header in [Self.line, Self.block] {

@@ -65,7 +65,7 @@ extension Loop {
         let header = ends(of: client).encoded(version)
         for index in 0..<header.count { scratch[index] = header.bytes[index] }
         let count = client.pointee.request.count
-        precondition(header.count + count <= ProxyLimits.headRoom + ProxyLimits.readBytes)
+        precondition(header.count + count <= ProxyLimits.scratchBytes)
         if let base = client.pointee.request.base { (scratch + header.count).update(from: base, count: count) }
         return (scratch, header.count + count)
     }

@@ -132,7 +132,7 @@ struct Loop {
         randomState = UInt64(bitPattern: now) << 8 | UInt64(thread) << 1 | 1
         connectTimes = .allocate(capacity: ProxyLimits.serverIDs)
         connectTimes.initialize(repeating: 0, count: ProxyLimits.serverIDs)
-        scratch = .allocate(capacity: ProxyLimits.headRoom + ProxyLimits.readBytes)
+        scratch = .allocate(capacity: ProxyLimits.scratchBytes)
         out = .allocate(capacity: ProxyLimits.outBytes)
         cookieText = .allocate(capacity: ProxyLimits.cookieBytes)
         dateText = .allocate(capacity: DateText.length)
