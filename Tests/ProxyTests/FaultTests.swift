@@ -140,6 +140,32 @@ struct FaultTests {
         #expect(listener.answers == ["client-timeout": 1] && listener.servers[0].answers == listener.answers)
     }
 
+    @Test
+    func `A server that held an upload up once is not late while the client takes its time`() throws {
+        let desk = WorkDesk()
+        let server = try ScriptedServer { peer in
+            desk.serve("/hold")
+            while let last = peer.hear().last, last != UInt8(ascii: "!") {}
+            peer.send("HTTP/1.1 201 X\r\nContent-Length: 0\r\n\r\n")
+        }
+        let (proxy, endpoint) = try start([]) {
+            $0.servers = [Server(name: "s", endpoint: server.endpoint)]
+            $0.timeouts.server = 1500
+        }
+        defer { _ = proxy }
+        let client = try TestClient(endpoint)
+        try client.send("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 1000000000\r\n\r\n")
+        let piece = [UInt8](repeating: 0, count: 65_536)
+        while haven_poll_one(client.number, Int16(POLLOUT), 100) > 0 {
+            _ = haven_send(client.number, piece, piece.count, 0)
+        }
+        desk.release()
+        // A byte now and then, for longer than the server may be silent, or until there is an answer.
+        for _ in 0..<20 where haven_poll_one(client.number, Int16(POLLIN), 100) == 0 { try client.send("x") }
+        try? client.send("!")
+        #expect(try client.response().status == 201)
+    }
+
     @Test(arguments: [
         ("/drop", 502, "server-closed"), ("/garbage", 502, "bad-response"), ("/hang", 504, "server-timeout"),
     ])

@@ -216,14 +216,14 @@ extension Loop {
             client.pointee.flags.insert(.requestDone)
             client.pointee.deadline = .max
             wheel.set(server, now + entry.pointee.server)
-        case .blocked:
+        case .blocked, .yielded:
             if server.pointee.output.isEmpty && client.pointee.pipeCount == 0 {
+                server.pointee.deadline = .max
                 wheel.set(client, now + entry.pointee.client)
             } else {
                 client.pointee.deadline = .max
                 wheel.set(server, now + entry.pointee.server)
             }
-        case .yielded: break
         // A client that left in the middle of its request has ended that itself.
         case .ended where client.pointee.flags.contains(.responseStarted): abort(client)
         case .ended, .malformed: answer(client, .badRequest)

@@ -218,7 +218,7 @@ extension Loop {
         switch pump(server, client) {
         case .done: finishResponse(client, server)
         case .ended where server.pointee.framing == .untilClose: finishResponse(client, server)
-        case .blocked:
+        case .blocked, .yielded:
             if client.pointee.output.isEmpty && server.pointee.pipeCount == 0 {
                 wheel.set(server, now + entry.pointee.server)
                 if client.pointee.flags.contains(.requestDone) { client.pointee.deadline = .max }
@@ -226,7 +226,6 @@ extension Loop {
                 server.pointee.deadline = .max
                 wheel.set(client, now + entry.pointee.client)
             }
-        case .yielded: break
         case .sinkFailed: closeClient(client)
         case .ended, .sourceFailed:
             noteBadAnswer(server.pointee.server)
