@@ -106,9 +106,12 @@ struct FaultTests {
         try trickling.send("GET / HTTP/1.1\r\nHost:")
         let used = try TestClient(endpoint)
         #expect(try used.get("/").status == 200)
-        #expect(try trickling.response().status == 408)
+        let again = try TestClient(endpoint)
+        try again.send("GET / HTTP/1.1\r\nHost: a\r\n\r\nGET / HTTP/1.1\r\nHost:")
+        #expect(try again.response().status == 200)
+        for client in [trickling, again] { #expect(try client.response().status == 408) }
         #expect(silent.isClosed() && used.isClosed())
-        #expect(try proxy.listener().answers == ["request-timeout": 1])
+        #expect(try proxy.listener().answers == ["request-timeout": 2])
     }
 
     @Test

@@ -106,10 +106,7 @@ extension Loop {
             }
             if fromScratch { keepInput(client, base, count) }
             return false
-        case .refused(let fault):
-            client.pointee.flags.remove([.keepAlive, .requestDone, .responseStarted])
-            client.pointee.method = .other
-            answer(client, AnswerReason(fault))
+        case .refused(let fault): answer(client, AnswerReason(fault))
         case .complete(let end): startRequest(client, base, count, end)
         }
         return true
@@ -142,8 +139,7 @@ extension Loop {
 
     private mutating func prepare(_ client: SlotPointer) {
         client.pointee.flags.remove([
-            .requestDone, .responseStarted, .followsCookie, .replayable, .headStarted, .keepAlive, .oldVersion,
-            .stopped, .upgrading, .firstRequest,
+            .followsCookie, .replayable, .headStarted, .oldVersion, .stopped, .upgrading, .firstRequest,
         ])
         if !client.pointee.flags.contains(.reused) { client.pointee.flags.insert(.firstRequest) }
         client.pointee.notes.begin(now)
@@ -249,6 +245,9 @@ extension Loop {
             return isClean && !mayRead(client) ? closeClient(client) : linger(client)
         }
         client.pointee.phase = .head
+        // The next head may be answered before anything is known of it.
+        client.pointee.flags.remove([.keepAlive, .requestDone, .responseStarted])
+        client.pointee.method = .other
         client.pointee.framing = .none
         wheel.set(client, now + listener(client.pointee.listener).pointee.keepAlive)
         if client.pointee.input.isEmpty && !mayRead(client) {
