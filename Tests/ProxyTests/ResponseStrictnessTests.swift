@@ -90,6 +90,18 @@ struct ResponseStrictnessTests {
     }
 
     @Test
+    func `A connection whose server was told to close serves no more, whatever it answers`() throws {
+        let (proxy, server, endpoint) = try start("HTTP/1.1 200 X\r\nContent-Length: 0\r\n\r\n")
+        defer { _ = proxy }
+        for _ in 0..<2 {
+            let client = try TestClient(endpoint)
+            try client.send("GET / HTTP/1.0\r\n\r\n")
+            #expect(try client.response().status == 200)
+        }
+        #expect(server.connections == 2)
+    }
+
+    @Test
     func `Interim responses pass, but not without an end`() throws {
         func statuses(_ count: Int) throws -> [Int] {
             let interim = String(repeating: "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\n", count: count)

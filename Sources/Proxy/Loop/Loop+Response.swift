@@ -144,8 +144,8 @@ extension Loop {
             return answer(client, .badResponse)
         }
         noteAnswer(server.pointee.server, status: responseHead.status)
-        // Bytes after the response belong to no request.
-        let isClean = responseHead.keepsAlive && end + body == count
+        // Bytes after the response belong to no request; with one of HTTP/1.0 the server was told to close (RFC 9112 §9.6).
+        let isClean = responseHead.keepsAlive && end + body == count && !client.pointee.flags.contains(.oldVersion)
         server.pointee.flags.formUnion(isClean ? .keepAlive : [])
         if !isClean { server.pointee.flags.remove(.keepAlive) }
         if server.pointee.framing == .untilClose || !client.pointee.flags.contains(.requestDone) {
