@@ -20,6 +20,8 @@ public enum FieldKind: UInt8, Sendable {
     case setCookie
     /// Expect.
     case expect
+    /// Authorization or Proxy-Authorization.
+    case credentials
     /// Cache-Control.
     case cacheControl
     /// Expires, ETag or Last-Modified: a response that has one may be cached.
@@ -163,6 +165,7 @@ extension FieldKind {
         case 14: fourteen(bytes, name)
         case 16: Characters.equals(bytes, name, "proxy-connection") ? .hop : .other
         case 17: seventeen(bytes, name)
+        case 19: Characters.equals(bytes, name, "proxy-authorization") ? .credentials : .other
         default: .other
         }
     }
@@ -191,6 +194,7 @@ extension FieldKind {
 
     private static func thirteen(_ bytes: Span<UInt8>, _ name: Range<Int>) -> FieldKind {
         if Characters.equals(bytes, name, "cache-control") { return .cacheControl }
+        if Characters.equals(bytes, name, "authorization") { return .credentials }
         return Characters.equals(bytes, name, "last-modified") ? .cacheValidator : .other
     }
 

@@ -59,6 +59,8 @@ public struct RequestHead: Sendable {
     public private(set) var expectsContinue = false
     /// Whether there is a Cookie field.
     public private(set) var hasCookie = false
+    /// Whether it logs in by NTLM or Negotiate, which a server may remember for the whole connection (RFC 4559 §6).
+    public private(set) var authenticatesConnection = false
     /// Whether Connection names further fields to leave out.
     public private(set) var nominates = false
     /// Where the name of the protocol stands that the client wants to change to; empty when it does not, or when that
@@ -185,6 +187,7 @@ public struct RequestHead: Sendable {
         var host: Range<Int>?
         expectsContinue = false
         hasCookie = false
+        authenticatesConnection = false
         for index in 0..<fields.count {
             let field = fields[index]
             switch field.kind {
@@ -197,6 +200,7 @@ public struct RequestHead: Sendable {
             case .contentLength: try framingFields.addLength(bytes, field.value)
             case .transferEncoding: try framingFields.addCoding(bytes, field.value)
             case .cookie: hasCookie = true
+            case .credentials: noteCredentials(bytes, field.value)
             case .expect:
                 guard Characters.equals(bytes, field.value, "100-continue") else { throw .expectation }
                 expectsContinue = minorVersion == 1
@@ -219,6 +223,13 @@ public struct RequestHead: Sendable {
         (targetStart, missingHost) = (.own, 0..<0)
         // What a client sends before it is granted a tunnel must never be read as its next request.
         keepsAlive = false
+    }
+
+    private mutating func noteCredentials(_ bytes: Span<UInt8>, _ value: Range<Int>) {
+        let scheme = value.prefix { Characters.isToken(bytes[$0]) }
+        if Characters.equals(bytes, scheme, "ntlm") || Characters.equals(bytes, scheme, "negotiate") {
+            authenticatesConnection = true
+        }
     }
 
     private mutating func decideFraming(_ fields: FramingFields) throws(HeadFault) {

@@ -186,6 +186,18 @@ struct ReuseTests {
         #expect(try proxy.listener().servers[0].connections == 0)
     }
 
+    @Test(arguments: [
+        ("Authorization: NTLM abc", 2), ("authorization: negotiate abc", 2), ("Proxy-Authorization: Negotiate", 2),
+        ("Authorization: Basic abc", 1), ("Authorization: NTLMish abc", 1),
+    ])
+    func `A connection that a client has logged in on serves nobody else`(field: String, connections: Int) throws {
+        try proxy.apply([PlannedListener(.test(endpoint, [origin]))])
+        let (known, stranger) = (try TestClient(endpoint), try TestClient(endpoint))
+        #expect(try known.get("/x", field + "\r\n").text.contains(field))
+        #expect(try known.get("/x").status == 200 && origin.connections == 1)
+        #expect(try stranger.get("/x").status == 200 && origin.connections == connections)
+    }
+
     @Test
     func `The mode may change between two requests of a client`() throws {
         let client = try { () throws -> TestClient in

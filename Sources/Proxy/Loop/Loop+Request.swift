@@ -144,6 +144,7 @@ extension Loop {
         if !client.pointee.flags.contains(.reused) { client.pointee.flags.insert(.firstRequest) }
         client.pointee.notes.begin(now)
         if requestHead.wantsUpgrade { client.pointee.flags.insert(.upgrading) }
+        if requestHead.authenticatesConnection { client.pointee.flags.insert(.authenticated) }
         client.pointee.flags.insert(.reused)
         if requestHead.keepsAlive, listener(client.pointee.listener).pointee.keepsClients {
             client.pointee.flags.insert(.keepAlive)

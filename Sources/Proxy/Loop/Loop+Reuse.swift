@@ -20,12 +20,18 @@ extension Loop {
     /// An open connection to the client's server that its request may be sent on; nil when it gets a new one.
     mutating func takeReusable(_ client: SlotPointer) -> SlotPointer? {
         let isFirst = client.pointee.flags.contains(.firstRequest)
-        switch server(client.pointee.server).pointee.reuse {
+        switch reuse(for: client) {
         case .always: return takeIdle(client.pointee.server)
         case .safe: return isFirst ? nil : takeIdle(client.pointee.server)
         case .aggressive: return isFirst ? takeProven(client.pointee.server) : takeIdle(client.pointee.server)
         case .never: return takeOwn(client)
         }
+    }
+
+    /// How connections to the client's server are shared with others.
+    @inline(__always)
+    private func reuse(for client: SlotPointer) -> ConnectionReuse {
+        client.pointee.flags.contains(.authenticated) ? .never : server(client.pointee.server).pointee.reuse
     }
 
     /// One that has served several requests: its server does not close after each.
@@ -56,7 +62,7 @@ extension Loop {
 
     /// Keeps a connection for later: for anybody, or for its client alone.
     mutating func keep(_ server: SlotPointer, for client: SlotPointer) {
-        guard self.server(server.pointee.server).pointee.reuse == .never else { return putIdle(server) }
+        guard reuse(for: client) == .never else { return putIdle(server) }
         // One of another server, or from a time when this one had another mode.
         if let other = client.pointee.bound { closeIdle(other) }
         rest(server)

@@ -87,6 +87,8 @@ struct Slot {
         static let upgrading = Flags(rawValue: 1 << 20)
         /// Client: no request came before this one.
         static let firstRequest = Flags(rawValue: 1 << 24)
+        /// Client: has logged in on a server connection, and shares none from then on.
+        static let authenticated = Flags(rawValue: 1 << 25)
         /// Client: has a place at its server, of those that the server's limit allows.
         static let holdsPlace = Flags(rawValue: 1 << 28)
         /// Client: waits in a queue for such a place.
