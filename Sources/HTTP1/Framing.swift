@@ -24,19 +24,8 @@ struct FramingFields {
 
     /// Takes in a Transfer-Encoding: exactly one, exactly `chunked`.
     mutating func addCoding(_ bytes: Span<UInt8>, _ value: Range<Int>) throws(HeadFault) {
-        guard !chunked, !value.isEmpty else { throw .transferCoding }
-        if Characters.equals(bytes, value, "chunked") {
-            chunked = true
-            return
-        }
-        // Well-formed but not ours is "not implemented"; anything that hides a "chunked" could be read two ways.
-        var rest = value
-        while !rest.isEmpty {
-            let item = ListItem.next(bytes, &rest)
-            guard !item.isEmpty, item.allSatisfy({ Characters.isToken(bytes[$0]) }) else { throw .transferCoding }
-        }
-        guard bytes[value.upperBound - 1] != Characters.comma else { throw .transferCoding }
-        throw .unknownCoding
+        guard !chunked, Characters.equals(bytes, value, "chunked") else { throw .transferCoding }
+        chunked = true
     }
 
     /// Plain digits without a leading zero, which some readers take for octal; 18 at most, so that it fits.

@@ -32,8 +32,6 @@ public enum HeadFault: UInt8, Error, CaseIterable, Sendable {
     case lengthAndCoding
     /// A transfer coding that is malformed, repeated or in HTTP/1.0 (§6.1).
     case transferCoding
-    /// A transfer coding other than `chunked`.
-    case unknownCoding
     /// A Connection field that names a framing field, or is malformed (RFC 9110 §7.6.1).
     case connection
     /// CONNECT with a body, which nobody could tell from what the tunnel shall carry (RFC 9110 §9.3.6).
@@ -50,7 +48,6 @@ public enum HeadFault: UInt8, Error, CaseIterable, Sendable {
         case .tooManyFields, .headTooLong: 431
         case .targetTooLong: 414
         case .forbiddenMethod: 405
-        case .unknownCoding: 501
         case .expectation: 417
         default: 400
         }

@@ -14,7 +14,7 @@ public enum AnswerReason: UInt8, CaseIterable, Codable, Sendable {
     case expectation
     /// 431: the head is longer or has more fields than allowed.
     case headTooLong
-    /// 501: a method or transfer coding that is not relayed.
+    /// 501: an unknown transfer coding; told only by the proxy of an earlier version, while it still serves.
     case notImplemented
     /// 502: the server's answer was no HTTP.
     case badResponse

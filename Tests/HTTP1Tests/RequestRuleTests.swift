@@ -74,9 +74,9 @@ struct RequestRuleTests {
         ("Transfer-Encoding:\r\n", .transferCoding),
         ("Transfer-Encoding: chunked,\r\n", .transferCoding),
         ("Transfer-Encoding: \u{0B}chunked\r\n", .fieldValue),
-        ("Transfer-Encoding: gzip\r\n", .unknownCoding),
-        ("Transfer-Encoding: gzip, chunked\r\n", .unknownCoding),
-        ("Transfer-Encoding: xchunked\r\n", .unknownCoding),
+        ("Transfer-Encoding: gzip\r\n", .transferCoding),
+        ("Transfer-Encoding: gzip, chunked\r\n", .transferCoding),
+        ("Transfer-Encoding: xchunked\r\n", .transferCoding),
         ("Transfer_Encoding: chunked\r\n", .transferCoding),
         ("Content_Length: 5\r\n", .transferCoding),
         // RFC 9110 §7.2, §7.6.1, §10.1.1.

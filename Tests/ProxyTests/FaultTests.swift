@@ -22,7 +22,7 @@ struct FaultTests {
         ("GET / HTTP/1.1\r\n\r\n", 400, "bad-request"),
         ("\u{0}\u{1}\u{2}\u{3}", 400, "bad-request"),
         ("GET / HTTP/3.0\r\n", 505, "version"),
-        ("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: gzip\r\n\r\n", 501, "not-implemented"),
+        ("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: gzip\r\n\r\n", 400, "bad-request"),
         ("GET / HTTP/1.1\r\nHost: a\r\nExpect: x\r\n\r\n", 417, "expectation"),
         ("GET / HTTP/1.1\r\nX: \(String(repeating: "x", count: 17_000))", 431, "head-too-long"),
         ("GET /\(String(repeating: "x", count: 17_000))", 414, "target-too-long"),

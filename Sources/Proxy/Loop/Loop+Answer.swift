@@ -9,7 +9,6 @@ extension AnswerReason {
         case 414: self = .targetTooLong
         case 417: self = .expectation
         case 431: self = .headTooLong
-        case 501: self = .notImplemented
         case 505: self = .version
         default: self = .badRequest
         }
