@@ -25,6 +25,7 @@ static int wire_read(BIO *bio, char *buffer, int size) {
         if (count < size && !(wire->state & HAVEN_WIRE_ENDS)) wire->state &= ~HAVEN_WIRE_READABLE;
         return (int)count;
     }
+    if (count == 0) BIO_set_flags(bio, BIO_FLAGS_IN_EOF);
     if (count < 0 && errno == EAGAIN) {
         wire->state &= ~HAVEN_WIRE_READABLE;
         BIO_set_retry_read(bio);
@@ -47,9 +48,10 @@ static int wire_write(BIO *bio, const char *buffer, int size) {
 }
 
 static long wire_control(BIO *bio, int command, long number, void *pointer) {
-    (void)bio;
     (void)number;
     (void)pointer;
+    /* By this libssl tells the end of a connection from its failure. */
+    if (command == BIO_CTRL_EOF) return BIO_test_flags(bio, BIO_FLAGS_IN_EOF) != 0;
     return command == BIO_CTRL_FLUSH || command == BIO_CTRL_DUP;
 }
 
