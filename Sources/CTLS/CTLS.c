@@ -296,8 +296,10 @@ static int ticket_key(
     };
     if (EVP_MAC_CTX_set_params(mac, parameters) != 1) return -1;
     if (EVP_CipherInit_ex(cipher, EVP_aes_256_cbc(), NULL, key + 48, iv, seals) != 1) return -1;
-    /* 2: opened, and a new ticket shall be given, since another key seals by now. */
-    return seals || at == 0 ? 1 : 2;
+    if (seals) return 1;
+    /* 2: opened, and a new ticket shall be given: another key seals by now, or this one was for one use (RFC 8446
+     * appendix C.4). */
+    return at > 0 || SSL_version(session) >= TLS1_3_VERSION ? 2 : 1;
 }
 
 int haven_tls_set_ticket_keys(SSL_CTX *context, const uint8_t *keys, size_t count) {

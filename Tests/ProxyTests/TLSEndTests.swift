@@ -36,4 +36,20 @@ struct TLSEndTests {
         client.finish()
         #expect(try client.response().body == Origin.pattern(3_000_000))
     }
+
+    @Test
+    func `A client that has used its ticket of TLS 1.3 gets another one`() throws {
+        try listen(.http)
+        let context = try authority.clientContext()
+        #expect(haven_tls_keep_sessions(context.pointer, 3600) == 0)
+        let resumed = try (0..<6).map { _ in
+            let client = try TestClient(endpoint)
+            try client.encrypt(context, resumes: true)
+            #expect(try client.get("/").status == 200)
+            let session = try #require(client.session)
+            haven_tls_say_end(session)
+            return SSL_session_reused(session) == 1
+        }
+        #expect(resumed == [false, true, true, true, true, true])
+    }
 }
