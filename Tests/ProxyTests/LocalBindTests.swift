@@ -61,6 +61,32 @@ struct LocalBindTests {
     }
 
     @Test
+    func `What a client of a stream has said before it closed waits for its server`() throws {
+        defer { unlink(path) }
+        let origin = try Origin("s1")
+        let proxy = try TestProxy(threads: 1)
+        proxy.origins = [origin]
+        let listener = listener {
+            $0.mode = .tcp
+            $0.servers = [Server(name: "s1", endpoint: origin.endpoint)]
+            $0.servers[0].maxConnections = 1
+            $0.timeouts.queue = 30_000
+        }
+        try proxy.apply([PlannedListener(listener)])
+        func say(_ target: String) throws {
+            let socket = try StreamSocket.connectUnix(path: path)
+            try socket.writeAll(Array("GET \(target) HTTP/1.1\r\nHost: a\r\n\r\n".utf8))
+        }
+        try say("/hold?first")
+        #expect(try proxy.eventually { _ in origin.desk.present == 1 })
+        try say("/work?second")
+        #expect(try proxy.eventually { $0.listeners[0].queued == 1 })
+        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        origin.desk.release()
+        #expect(try proxy.eventually { _ in origin.desk.order == ["first", "second"] })
+    }
+
+    @Test
     func `Another process takes the socket over`() throws {
         defer { unlink(path) }
         let origin = try Origin("s1")

@@ -1,5 +1,6 @@
 import Balancing
 import CLinux
+import LinuxIO
 import ProxyControl
 
 /// Waiting for a place at a server with a limit (HAProxy's `maxconn` of a server).
@@ -128,7 +129,12 @@ extension Loop {
 
     /// Something happened to a client that has a request and no server connection: it may have been given a place.
     mutating func serveWaiting(_ client: SlotPointer) {
-        if client.pointee.flags.contains(.failed) { return abort(client) }
+        if client.pointee.flags.contains(.failed) {
+            // A Unix socket hangs up at an orderly close, too: what a stream has said until then is still to be passed on.
+            if client.pointee.flags.contains(.http) || StreamSocket.error(of: client.pointee.fd) != 0 {
+                return abort(client)
+            }
+        }
         guard client.pointee.phase == .waiting, client.pointee.peer == nil else { return }
         if client.pointee.flags.contains(.holdsPlace) { return goOn(client) }
         // One that said all it had to say and closed wants no answer any more. Where bytes are left to be read, of a
