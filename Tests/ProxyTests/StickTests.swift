@@ -152,6 +152,24 @@ struct StickTests {
         #expect(setup.server() == "s2")
     }
 
+    @Test(arguments: ["server", "address", "listener"])
+    func `When the one server leaves the configuration its connections end`(gone: String) throws {
+        let setup = try start(.destination) { $0.balance = .first }
+        let held = try TestClient(setup.endpoint)
+        #expect(try held.get("/x")["x-server"] == "s1")
+        var changed = setup.planned
+        switch gone {
+        case "server": changed.listener.servers.removeFirst()
+        case "address": changed.listener.servers[0].endpoint = setup.proxy.origins[1].endpoint
+        default:
+            changed.listener.name = "other"
+            changed.listener.servers.removeFirst()
+        }
+        try setup.proxy.apply([changed])
+        #expect(setup.server() == "s2")
+        #expect(throws: TestClient.Failure.self) { try held.get("/x") }
+    }
+
     @Test
     func `The one server is not forgotten while anybody is connected to it`() throws {
         let setup = try start(.destination) {

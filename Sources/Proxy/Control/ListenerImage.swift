@@ -33,7 +33,6 @@ struct ListenerImage {
             entry.cookie = CookieRule(cookie)
         }
         entry.stick = live.stick
-        entry.sticksTogether = live.stick != nil && configuration.stick?.key == .destination
         entry.rowCount = Int32(live.servers.count)
         let conditions = live.servers.map(\.condition)
         let candidates = zip(live.servers, conditions).map { server, condition in
@@ -187,6 +186,7 @@ extension ListenerEntry {
         retries = Int32(configuration.retries)
         redispatchInterval = Int32(clamping: configuration.redispatchInterval ?? -1)
         if let words = configuration.retryOn { retryOn = RetryCauses(words) }
+        sticksTogether = configuration.stick?.key == .destination
         acceptsProxy = configuration.acceptsProxy == true
         heads = HeadBounds(
             bytes: configuration.headSize ?? HeadLimits.headBytes,

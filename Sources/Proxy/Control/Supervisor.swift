@@ -219,6 +219,10 @@ final class Supervisor {
             if isLeaving, let memory = planned.memories?[server.name], memory.isAbout(server) { live.recall(memory) }
             encrypt(&live, of: planned, before: before, known?.planned)
             live.way = before.map { $0.way &+ ($0.configuration.isReached(as: server) ? 0 : 1) } ?? 0
+            if let before, planned.listener.stick?.key == .destination, before.configuration.place != server.place {
+                // Those at its former address would not be with all others.
+                live.sessions = before.sessions &+ 1
+            }
             servers.append(live)
         }
         let live = LiveListener(

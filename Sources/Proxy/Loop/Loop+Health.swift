@@ -57,8 +57,11 @@ extension Loop {
 
     // MARK: Sessions
 
-    /// Whether the table that was just taken over ends the server's sessions.
-    mutating func isLeft(_ number: Int32, since former: UnsafeMutablePointer<RouteTable>?) -> Bool {
+    /// Whether the table that was just taken over ends the sessions of a connection's server.
+    mutating func isLeft(_ slot: SlotPointer, since former: UnsafeMutablePointer<RouteTable>?) -> Bool {
+        let number = slot.pointee.server
+        // Where all go to one server they go to another one now, be it that this one has left the configuration.
+        if listener(slot.pointee.listener).pointee.sticksTogether, !server(number).pointee.isUsable { return true }
         guard let former, Int(number) < former.pointee.servers.count else { return false }
         // A number that has another owner now, or none, starts at zero again.
         return server(number).pointee.sessions > former.pointee.servers[Int(number)].sessions

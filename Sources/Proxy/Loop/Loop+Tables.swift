@@ -109,7 +109,7 @@ extension Loop {
             let slot = slab.slot(at: index)
             if slot.pointee.kind == .client { settle(client: slot) }
             guard slot.pointee.kind == .server else { continue }
-            if isLeft(slot.pointee.server, since: former), slot.pointee.phase != .idle {
+            if isLeft(slot, since: former), slot.pointee.phase != .idle {
                 leave(slot)
                 continue
             }
