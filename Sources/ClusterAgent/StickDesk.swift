@@ -28,7 +28,7 @@ final class StickDesk: Sendable {
             for name in mirrors.keys where !names.contains(name) { mirrors[name] = nil }
             for planned in sticking {
                 guard let stick = planned.listener.stick else { continue }
-                let (size, expire) = (stick.size ?? Stickiness.usualSize, stick.expire?.duration)
+                let (size, expire) = (stick.size ?? Stickiness.usualSize, stick.lifetime?.duration)
                 mirrors[planned.listener.name, default: StickMirror(size: size)].configure(size: size, expire: expire)
                 mirrors[planned.listener.name]?.hold(under: planned.stickEpoch)
             }

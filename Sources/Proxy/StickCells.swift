@@ -70,12 +70,12 @@ struct StickCells {
 
     // MARK: Clients
 
-    mutating func find(_ key: StickKey, now: Int64, evenOver: Bool) -> StickTable.Finding {
+    mutating func find(_ key: StickKey, now: Int64) -> StickTable.Finding {
         let number = place(of: key)
         guard number != 0, cells[Int(number)].server != StickServer.none else { return StickTable.Finding() }
         let isOver = expire.map { now - cells[Int(number)].used >= $0 } ?? false
-        if !isOver || evenOver { use(number, now: now) }
-        return finding(number, isOver: isOver && !evenOver)
+        if !isOver { use(number, now: now) }
+        return finding(number, isOver: isOver)
     }
 
     private func finding(_ number: UInt32, isOver: Bool = false) -> StickTable.Finding {

@@ -49,10 +49,9 @@ struct StickTable: ~Copyable, Sendable {
     /// - Parameters:
     ///   - key: Whose server is asked for.
     ///   - now: Milliseconds of the monotonic clock.
-    ///   - evenOver: Uses an entry that is over, too, and thereby renews it.
     /// - Returns: What is remembered.
-    func find(_ key: StickKey, now: Int64, evenOver: Bool = false) -> Finding {
-        cells.withLock { $0.find(key, now: now, evenOver: evenOver) }
+    func find(_ key: StickKey, now: Int64) -> Finding {
+        cells.withLock { $0.find(key, now: now) }
     }
 
     /// Offers a server in the place of what was found.

@@ -22,7 +22,7 @@ struct StickWordsTests {
             (["stick=on src"], Stickiness(.source)),
             (["stick=on dst"], Stickiness(.destination)),
             (["stick-table=size 1000", "stick=on dst"], Stickiness(.destination, size: 1000)),
-            (["stick-table=size 5 expire 30m", "stick=on dst"], Stickiness(.destination, size: 5, expire: 1_800_000)),
+            (["stick-table=size 5 expire 30m", "stick=on src"], Stickiness(.source, size: 5, expire: 1_800_000)),
             (["stick=on src", "stick-table=type ip size 200k"], Stickiness(.source, size: 204_800)),
             (["stick=on src", "stick-table=expire 20000"], Stickiness(.source, expire: 20_000)),
         ] as [([String], Stickiness)]
@@ -38,6 +38,7 @@ struct StickWordsTests {
     func `What cannot be is said with a remedy`() {
         #expect(problems("stick=on path").first?.contains("give 'on src'") == true)
         #expect(problems("stick-table=size 10").first?.contains("add stick='on src' or stick='on dst'") == true)
+        #expect(problems("stick=on dst", "stick-table=expire 1h").first?.contains("leave expire out") == true)
         #expect(problems("stick=on src", "stick-table=size 1m").first?.contains("from 1 to 262144") == true)
         #expect(problems("stick=on src", "stick-table=size 99999999999999999m").count == 1)
         #expect(problems("stick=on src", "stick-table=size 0").count == 1)

@@ -107,8 +107,7 @@ struct StickTableTests {
         #expect(left == [1, 0, 3, 4])
         #expect(!shared.table.find(StickKey(high: 0, low: 1), now: 10_002).isOver)
         #expect(shared.table.find(StickKey(high: 0, low: 1), now: 20_002).isOver)
-        #expect(!shared.table.find(StickKey(high: 0, low: 1), now: 20_002, evenOver: true).isOver)
-        #expect(!shared.table.find(StickKey(high: 0, low: 1), now: 20_003).isOver)
+        #expect(shared.table.find(StickKey(high: 0, low: 1), now: 20_003).isOver, "to look does not renew it")
     }
 
     @Test

@@ -171,24 +171,22 @@ struct StickTests {
     }
 
     @Test
-    func `The one server is not forgotten while anybody is connected to it`() throws {
+    func `The one server is not forgotten, whatever an earlier version has stored for its table`() throws {
         let setup = try start(.destination) {
             $0.balance = .first
             $0.stick?.expire = 40
         }
         try setup.lose("s1")
-        var held: TestClient? = try TestClient(setup.endpoint)
-        #expect(try held?.get("/x")["x-server"] == "s2")
-        try setup.lose()
+        let held = try TestClient(setup.endpoint)
+        #expect(try held.get("/x")["x-server"] == "s2")
         // Nothing can be asked meanwhile, because every question is a use.
         let isOver = Clock.monotonic() + .milliseconds(60)
         while Clock.monotonic() < isOver { _ = sched_yield() }
+        var changed = setup.planned
+        changed.listener.stick?.size = 50
+        try setup.proxy.apply([changed])
         #expect(setup.server() == "s2")
-        held = nil
-        #expect(try setup.proxy.eventually { $0.connections == 0 })
-        let isOverAgain = Clock.monotonic() + .milliseconds(60)
-        while Clock.monotonic() < isOverAgain { _ = sched_yield() }
-        #expect(setup.server() == "s1")
+        #expect(try held.get("/x")["x-server"] == "s2")
     }
 
     @Test

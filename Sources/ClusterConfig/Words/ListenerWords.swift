@@ -97,6 +97,11 @@ public enum ListenerWords {
             let what = "\"stick-table\" is given, but not \"stick\""
             gathering.add("stick-table", what, remedy: "add stick='on src' or stick='on dst'")
         }
+        if let stick = listener.stick, stick.lifetime != stick.expire {
+            let what =
+                "stick on dst sends all clients to one server, which must not be forgotten while any is connected"
+            gathering.add("stick-table", what, remedy: "leave expire out")
+        }
         let onlyWithCheck = ["expect-status", "httpchk-host", "http-check"].first(where: seen.contains)
         if let option = onlyWithCheck, !seen.contains("httpchk") {
             gathering.add(option, "\"\(option)\" is given, but not \"httpchk\"", remedy: "add httpchk='GET /path'")

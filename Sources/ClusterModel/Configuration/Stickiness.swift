@@ -10,6 +10,12 @@ public struct Stickiness: Hashable, Codable, Sendable {
     /// How long a client is remembered after it was seen last; nil for ever.
     public var expire: Milliseconds?
 
+    /// How long an entry counts after its last use; nil for ever.
+    ///
+    /// The one of `destination` never ends, whatever `expire` says: connections to its server may be older than any time, and
+    /// in another process than the one that would pick a second server.
+    public var lifetime: Milliseconds? { key == .destination ? nil : expire }
+
     /// What `size` is where nothing is set.
     public static let usualSize = 100_000
 

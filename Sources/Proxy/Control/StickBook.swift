@@ -44,7 +44,7 @@ final class StickBook {
     private func replace(_ name: String, _ settings: Stickiness, _ serial: UInt64) {
         let size = settings.size ?? Stickiness.usualSize
         let seed = UInt64.random(in: 0 ... .max)
-        guard let fresh = StickTable(size: size, expire: settings.expire?.count, seed: seed) else {
+        guard let fresh = StickTable(size: size, expire: settings.lifetime?.count, seed: seed) else {
             return Journal.write("listener \(name): no memory for its stick table")
         }
         let table = UnsafeMutablePointer<StickTable>.allocate(capacity: 1)

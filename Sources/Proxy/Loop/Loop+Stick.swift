@@ -22,7 +22,7 @@ extension Loop {
         let mayDecide = !entry.pointee.sticksTogether || table?.pointee.isLeaving == false
         guard mayDecide || found.isProven else { return false }
         for _ in 0..<ProxyLimits.stickTries {
-            if let server = follow(&found, key, stick, entry, avoiding: row) {
+            if let server = follow(found, entry, avoiding: row) {
                 client.pointee.server = server
                 client.pointee.flags.insert(found.isProven ? .stuck : [.stuck, .unproven])
                 notePick(client, .stick)
@@ -49,13 +49,11 @@ extension Loop {
 
     /// The number of the server that an entry names; nil where another one is to be picked.
     private mutating func follow(
-        _ found: inout StickTable.Finding,
-        _ key: StickKey,
-        _ stick: UnsafeMutablePointer<StickTable>,
+        _ found: StickTable.Finding,
         _ entry: UnsafePointer<ListenerEntry>,
         avoiding avoided: Int
     ) -> Int32? {
-        guard found.server != StickServer.none, let table else { return nil }
+        guard found.server != StickServer.none, !found.isOver, let table else { return nil }
         let count = Int(entry.pointee.rowCount)
         var row = 0
         while row < count, server(serverNumber(entry, row)).pointee.name != found.server { row += 1 }
@@ -64,14 +62,8 @@ extension Loop {
         // Another loop has a newer table and chose by that; what this one thinks of the server is out of date.
         let isNewer = found.decided > table.pointee.serial
         guard isNewer || server(number).pointee.isUsable else { return nil }
-        let isTogether = entry.pointee.sticksTogether
-        if found.isOver {
-            // While anybody is connected there, all others go there too, however long ago he came.
-            guard isTogether, load(of: number) > 0 else { return nil }
-            found = stick.pointee.find(key, now: now, evenOver: true)
-        }
         // One client's bad luck moves itself alone, and never all.
-        return row == avoided && !isTogether ? nil : number
+        return row == avoided && !entry.pointee.sticksTogether ? nil : number
     }
 
     /// A cookie led the client to its server; without it, it shall come there as well.
