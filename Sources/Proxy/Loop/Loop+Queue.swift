@@ -32,12 +32,13 @@ extension Loop {
             }
             let entry = getInLine(client, count)
             if entry != .full { return entry == .placed }
-            guard listener(client.pointee.listener).pointee.redispatches else {
+            let own = listener(client.pointee.listener)
+            guard own.pointee.redispatches, !isHeld(client, own) else {
                 giveUp(client, .queueFull)
                 return false
             }
             guard goElsewhere(client) else {
-                giveUp(client, listener(client.pointee.listener).pointee.whyNobody)
+                giveUp(client, own.pointee.whyNobody)
                 return false
             }
             if client.pointee.flags.contains(.holdsPlace) { return true }
