@@ -177,6 +177,34 @@ struct QueueTests {
     }
 
     @Test
+    func `Who found the queue full waits from the time of his next request on`() throws {
+        let planned = planned {
+            $0.servers[0].maxQueue = 1
+            $0.redispatch = false
+        }
+        try proxy.apply([planned])
+        let first = try ask("/hold", cookie: "s1")
+        #expect(try isServing(1))
+        var second: TestClient? = try ask("/x", cookie: "s1")
+        #expect(try wait(0, [1]))
+        let third = try ask("/x", cookie: "s1")
+        #expect(try third.response()["x-haven-reason"] == "queue-full")
+        second?.finish()
+        second = nil
+        #expect(try wait(0, [0]))
+        var brief = planned
+        brief.listener.timeouts.queue = 300
+        try proxy.apply([brief])
+        #expect(try ask("/x", cookie: "s1").response()["x-haven-reason"] == "queue-timeout")
+        let asked = Clock.monotonic()
+        #expect(try third.get("/x", "Cookie: SRV=s1\r\n")["x-haven-reason"] == "queue-timeout")
+        // A busy machine makes it longer, never shorter.
+        #expect(Clock.monotonic() - asked >= .milliseconds(200))
+        origins[0].desk.release()
+        #expect(try first.response().status == 200)
+    }
+
+    @Test
     func `A client that goes away leaves the queue, and its request reaches nobody`() throws {
         try proxy.apply([planned()])
         let first = try ask("/hold?first")

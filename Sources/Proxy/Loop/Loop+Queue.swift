@@ -212,8 +212,7 @@ extension Loop {
     /// The exchange is over, and with it the client's place, or its waiting for one.
     @inline(__always)
     mutating func endPlace(_ client: SlotPointer) {
-        if client.pointee.flags.isDisjoint(with: [.holdsPlace, .inLine]) { return }
-        leavePlace(client)
+        if !client.pointee.flags.isDisjoint(with: [.holdsPlace, .inLine]) { leavePlace(client) }
         (client.pointee.waiter.since, client.pointee.waiter.ticket) = (0, 0)
     }
 
