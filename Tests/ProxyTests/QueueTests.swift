@@ -285,6 +285,22 @@ struct QueueTests {
     }
 
     @Test
+    func `A server that was removed has no place for those who wait for any`() throws {
+        try proxy.apply([planned(2)])
+        let held = try ["s1", "s2"].map { try ask("/hold", cookie: $0) }
+        #expect(try isServing(1) && isServing(1, at: 1))
+        let waiting = try (0..<2).map { _ in try ask("/x") }
+        #expect(try wait(2, [0, 0]))
+        try proxy.apply([planned(1)])
+        origins[1].desk.release()
+        #expect(try held[1].response().status == 200)
+        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        #expect(try proxy.listener().queued == 2)
+        origins[0].desk.release()
+        for client in [held[0]] + waiting { #expect(try client.response()["x-server"] == "s1") }
+    }
+
+    @Test
     func `A new limit counts for those who wait and for those who are served`() throws {
         try proxy.apply([planned { $0.servers[0].maxConnections = nil }])
         var clients = try (0..<2).map { _ in try ask("/hold") }

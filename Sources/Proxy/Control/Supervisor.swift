@@ -182,6 +182,8 @@ final class Supervisor {
             if kept[live.id] == nil { listenerBook.retire(live.planned.listener.name) }
             for server in live.servers where kept[live.id]?.contains(server.configuration.name) != true {
                 serverBook.retire(ServerKey(listener: live.id, name: server.configuration.name))
+                // No rule will name it any more, and the places that its last requests leave are nobody's.
+                threads.places.refuseAnybody(server.id)
             }
         }
     }
