@@ -29,6 +29,9 @@ public struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
     /// Whether the call would have had to wait.
     public var wouldBlock: Bool { code == EAGAIN || code == EINPROGRESS }
 
+    /// Whether this process or this machine had no descriptor or no memory for the call, which says nothing of any peer.
+    public var isShortage: Bool { [EMFILE, ENFILE, ENOMEM, ENOBUFS, ENOSPC].contains(code) }
+
     /// Throws for a negative result of a shim, except that EINTR makes it try again.
     @inlinable
     @discardableResult

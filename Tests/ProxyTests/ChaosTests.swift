@@ -40,6 +40,33 @@ struct ChaosTests {
     }
 
     @Test
+    func `A check that gets no descriptor says nothing of its server`() throws {
+        let few = 64
+        let proxy = try TestProxy(programWith: few, threads: 1)
+        let origin = try Origin("s1")
+        let endpoint = try TestNet.freeEndpoint()
+        func plan(checks: Bool) -> PlannedListener {
+            var check = ServerCheck()
+            (check.inter, check.fall, check.rise) = (200, 1, 100)
+            let listener = Listener.test(endpoint, [origin]) {
+                $0.servers[0].check = checks ? check : nil
+                $0.timeouts.httpRequest = 60_000
+            }
+            return PlannedListener(listener)
+        }
+        try proxy.apply([plan(checks: false)])
+        var silent = try (0..<few).map { _ in try TestClient(endpoint) }
+        #expect(try proxy.eventually { _ in (try? proxy.descriptors().count) == few })
+        // The first check begins at once.
+        try proxy.apply([plan(checks: true)])
+        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        silent.removeAll()
+        #expect(try proxy.eventually { $0.listeners[0].servers[0].lastCheck?.result == .connected })
+        #expect(try proxy.listener().servers[0].status == .up)
+        try end(proxy)
+    }
+
+    @Test
     func `Where descriptors run out requests wait, and no server is blamed`() throws {
         let few = 64
         let proxy = try TestProxy(programWith: few, threads: 1)

@@ -12,6 +12,8 @@ struct CheckProbe: ~Copyable {
         case goesOn
         /// It has another socket, which nobody watches yet.
         case reconnected
+        /// It wants another socket, and has got none.
+        case unconnected(SystemError)
         /// It is over.
         case ended(CheckReport, AgentReply?)
     }
@@ -176,7 +178,7 @@ struct CheckProbe: ~Copyable {
         header = port == nil ? everyHeader : nil
         do throws(SystemError) {
             socket = try Self.connect(to: place, port: port)
-        } catch { return .ended(report(.refused, now: now), nil) }
+        } catch { return .unconnected(error) }
         isConnected = false
         deadline = now + connectTimeout
         if answerTimeout == nil { deadline = min(deadline, end) }

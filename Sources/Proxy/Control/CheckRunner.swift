@@ -169,9 +169,16 @@ struct CheckRunner: ~Copyable {
             try poller.add(probe.descriptor, [.read, .write, .edge], token: key.token)
             probes[key] = probe
             agenda.add(key, at: probe.deadline)
-        } catch {
-            results.append(Result(key: key, report: CheckReport(result: .refused, milliseconds: 0)))
+        } catch { giveUp(key, after: error, into: &results) }
+    }
+
+    /// A check has got no connection; where that is for want of room here, its server stays what it is until the next one.
+    private mutating func giveUp(_ key: Key, after error: SystemError, into results: inout [Result]) {
+        guard error.isShortage else {
+            return finish(key, CheckReport(result: .refused, milliseconds: 0), nil, into: &results)
         }
+        probes[key] = nil
+        if let next = due(key) { agenda.add(key, at: next) }
     }
 
     /// Goes on with a probe after an event.
@@ -186,7 +193,8 @@ struct CheckRunner: ~Copyable {
         case .reconnected:
             do throws(SystemError) {
                 try poller.add(probe.descriptor, [.read, .write, .edge], token: key.token)
-            } catch { finish(key, CheckReport(result: .refused, milliseconds: 0), nil, into: &results) }
+            } catch { giveUp(key, after: error, into: &results) }
+        case .unconnected(let error): giveUp(key, after: error, into: &results)
         }
     }
 
