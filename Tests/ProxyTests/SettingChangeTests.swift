@@ -2,6 +2,39 @@ import ClusterModel
 import ProxyControl
 import Testing
 
+@Test
+func `A kept connection is treated like a new one after a change`() throws {
+    let endpoint = try TestNet.freeEndpoint()
+    let proxy = try TestProxy()
+    proxy.origins = try ["s1", "s2", "s3"].map { try Origin($0) }
+    try proxy.apply([PlannedListener(.test(endpoint, proxy.origins) { $0.forwardFor = false })])
+    let sources = try (1...8).map { try #require(IPAddress(bytes: [127, 9, 0, $0])) }
+    let kept = try sources.map { try TestClient(endpoint, from: $0) }
+    for client in kept { #expect(try !client.get("/x").text.contains("X-Forwarded-For")) }
+    try proxy.apply([PlannedListener(.test(endpoint, proxy.origins) { $0.balance = .source })])
+    for (client, source) in zip(kept, sources) {
+        let response = try client.get("/x")
+        #expect(response.text.contains("X-Forwarded-For: \(source)\r\n"))
+        #expect(try response["x-server"] == TestClient(endpoint, from: source).get("/x")["x-server"])
+    }
+}
+
+@Test
+func `A connection in clear text is not told as encrypted when its listener has become so`() throws {
+    let endpoint = try TestNet.freeEndpoint()
+    let proxy = try TestProxy()
+    proxy.origins = [try Origin("s1")]
+    var planned = PlannedListener(.test(endpoint, proxy.origins))
+    try proxy.apply([planned])
+    let client = try TestClient(endpoint)
+    #expect(try client.get("/x").status == 200)
+    let file = try TestAuthority().certificate("a.test")
+    planned.listener.tls = ListenerTLS(certificates: [file.path])
+    planned.tls = PlannedTLS(certificates: [file])
+    try proxy.apply([planned])
+    #expect(try !client.get("/x").text.contains("X-Forwarded-Proto"))
+}
+
 /// Operators' changes of listeners and servers that are there, as the cluster makes them, while clients ask.
 @Suite
 struct SettingChangeTests {

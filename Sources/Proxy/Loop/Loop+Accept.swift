@@ -75,11 +75,11 @@ extension Loop {
     @inline(__always)
     mutating func identify(_ client: SlotPointer, _ address: inout sockaddr_storage) {
         client.pointee.clientAddress = ClientAddress(&address)
-        let entry = listener(client.pointee.listener)
-        if entry.pointee.method.isBySource { client.pointee.key = AddressText.hash(&address) }
-        if entry.pointee.isHTTP {
+        // Whatever its listener wants of it now: that may change while the connection lasts.
+        client.pointee.sourceHash = AddressText.hash(&address)
+        if listener(client.pointee.listener).pointee.isHTTP {
             client.pointee.flags.insert(.http)
-            if entry.pointee.forwardsFor { AddressText.write(&address, into: client) }
+            AddressText.write(&address, into: client)
         }
     }
 

@@ -31,18 +31,17 @@ extension Loop {
         avoiding row: Int
     ) -> Int? {
         let cursor = cursors + Int(client.pointee.listener)
+        var hash = entry.pointee.method.isBySource ? client.pointee.sourceHash : client.pointee.pathHash
         switch entry.pointee.method {
         case .sequence: return Selection.next(sequence.span, cursor: &cursor.pointee, avoiding: row)
         case .leastLoaded, .twoRandom, .first: return pickByLoad(entry, sequence, cursor, avoiding: row)
-        case .sourceMap, .pathMap:
-            var start = client.pointee.key
-            return Selection.next(sequence.span, cursor: &start, avoiding: row)
+        case .sourceMap, .pathMap: return Selection.next(sequence.span, cursor: &hash, avoiding: row)
         case .sourceRing, .pathRing:
             guard let table else { return nil }
             let first = Int(entry.pointee.firstPoint)
             let end = first + Int(entry.pointee.pointCount)
             let points = UnsafeBufferPointer(rebasing: table.pointee.points[first..<end])
-            return HashRing.pick(points.span, hash: client.pointee.key, avoiding: row)
+            return HashRing.pick(points.span, hash: hash, avoiding: row)
         }
     }
 

@@ -13,7 +13,9 @@ extension Loop {
         _ entry: UnsafePointer<ListenerEntry>,
         _ bytes: UnsafeBufferPointer<UInt8>
     ) -> Bool {
-        if entry.pointee.method.isByPath { client.pointee.key = ClientHash.path(bytes.span, requestHead.targetRange) }
+        if entry.pointee.method.isByPath {
+            client.pointee.pathHash = ClientHash.path(bytes.span, requestHead.targetRange)
+        }
         guard entry.pointee.hasCookie else { return balance(client, avoiding: -1, reason: entry.pointee.usualPick) }
         client.pointee.notes.serverCookie = .none
         guard requestHead.hasCookie else {

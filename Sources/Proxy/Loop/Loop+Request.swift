@@ -176,7 +176,7 @@ extension Loop {
                 cookie: name.span,
                 treatment,
                 forwardedFor: address.span,
-                forwardsEncryption: entry.pointee.forwardsFor && entry.pointee.isEncrypted
+                forwardsEncryption: entry.pointee.forwardsFor && client.pointee.tls != nil
             )
             requestHead.write(bytes.span, edits: edits, into: &writer)
             return writer.overflowed ? 0 : writer.count

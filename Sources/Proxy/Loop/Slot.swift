@@ -164,8 +164,9 @@ struct Slot {
 
     /// Server: how many interim responses came for the request under way.
     var interims: UInt8 = 0
-    /// Client: the hash that picks its server, where a hash does.
-    var key: UInt32 = 0
+    /// Client: the hashes that may pick its server: of its address, and of its request's path.
+    var sourceHash: UInt32 = 0
+    var pathHash: UInt32 = 0
     var attempts: UInt8 = 0
     var addressLength: UInt8 = 0
     /// Client: its address as text, for X-Forwarded-For.
