@@ -127,6 +127,22 @@ struct RetryTests {
     }
 
     @Test
+    func `A request that met the end of a kept connection is not sent again to a server that is out`() throws {
+        let setup = try Setup {
+            $0.balance = .first
+            $0.timeouts.server = 30_000
+        }
+        let client = try TestClient(setup.endpoint)
+        #expect(try client.get("/x")["x-server"] == "s1")
+        try client.send("GET /x HTTP/1.1\r\nHost: a\r\nX-At: s1 hang\r\n\r\n")
+        #expect(try setup.proxy.eventually { _ in setup.origins[0].requests == 2 })
+        try setup.proxy.apply([PlannedListener(.test(setup.endpoint, setup.origins) { $0.servers[0].state = .maint })])
+        setup.origins[0].closeConnections()
+        #expect(try client.response()["x-server"] == "s2")
+        #expect(setup.origins[0].requests == 2)
+    }
+
+    @Test
     func `Without conn-failure a refused connection is told at once`() throws {
         let setup = try Setup { $0.retryOn = [.status503] }
         setup.origins[0].stop()

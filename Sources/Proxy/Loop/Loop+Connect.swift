@@ -329,7 +329,7 @@ extension Loop {
             }
             if wasReused, !client.pointee.flags.contains(.responseStarted) {
                 closeServer(slot)
-                return connect(client)
+                return entry.pointee.isUsable ? connect(client) : redispatch(client)
             }
         }
         noteBadAnswer(slot.pointee.server)
