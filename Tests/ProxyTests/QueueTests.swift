@@ -158,25 +158,6 @@ struct QueueTests {
     }
 
     @Test
-    func `Where all go to one server its full queue sends nobody elsewhere`() throws {
-        try proxy.apply([
-            planned(2) {
-                $0.cookie = nil
-                $0.stick = Stickiness(.destination)
-                $0.balance = .source
-                for index in 0..<2 { $0.servers[index].maxQueue = 1 }
-            }
-        ])
-        let first = try ask("/hold")
-        #expect(try proxy.eventually { _ in origins.contains { $0.desk.present == 1 } })
-        let second = try ask("/x")
-        #expect(try proxy.eventually { $0.listeners[0].queued == 1 })
-        #expect(try TestClient(endpoint).get("/x")["x-haven-reason"] == "queue-full")
-        for origin in origins { origin.desk.release() }
-        #expect(try first.response()["x-server"] == second.response()["x-server"])
-    }
-
-    @Test
     func `Who found the queue full waits from the time of his next request on`() throws {
         let planned = planned {
             $0.servers[0].maxQueue = 1

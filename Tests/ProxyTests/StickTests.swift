@@ -152,6 +152,26 @@ struct StickTests {
         #expect(setup.server() == "s2")
     }
 
+    @Test
+    func `A full queue of the one server sends nobody elsewhere`() throws {
+        let setup = try start(.destination, mode: .http) {
+            $0.balance = .source
+            $0.timeouts.queue = 20_000
+            for index in $0.servers.indices {
+                $0.servers[index].maxConnections = 1
+                $0.servers[index].maxQueue = 1
+            }
+        }
+        let (first, second) = (try TestClient(setup.endpoint), try TestClient(setup.endpoint))
+        try first.send("GET /hold HTTP/1.1\r\nHost: a\r\n\r\n")
+        #expect(try setup.proxy.eventually { _ in setup.proxy.origins.contains { $0.desk.present == 1 } })
+        try second.send("GET /x HTTP/1.1\r\nHost: a\r\n\r\n")
+        #expect(try setup.proxy.eventually { $0.listeners[0].queued == 1 })
+        #expect(try TestClient(setup.endpoint).get("/x")["x-haven-reason"] == "queue-full")
+        for origin in setup.proxy.origins { origin.desk.release() }
+        #expect(try first.response()["x-server"] == second.response()["x-server"])
+    }
+
     @Test(arguments: ["server", "address", "listener"])
     func `When the one server leaves the configuration its connections end`(gone: String) throws {
         let setup = try start(.destination) { $0.balance = .first }
