@@ -106,10 +106,7 @@ extension AgentLoop {
         links.learn(clusterLevel: core.state.protocolLevel)
         joins.clusterLevel = core.state.protocolLevel
         links.setSilence(core.consensus.timing.suspectAfter)
-        let view = ProxyView(core: core)
-        sticks.follow(view.listeners)
-        proxy.update(view, secret: links.sealingSecret)
-        sendSticks()
+        followListeners()
         operations.manage(core.state.configuration)
         followArbiters()
         if watchedVersion != core.state.version {
@@ -117,6 +114,17 @@ extension AgentLoop {
             watch(.configuration(core.state.configuration))
         }
         guarding.update(core.state, on: core.id, ordered: operations.ordered)
+    }
+
+    /// Tells the proxy what to do, but nothing of the past: an agent begins with its last snapshot, or with no listeners at all,
+    /// and a proxy that has outlived the one before it knows better until the log has been applied again.
+    private func followListeners() {
+        hasCaughtUp = hasCaughtUp || core.knowsItsPeers
+        guard hasCaughtUp else { return }
+        let view = ProxyView(core: core)
+        sticks.follow(view.listeners)
+        proxy.update(view, secret: links.sealingSecret)
+        sendSticks()
     }
 
     /// Nodes may have come or gone; one that is not in the applied configuration yet keeps the peers that it joined with.

@@ -88,6 +88,8 @@ final class AgentLoop {
     /// Whether the node has left; the loop ends when nobody waits for other nodes' answers any more.
     var hasLeft = false
     var needsRefresh = true
+    /// Whether the state has been the cluster's present one at some time since the start.
+    var hasCaughtUp = false
     /// The newest stalls here and elsewhere that were long enough to matter, oldest first.
     var stallNotes: [StallNote] = []
     /// The secrets that the transport was told of.
