@@ -45,6 +45,13 @@ public struct ListDifference<Element: Hashable & Codable & Sendable>: Hashable, 
         }
     }
 
+    /// Changes the new elements, in their order.
+    public mutating func changeNew(_ body: (inout Element) -> Void) {
+        for piece in pieces.indices {
+            for index in pieces[piece].new.indices { body(&pieces[piece].new[index]) }
+        }
+    }
+
     private mutating func keep(_ place: Int) {
         if let last = pieces.last, last.new.isEmpty, last.from + last.count == place {
             pieces[pieces.count - 1].count += 1

@@ -34,6 +34,8 @@ enum ProxyLimits {
     static let interimResponses: UInt8 = 64
     /// How long connections to a server go on with one session before it has to show its certificate again.
     static let sessionSeconds = 3600
+    /// Files of authorities that are kept as they were read, for further servers that name them.
+    static let knownAuthorities = 16
     /// Reads of one socket before others get their turn.
     static let readsPerTurn = 16
     /// Connections accepted before others get their turn.

@@ -203,10 +203,12 @@ public final class ProxyProcess {
                 return
             }
         case .plan:
-            let plan = try frame.decode(ProxyPlan.self)
+            var (plan, files) = (try frame.decode(ProxyPlan.self), RepeatedFiles())
+            for index in plan.listeners.indices { files.restore(in: &plan.listeners[index]) }
             handle(plan: plan, fresh: plan.listeners, from: token)
         case .planChange:
-            let change = try frame.decode(PlanChange.self)
+            var (change, files) = (try frame.decode(PlanChange.self), RepeatedFiles())
+            change.listeners.changeNew { files.restore(in: &$0) }
             guard change.base == supervisor.plans,
                 let plan = change.applied(to: supervisor.listeners.map(\.planned))
             else {

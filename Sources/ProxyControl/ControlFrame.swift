@@ -117,6 +117,8 @@ public struct ProxyHello: Codable, Sendable {
     public var generation: UInt64
     /// The places that it has sockets for.
     public var held: [ListeningPlace]
+    /// Whether it understands `RepeatedFiles`; nil: no.
+    var restoresFiles: Bool? = true
 
     /// The version that this code speaks.
     public static let currentVersion = 7

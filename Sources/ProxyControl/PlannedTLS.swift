@@ -70,6 +70,8 @@ public struct PlannedFile: Hashable, Codable, Sendable {
     public var content: Secret
     /// Why it could not be read; nil where it could.
     public var fault: String?
+    /// Whether it stands for the last file of its path in the same message, see `RepeatedFiles`; nil: no.
+    var isRepeated: Bool?
 
     /// A file with its content.
     public init(path: String, content: String) {

@@ -85,15 +85,29 @@ public final class ProxyClient: Sendable {
         to state: inout State,
         deadline: Instant
     ) throws(ProxyControlError) -> PlanResult {
+        func ask(_ kind: ControlFrame.Kind, _ message: some Encodable) throws(ProxyControlError) -> PlanResult {
+            let frame: ControlFrame
+            do throws(ProxyControlError) { frame = try ControlFrame(kind, message) } catch {
+                guard case .tooLarge = error else { throw error }
+                // That is no fault of the proxy's, which goes on with what it has.
+                let most = "\(ControlFrame.payloadBytes >> 20) MiB"
+                return PlanResult(generation: 0, refusal: "with their certificates they are more than \(most)")
+            }
+            try state.channel.send(frame, deadline: deadline)
+            return try Self.expect(.result, PlanResult.self, from: &state.channel, deadline: deadline)
+        }
         if let (listeners, count) = state.known {
-            let change = PlanChange(from: listeners, base: count, to: plan)
-            try state.channel.send(ControlFrame(.planChange, change), deadline: deadline)
-            let result = try Self.expect(.result, PlanResult.self, from: &state.channel, deadline: deadline)
+            var (change, files) = (PlanChange(from: listeners, base: count, to: plan), RepeatedFiles())
+            if hello.restoresFiles == true { change.listeners.changeNew { files.leaveOut(of: &$0) } }
+            let result = try ask(.planChange, change)
             if result.refusal == nil || result.count == count { return result }
             // Somebody else has given it another one.
         }
-        try state.channel.send(ControlFrame(.plan, plan), deadline: deadline)
-        return try Self.expect(.result, PlanResult.self, from: &state.channel, deadline: deadline)
+        var (plan, files) = (plan, RepeatedFiles())
+        for index in plan.listeners.indices where hello.restoresFiles == true {
+            files.leaveOut(of: &plan.listeners[index])
+        }
+        return try ask(.plan, plan)
     }
 
     /// Gives the proxy the listening sockets of the one before it.

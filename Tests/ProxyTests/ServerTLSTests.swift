@@ -50,6 +50,50 @@ struct ServerTLSTests {
     }
 
     @Test
+    func `Hundreds of servers that believe the authorities of the system fit into a plan, and into a change`() throws {
+        let system = try TestAuthority.run("/bin/cat", ["/etc/ssl/certs/ca-certificates.crt"])
+        let own = try PlannedFile(path: "/all.pem", content: system + authority.own.content.exposed)
+        let endpoint = try TestNet.freeEndpoint()
+        let behind = try TestNet.freeEndpoint()
+        let proxy = try TestProxy(threads: 1)
+        proxy.origins = [try Origin("s1")]
+        var back = PlannedListener(.test(behind, proxy.origins) { $0.name = "back" })
+        back.listener.tls = ListenerTLS(certificates: ["/back.pem"])
+        back.tls = PlannedTLS(certificates: [try authority.certificate("back.test")])
+        var front = PlannedListener(.test(endpoint, []) { $0.timeouts.connect = 5000 })
+        front.listener.reuse = .never
+        front.serverTLS = [:]
+        for number in 1...250 {
+            front.listener.servers.append(Server(name: "s\(number)", endpoint: behind))
+            front.listener.servers[number - 1].tls = named("back.test")
+            front.serverTLS?["s\(number)"] = PlannedServerTLS(authority: own)
+        }
+        try proxy.apply([front, back])
+        for _ in 0..<3 { #expect(try TestClient(endpoint).get("/").status == 200) }
+        // Another file is another matter, though it has the same path.
+        front.listener.balance = .first
+        front.serverTLS?["s1"] = PlannedServerTLS(authority: PlannedFile(path: own.path, content: system))
+        front.listener.redispatch = false
+        front.listener.retries = 0
+        try proxy.apply([front, back])
+        #expect(try TestClient(endpoint).get("/")["x-haven-reason"] == "handshake-failed")
+        front.listener.servers[0].state = .maint
+        try proxy.apply([front, back])
+        #expect(try TestClient(endpoint).get("/").status == 200)
+    }
+
+    @Test
+    func `A plan that no message can hold is refused, and the one before goes on`() throws {
+        let (proxy, endpoint) = try start(named("back.test"), PlannedServerTLS(authority: authority.own))
+        var huge = PlannedListener(.test(endpoint, []))
+        let content = String(repeating: "x", count: ControlFrame.payloadBytes)
+        huge.tls = PlannedTLS(certificates: [PlannedFile(path: "/huge.pem", content: content)])
+        let result = try proxy.client.apply(proxy.plan([huge]), deadline: TestProxy.soon)
+        #expect(result.refusal?.contains("32 MiB") == true)
+        #expect(try TestClient(endpoint).get("/").status == 200)
+    }
+
+    @Test
     func `Requests of all sizes pass over connections that are kept`() throws {
         let (proxy, endpoint) = try start(named("back.test"), PlannedServerTLS(authority: authority.own))
         let client = try TestClient(endpoint)

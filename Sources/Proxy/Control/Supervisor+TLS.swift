@@ -60,7 +60,8 @@ extension Supervisor {
             let isSame = isSameServer && settingsBefore == settings
             if let known, faultBefore == nil, isSame, files == filesBefore { return (known, nil) }
             do throws(TLSFault) {
-                return (try .server(settings, files, isHTTP: planned.listener.mode == .http), nil)
+                let isHTTP = planned.listener.mode == .http
+                return (try .server(settings, files, isHTTP: isHTTP, authorities: &authorities), nil)
             } catch { return (isSame ? known : nil, error.description) }
         }
         (server.tls, server.tlsFault) = (nil, nil)

@@ -16,6 +16,7 @@ final class Supervisor {
     private(set) var observed: [Int32] = []
     let errors: ErrorCounts
     let sticks = StickBook()
+    var authorities = TLSContext.Authorities()
     private(set) var generation: UInt64 = 0
     /// How many plans were taken.
     private(set) var plans: UInt64 = 0

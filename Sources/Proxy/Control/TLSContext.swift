@@ -182,11 +182,31 @@ final class TLSContext {
 
     // MARK: Servers
 
+    /// Authorities that have been read already: those of a system take some 40 ms and a megabyte, and most servers have the same.
+    struct Authorities {
+        private var known: [[PlannedFile?]: TLSContext] = [:]
+
+        /// A context that holds nothing but whom to believe.
+        fileprivate mutating func context(
+            _ authority: PlannedFile,
+            _ revocations: PlannedFile?
+        ) throws(TLSFault) -> TLSContext {
+            if let context = known[[authority, revocations]] { return context }
+            let context = try TLSContext(TLS_client_method())
+            try context.trust(authority, isListener: false)
+            if let revocations { try context.distrust(revocations) }
+            if known.count == ProxyLimits.knownAuthorities { known = [:] }
+            known[[authority, revocations]] = context
+            return context
+        }
+    }
+
     /// Builds the context of connections to a server.
     static func server(
         _ settings: ServerTLS,
         _ planned: PlannedServerTLS,
-        isHTTP: Bool
+        isHTTP: Bool,
+        authorities: inout Authorities
     ) throws(TLSFault) -> TLSContext {
         let context = try TLSContext(TLS_client_method())
         // A response may end with its connection: then a cut must not look like its end.
@@ -199,11 +219,11 @@ final class TLSContext {
         if let certificate = planned.certificate { _ = try context.takeIdentity(certificate) }
         guard settings.isVerified else { return context }
         guard let authority = planned.authority else { throw TLSFault("the server is verified, but by no ca-file") }
-        try context.trust(authority, isListener: false)
         guard (settings.revocations == nil) == (planned.revocations == nil) else {
             throw TLSFault("no crl-file came with the plan")
         }
-        if let revocations = planned.revocations { try context.distrust(revocations) }
+        let believing = try authorities.context(authority, planned.revocations)
+        SSL_CTX_set1_cert_store(context.pointer, SSL_CTX_get_cert_store(believing.pointer))
         SSL_CTX_set_verify(context.pointer, SSL_VERIFY_PEER, nil)
         guard let name = settings.verifiedName else { throw TLSFault("the server is verified, but by no name") }
         let parameters = SSL_CTX_get0_param(context.pointer)
