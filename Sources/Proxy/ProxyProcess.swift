@@ -236,6 +236,7 @@ public final class ProxyProcess {
         case .leave: leave(within: try frame.decode(ProxyLeave.self).within, for: token)
         case .stickUpdate:
             let news = supervisor.sticks.exchange(try frame.decode(StickUpdate.self))
+            supervisor.followSuccessor()
             if news.batches.isEmpty { lastWord = nil }
             try session.send(ControlFrame(.stickNews, news))
         case .hello, .result, .status, .pong, .exchanges, .stickNews: throw .protocolBreach("a message for agents")

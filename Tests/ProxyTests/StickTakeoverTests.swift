@@ -65,6 +65,34 @@ struct StickTakeoverTests {
     }
 
     @Test
+    func
+        `A process that leaves ends its connections when all go elsewhere, though it saw nothing wrong with their server`()
+        throws
+    {
+        var planned = planned(.tcp)
+        let (old, new) = (try TestProxy(), try TestProxy())
+        try old.apply([planned])
+        let held = try TestClient(endpoint)
+        let home = try #require(try held.get("/x")["x-server"])
+        try new.takeOver(from: old, [planned])
+        func relay() throws {
+            let news = try new.client.exchangeSticks(StickUpdate(batches: [], wantsAll: true), deadline: TestProxy.soon)
+            _ = try old.client.exchangeSticks(
+                StickUpdate(batches: news.batches, wantsAll: false),
+                deadline: TestProxy.soon
+            )
+            try old.client.heartbeat(patience: .seconds(30))
+        }
+        try relay()
+        #expect(try held.get("/x")["x-server"] == home)
+        planned.nodes[home] = .lost
+        try new.apply([planned])
+        #expect(try TestClient(endpoint).get("/x")["x-server"] != home)
+        try? relay()
+        #expect(throws: TestClient.Failure.self) { try held.get("/x") }
+    }
+
+    @Test
     func `A process that leaves picks no other server for all, and follows the one that does`() throws {
         var planned = planned(.http)
         let (old, new) = (try TestProxy(), try TestProxy())

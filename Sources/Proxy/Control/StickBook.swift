@@ -79,6 +79,12 @@ final class StickBook {
         early = []
     }
 
+    /// The server that all clients of a listener go to; nil while there is none.
+    func serverOfAll(_ listener: String) -> UInt64? {
+        let server = entries[listener]?.table.pointee.find(.everybody, now: Self.now).server
+        return server == StickServer.none ? nil : server
+    }
+
     /// Frees what no loop uses any more.
     func tidy(oldest: UInt64) {
         for entry in retired where entry.serial <= oldest { Self.free(entry.table) }

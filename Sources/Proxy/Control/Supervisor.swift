@@ -109,6 +109,25 @@ final class Supervisor {
         publish()
     }
 
+    /// Ends what a process that leaves has at other servers than the one that all clients go to by now.
+    ///
+    /// It hears of health only now and then, and may have missed the moment in which its server was out.
+    func followSuccessor() {
+        guard isLeaving else { return }
+        var isChanged = false
+        for live in listeners where live.planned.listener.stick?.key == .destination {
+            guard let one = sticks.serverOfAll(live.planned.listener.name) else { continue }
+            for (index, server) in live.servers.enumerated()
+            where StickServer.number(of: server.configuration.name) != one
+                && threads.total({ $0.value(.open, server: server.id) }) > 0
+            {
+                live.servers[index].sessions &+= 1
+                isChanged = true
+            }
+        }
+        if isChanged { publish() }
+    }
+
     /// Client connections now, those of listeners that are no longer in the plan among them.
     var clients: Int {
         let count = (0..<Int32(listenerBook.span)).reduce(UInt64(0)) { sum, id in
