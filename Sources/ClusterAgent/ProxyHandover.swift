@@ -150,7 +150,8 @@ final class ProxyHandover {
     /// Gives the new one everything; after this it listens beside the old one.
     private func handOver(from old: ProxyClient, to next: ProxyClient, _ plan: ProxyPlan) throws {
         let patience = ProxySupervisor.patience
-        let deadline = Clock.monotonic() + ProxySupervisor.patience(for: plan.listeners)
+        // Each question has its own time: an answer of the old one that is not waited for would be taken for the next.
+        var deadline: Instant { Clock.monotonic() + ProxySupervisor.patience(for: plan.listeners) }
         try next.takeSockets(of: old, deadline: deadline)
         try sticks.exchange(with: old, wantsAll: false, patience: patience)
         try sticks.teach(next, patience: patience)
