@@ -50,7 +50,7 @@ final class StickDesk: Sendable {
     ///   - wantsAll: Whether this agent has just started, and knows nothing of what the proxy knows.
     ///   - patience: How long the proxy may take.
     ///   - hear: Gets what it said.
-    /// - Returns: Whether the proxy was told something; there may be more.
+    /// - Returns: Whether there may be more to tell it.
     /// - Throws: When it does not answer.
     @discardableResult
     func exchange(
@@ -71,7 +71,7 @@ final class StickDesk: Sendable {
         }
         take(news)
         hear(news.batches)
-        return !batches.isEmpty
+        return mirrors.withLock { $0.values.contains { $0.isBehind(.proxy) } }
     }
 
     /// Tells the proxy that took over what the one before it learnt until it took no more clients, or all that it knows.

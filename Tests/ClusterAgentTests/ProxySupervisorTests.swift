@@ -228,6 +228,36 @@ struct ProxySupervisorTests {
     }
 
     @Test
+    func `A new proxy is taught who is there, however many have come and gone before`() throws {
+        let rig = try Rig()
+        #expect(Rig.eventually { rig.answers() })
+        var listener = Listener(
+            name: "taught",
+            binds: [Endpoint(address: rig.endpoint.address, port: 8081)],
+            mode: .tcp
+        )
+        listener.stick = Stickiness(.source, expire: 60_000)
+        let desk = StickDesk()
+        desk.follow([PlannedListener(listener)])
+        let records = (0...10_000 as ClosedRange<UInt32>).map { number in
+            let version = StickVersion(epoch: 1, count: UInt64(number))
+            return StickRecord(
+                key: StickKey(v4: number),
+                server: 7,
+                version: version,
+                age: number < 10_000 ? 90_000 : 0
+            )
+        }
+        #expect(desk.take(StickBatch(listener: "taught", upTo: 1, records: records), now: Clock.monotonic()))
+        let soon = Clock.monotonic() + .seconds(20)
+        let client = try ProxyClient(path: Rig.controlPath, deadline: soon)
+        try desk.teach(client, patience: .seconds(20))
+        _ = try client.apply(ProxyPlan(generation: 9, listeners: [PlannedListener(listener)]), deadline: soon)
+        let news = try client.exchangeSticks(StickUpdate(batches: [], wantsAll: true), deadline: soon)
+        #expect(try news.batches.flatMap { try StickBatch(text: $0).records.map(\.key) } == [StickKey(v4: 10_000)])
+    }
+
+    @Test
     func `An agent that finds a hung proxy of its predecessor replaces it`() throws {
         let program = try #require(BuiltProxy.program)
         let hung = try ChildProcess(Invocation(program, ["--control", Rig.controlPath, "--threads", "1"]))
