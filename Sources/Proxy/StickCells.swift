@@ -73,9 +73,13 @@ struct StickCells {
     mutating func find(_ key: StickKey, now: Int64) -> StickTable.Finding {
         let number = place(of: key)
         guard number != 0, cells[Int(number)].server != StickServer.none else { return StickTable.Finding() }
-        let isOver = expire.map { now - cells[Int(number)].used >= $0 } ?? false
+        let isOver = isOver(number, now)
         if !isOver { use(number, now: now) }
         return finding(number, isOver: isOver)
+    }
+
+    private func isOver(_ number: UInt32, _ now: Int64) -> Bool {
+        expire.map { now - cells[Int(number)].used >= $0 } ?? false
     }
 
     private func finding(_ number: UInt32, isOver: Bool = false) -> StickTable.Finding {
@@ -175,7 +179,7 @@ struct StickCells {
             cells[Int(number)].used = now - age
         }
         let cell = cells + Int(number)
-        if record.supersedes(cell.pointee.server, cell.pointee.version) {
+        if isOver(number, now) || record.supersedes(cell.pointee.server, cell.pointee.version) {
             cell.pointee.server = record.server
             cell.pointee.version = record.version
             cell.pointee.decided = 0

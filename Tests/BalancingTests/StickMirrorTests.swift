@@ -37,6 +37,15 @@ struct StickMirrorTests {
     }
 
     @Test
+    func `An entry that is over is in nobody's way, whose proxy has begun to count anew`() {
+        var mirror = StickMirror(size: 10, expire: .seconds(60))
+        mirror.take([Self.record(1, 5, 7, 500)], isOwn: true, now: Self.start)
+        let later = Self.start + .seconds(60)
+        mirror.take([Self.record(1, 6, 7, 1)], isOwn: true, now: later)
+        #expect(Self.servers(mirror, later) == [1: 6])
+    }
+
+    @Test
     func `In whatever order words come, and however often, all end with the same`() {
         var generator = SeededGenerator(seed: 4)
         let words = (0..<60).map { _ in

@@ -111,6 +111,16 @@ struct StickTableTests {
     }
 
     @Test
+    func `An entry that is over gives way to any word of others`() throws {
+        let shared = try Shared(size: 3, expire: 10_000)
+        for (server, count, now) in [(5, 500, 0), (6, 1, 10_000)] as [(UInt64, UInt64, Int64)] {
+            let version = StickVersion(epoch: 7, count: count)
+            shared.table.merge([StickRecord(key: StickKey(v4: 1), server: server, version: version, age: 0)], now: now)
+        }
+        #expect(shared.table.find(StickKey(v4: 1), now: 10_001).server == 6)
+    }
+
+    @Test
     func `Others hear of an entry once its server was reached, and again when it is used much later`() throws {
         let shared = try Shared(expire: 40_000)
         let key = StickKey(v4: 7)

@@ -94,7 +94,8 @@ public struct StickMirror: Sendable {
                 change: 0,
                 isOwn: isOwn
             )
-            if let known = cells[record.key], !record.supersedes(known.server, known.version) {
+            // A new proxy is not told of entries that are over, and may count below them.
+            if let known = cells[record.key], !isOver(known, now), !record.supersedes(known.server, known.version) {
                 let isSame = known.server == record.server && known.version == record.version
                 guard isSame, cell.used >= known.used + Self.usedStep else { continue }
                 cell.isOwn = isOwn || known.isOwn
