@@ -96,8 +96,10 @@ enum ProxyLimits {
     static let controlSessions = 4
     /// Heartbeats of agents that wait for the loops.
     static let pings = 16
-    /// The most of a check's answer that is read at once; `CheckLimits` bounds the whole.
+    /// The most of a check's answer that is read at once; `CheckLimits` bounds what is kept of it.
     static let checkReadBytes = 4096
+    /// The most that is read in a whole check, with all steps of a script and all messages that are passed over.
+    static let checkBytes = 1 << 19
     /// The longest time over which checks that begin together are spread, in milliseconds.
     static let checkSpread: Int64 = 2000
     /// How often a loop looks again at a stick table's entry that other loops change at the same time.

@@ -47,6 +47,24 @@ struct CheckTests {
     }
 
     @Test
+    func `A server that sends notices without end fails its check at once`() throws {
+        let notices = Array(repeatElement([0x4E, 0, 0, 0, 4] as [UInt8], count: 200_000).joined())
+        let server = try ScriptedServer { peer in
+            _ = peer.hear()
+            _ = OriginConnection(number: peer.number).send(raw: notices)
+            _ = peer.hear()
+        }
+        let proxy = try TestProxy(threads: 1)
+        let planned = planned(try TestNet.freeEndpoint(), server.endpoint) {
+            $0.serviceCheck = .postgres(user: "u")
+            $0.timeouts.check = 20_000
+        }
+        try proxy.apply([planned])
+        #expect(try proxy.eventually { $0.listeners[0].servers[0].status == .down })
+        #expect(try proxy.listener("raw").servers[0].lastCheck?.info == "it says too much")
+    }
+
+    @Test
     func `A check's answer has a time of its own, or what the connection left of the whole check's`() throws {
         let server = try ScriptedServer { _ = $0.hearAll() }
         for (answer, end) in [(nil, 1000), (.milliseconds(5000), 5900)] as [(Duration?, Int64)] {

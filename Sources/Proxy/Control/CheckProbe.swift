@@ -31,6 +31,7 @@ struct CheckProbe: ~Copyable {
     private var isConnected = false
     private var output: [UInt8] = []
     private var sent = 0
+    private var received = 0
     private let started: Instant
     private let connectTimeout: Duration
     private let answerTimeout: Duration?
@@ -113,6 +114,10 @@ struct CheckProbe: ~Copyable {
             case .failed: return .ended(report(.invalidResponse, now: now), nil)
             case .happened(let next): event = next
             }
+            // While bytes keep coming nothing here waits, and no time is looked at.
+            if received > ProxyLimits.checkBytes {
+                return .ended(report(CheckVerdict(.invalidResponse, info: "it says too much"), now: now), nil)
+            }
         }
     }
 
@@ -162,12 +167,13 @@ struct CheckProbe: ~Copyable {
         session?.read(target, count) ?? haven_recv(socket.number, target, count, 0)
     }
 
-    private func read() -> Transfer {
+    private mutating func read() -> Transfer {
         var chunk = [UInt8](repeating: 0, count: ProxyLimits.checkReadBytes)
         while true {
             let count = chunk.withUnsafeMutableBytes { receive($0.baseAddress, $0.count) }
             if count == -Int(EINTR) { continue }
             if count == -Int(EAGAIN) { return .blocked }
+            received += max(0, count)
             return .happened(count > 0 ? .received(chunk[..<count]) : .closed)
         }
     }
