@@ -31,8 +31,24 @@ final class ProxyHandover {
     struct News: Sendable {
         /// Why the new program did not take over.
         var fault: String?
+        /// Whether it is not started before certificates and keys can be used again.
+        var waitsForFiles = false
         /// Connections of earlier proxies, for each that still has some.
         var finishing: [Int] = []
+
+        /// All of it in sentences.
+        var warnings: [String] {
+            var warnings: [String] = []
+            if let fault {
+                let rest = "the one before it goes on until the file changes again"
+                warnings.append("the new haven-proxy did not take over: \(fault); \(rest)")
+            }
+            if waitsForFiles {
+                warnings.append("the new haven-proxy waits until all certificates and keys can be used")
+            }
+            return warnings
+                + finishing.map { "an earlier haven-proxy still finishes \($0) connection\($0 == 1 ? "" : "s")" }
+        }
     }
 
     /// One that has started and has not taken over.
@@ -65,6 +81,7 @@ final class ProxyHandover {
     /// What the running proxy said of stick tables since those that leave were told.
     private var heard: [String] = []
     private var fault: String?
+    private var waitsForFiles = false
 
     init(
         program: String,
@@ -81,7 +98,9 @@ final class ProxyHandover {
 
     private var nextPath: String { controlPath + ".next" }
 
-    var news: News { News(fault: fault, finishing: leaving.map(\.connections).filter { $0 > 0 }) }
+    var news: News {
+        News(fault: fault, waitsForFiles: waitsForFiles, finishing: leaving.map(\.connections).filter { $0 > 0 })
+    }
     /// Whether an earlier proxy has clients that must follow what the running one finds out.
     var isFinishing: Bool { !leaving.isEmpty }
 
@@ -92,13 +111,22 @@ final class ProxyHandover {
     /// - Parameters:
     ///   - client: The running proxy.
     ///   - child: Its process, where this agent started it.
+    ///   - lacksFiles: Whether files of the plan cannot be used: the running proxy may still serve with what they were, and a
+    ///     new one would not.
     ///   - plan: What the new one shall do.
     /// - Returns: The new one, once it serves; nil as long as the old one does.
     func advance(
         from client: ProxyClient,
         _ child: ChildProcess?,
+        lacksFiles: Bool,
         plan: () -> ProxyPlan
     ) -> (client: ProxyClient, child: ChildProcess)? {
+        if lacksFiles {
+            if successor != nil { drop() }
+            if watch.newer(than: client.hello.process) != nil { waitsForFiles = true }
+            return nil
+        }
+        waitsForFiles = false
         if successor == nil { startNewer(than: client) }
         guard let successor else { return nil }
         do {
@@ -359,22 +387,5 @@ final class ProxyHandover {
             unlink(one.path)
         }
         leaving = []
-    }
-}
-
-extension ProxySupervisor {
-    /// How much more than `patience` a proxy has for a plan, per server in it.
-    private static let patiencePerServer = Duration.milliseconds(1)
-
-    /// And for each certificate of a listener and each server that is encrypted: libssl takes milliseconds for one.
-    private static let patiencePerContext = Duration.milliseconds(20)
-
-    /// How long a proxy may take to follow such a plan.
-    static func patience(for listeners: [PlannedListener]) -> Duration {
-        listeners.reduce(patience) { sum, planned in
-            let certificates = planned.tls.map { $0.certificates.count + ($0.listed?.count ?? 0) } ?? 0
-            return sum + patiencePerServer * planned.listener.servers.count
-                + patiencePerContext * (certificates + (planned.serverTLS?.count ?? 0))
-        }
     }
 }

@@ -121,13 +121,7 @@ final class ProxySupervisor: Sendable {
             warnings += shared.faults.map { "haven-proxy: \($0)" }
             warnings += names.faults.map { "the name \($0.name) of a server has no address here: \($0.reason)" }
             for bind in shared.failedBinds { warnings.append("\(bind.place) cannot be listened on: \(bind.reason)") }
-            if let fault = shared.handover.fault {
-                let rest = "the one before it goes on until the file changes again"
-                warnings.append("the new haven-proxy did not take over: \(fault); \(rest)")
-            }
-            for count in shared.handover.finishing {
-                warnings.append("an earlier haven-proxy still finishes \(count) connection\(count == 1 ? "" : "s")")
-            }
+            warnings += shared.handover.warnings
             let restarts = shared.restarts.count(now: Clock.monotonic())
             if restarts > 0 {
                 let times = restarts == 1 ? "once" : "\(restarts) times"
@@ -310,7 +304,8 @@ final class ProxySupervisor: Sendable {
             child?.progress()
             if let exit = child?.exit { throw AgentFailure("it ended (\(exit))") }
             if let applied {
-                if let next = handover.advance(from: client, child, plan: { plan(applied) }) {
+                let lacksFiles = shared.withLock { !$0.faults.isEmpty }
+                if let next = handover.advance(from: client, child, lacksFiles: lacksFiles, plan: { plan(applied) }) {
                     child = next.child
                     return (next.client, applied)
                 }

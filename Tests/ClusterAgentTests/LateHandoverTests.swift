@@ -68,6 +68,33 @@ struct LateHandoverTests {
     }
 
     @Test
+    func `A new program waits while the old one serves with a certificate that is no longer there`() throws {
+        let path = "/tmp/haven-handover-\(getpid()).pem"
+        defer { unlink(path) }
+        func renew() throws {
+            let make = "openssl req -x509 -newkey ed25519 -nodes -subj /CN=a.test -keyout - >$0.new && mv $0.new $0"
+            #expect(try ChildProcess.run(Invocation("/bin/sh", ["-c", make, path]), timeout: .seconds(20)).isSuccess)
+        }
+        try renew()
+        let rig = try HandoverRig { $0.tls = ListenerTLS(certificates: [path]) }
+        rig.start()
+        #expect(
+            HandoverRig.eventually {
+                (try? ProxyClient(path: rig.controlPath, deadline: Clock.monotonic() + .seconds(5)))?.hello.generation
+                    ?? 0 > 0
+            }
+        )
+        let old = try #require(rig.process)
+        unlink(path)
+        #expect(HandoverRig.eventually { rig.warnings.contains { $0.contains("keeps its certificates") } })
+        try rig.install()
+        #expect(HandoverRig.eventually { rig.process != old || rig.warnings.count == 2 })
+        #expect(rig.process == old && rig.warnings.last?.hasPrefix("the new haven-proxy waits") == true)
+        try renew()
+        #expect(HandoverRig.eventually { rig.process != nil && rig.process != old && rig.warnings.isEmpty })
+    }
+
+    @Test
     func `Of three that follow each other two finish beside the newest, and a fourth ends the oldest`() throws {
         let rig = try HandoverRig()
         rig.start()
