@@ -280,7 +280,9 @@ final class ProxySupervisor: Sendable {
                 // A process that has no plan yet knows nothing; what the one before it found out is a second old.
                 let isNew = applied == nil && client.hello.generation == 0
                 if isNew { try sticks.teach(client, patience: Self.patience) }
-                if listeners != applied { try apply(listeners, client, remembers: isNew) }
+                // A port may have become free, or what the plan was refused for may be over.
+                let isOwed = shared.withLock { !$0.failedBinds.isEmpty || $0.refusal != nil }
+                if listeners != applied || isOwed { try apply(listeners, client, remembers: isNew) }
                 applied = listeners
             }
             if applied != nil {

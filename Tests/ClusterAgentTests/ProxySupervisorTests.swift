@@ -258,6 +258,17 @@ struct ProxySupervisorTests {
     }
 
     @Test
+    func `A port that somebody else had is listened on once it is free`() throws {
+        let rig = try HandoverRig()
+        let other = try StreamSocket.listen(on: rig.endpoint, StreamSocket.ListenOptions()).release()
+        rig.start()
+        #expect(HandoverRig.eventually { rig.warnings.contains { $0.contains("cannot be listened on") } })
+        _ = haven_close(other)
+        #expect(HandoverRig.eventually { rig.warnings.isEmpty })
+        #expect(rig.connect()?.isWhole == true)
+    }
+
+    @Test
     func `An agent that finds a hung proxy of its predecessor replaces it`() throws {
         let program = try #require(BuiltProxy.program)
         let hung = try ChildProcess(Invocation(program, ["--control", Rig.controlPath, "--threads", "1"]))
