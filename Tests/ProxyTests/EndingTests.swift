@@ -24,6 +24,17 @@ struct EndingTests {
         return Rig(proxy: proxy, raw: raw, web: web)
     }
 
+    @Test
+    func `A response that the kernel still holds outlives the wait for its client's end`() throws {
+        let rig = try start(threads: 1)
+        let client = try TestClient(rig.web)
+        try client.send("POST /big?300000 HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 1\r\n\r\n")
+        #expect(try rig.proxy.eventually { $0.connections == 1 && $0.listeners.contains { $0.requests == 1 } })
+        try client.send("x")
+        #expect(try rig.proxy.eventually { $0.connections == 0 })
+        #expect(try client.response().body == Origin.pattern(300_000))
+    }
+
     @Test(arguments: [1, 2])
     func `No close of a server is lost, in either mode, whatever the interleaving`(threads: Int) throws {
         let rig = try start(threads: threads)

@@ -86,7 +86,9 @@ extension Loop {
             answer(client, .clientTimeout)
         case .flushing: cut(client, .clientTimeout)
         case .tunnel: endSilence(client, .clientTimeout)
-        case .waiting, .body, .lingering, .connecting, .idle: abort(client)
+        // A reset would take with it what the kernel has yet to send of the answer.
+        case .lingering: closeClient(client)
+        case .waiting, .body, .connecting, .idle: abort(client)
         }
     }
 
