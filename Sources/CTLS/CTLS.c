@@ -297,6 +297,8 @@ static int ticket_key(
     if (EVP_MAC_CTX_set_params(mac, parameters) != 1) return -1;
     if (EVP_CipherInit_ex(cipher, EVP_aes_256_cbc(), NULL, key + 48, iv, seals) != 1) return -1;
     if (seals) return 1;
+    /* A new ticket has a new lifetime: one after the other would let a client in long after its certificate has expired. */
+    if (SSL_get_verify_mode(session) != SSL_VERIFY_NONE) return 1;
     /* 2: opened, and a new ticket shall be given: another key seals by now, or this one was for one use (RFC 8446
      * appendix C.4). */
     return at > 0 || SSL_version(session) >= TLS1_3_VERSION ? 2 : 1;

@@ -1,5 +1,7 @@
+import CLinux
 import CTLS
 import ClusterModel
+import LinuxIO
 import ProxyControl
 import Testing
 
@@ -17,13 +19,17 @@ struct TLSEndTests {
         endpoint = try TestNet.freeEndpoint()
     }
 
-    private func listen(_ mode: ListenerMode) throws {
+    private func listen(_ mode: ListenerMode, verifies: Bool = false) throws {
         let file = try authority.certificate("a.test")
         var planned = PlannedListener(
             .test(endpoint, proxy.origins, mode: mode) { $0.tls = ListenerTLS(certificates: [file.path]) }
         )
         let key = Secret(String(repeating: "11", count: PlannedTLS.ticketKeyBytes))
         planned.tls = PlannedTLS(certificates: [file], ticketKeys: [key])
+        if verifies {
+            planned.listener.tls?.verify = .required
+            planned.tls?.authority = try authority.own
+        }
         try proxy.apply([planned])
     }
 
@@ -37,10 +43,18 @@ struct TLSEndTests {
         #expect(try client.response().body == Origin.pattern(3_000_000))
     }
 
-    @Test
-    func `A client that has used its ticket of TLS 1.3 gets another one`() throws {
-        try listen(.http)
+    @Test(arguments: [false, true])
+    func `A used ticket of TLS 1.3 is followed by another, unless it spares a client its certificate`(
+        verifies: Bool
+    ) throws {
+        try listen(.http, verifies: verifies)
         let context = try authority.clientContext()
+        let own = authority.path("client.both")
+        try Descriptor.open(own, O_WRONLY | O_CREAT, mode: 0o600).writeAll(
+            Array(authority.certificate("client").content.exposed.utf8)
+        )
+        #expect(SSL_CTX_use_certificate_chain_file(context.pointer, own) == 1)
+        #expect(SSL_CTX_use_PrivateKey_file(context.pointer, own, SSL_FILETYPE_PEM) == 1)
         #expect(haven_tls_keep_sessions(context.pointer, 3600) == 0)
         let resumed = try (0..<6).map { _ in
             let client = try TestClient(endpoint)
@@ -50,6 +64,6 @@ struct TLSEndTests {
             haven_tls_say_end(session)
             return SSL_session_reused(session) == 1
         }
-        #expect(resumed == [false, true, true, true, true, true])
+        #expect(resumed == [false, true, true, !verifies, true, true], "a whole handshake brings two tickets")
     }
 }
