@@ -43,6 +43,37 @@ struct TLSEndTests {
         #expect(try client.response().body == Origin.pattern(3_000_000))
     }
 
+    @Test
+    func `A tunnel whose server ends without a good-bye ends for its client like any other`() throws {
+        let behind = try TestNet.freeEndpoint()
+        let script = """
+            import socket, ssl, sys
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(sys.argv[1])
+            listening = socket.create_server(("\(behind.address)", \(behind.port)))
+            while True:
+                try:
+                    with context.wrap_socket(listening.accept()[0], server_side=True) as peer:
+                        peer.recv(4096)
+                        peer.sendall(b"HTTP/1.1 101 Go\\r\\nConnection: Upgrade\\r\\nUpgrade: echo\\r\\n\\r\\nlast words")
+                except OSError:
+                    pass
+            """
+        let both = try authority.certificate("back.test").content.exposed
+        let peer = try PeerProgram("/usr/bin/python3", ["-c", script, "@@/own.pem"], file: "own.pem", both)
+        defer { withExtendedLifetime(peer) {} }
+        #expect(peer.listens(on: behind))
+        var planned = PlannedListener(.test(endpoint, []) { $0.timeouts.connect = 10_000 })
+        planned.listener.servers = [Server(name: "s", endpoint: behind)]
+        planned.listener.servers[0].tls = ServerTLS()
+        planned.listener.servers[0].tls?.serverName = "back.test"
+        planned.serverTLS = ["s": PlannedServerTLS(authority: try authority.own)]
+        try proxy.apply([planned])
+        let client = try TestClient(endpoint)
+        #expect(try client.get("/", "Connection: Upgrade\r\nUpgrade: echo\r\n").status == 101)
+        #expect(try client.readAll() == Array("last words".utf8))
+    }
+
     @Test(arguments: [false, true])
     func `A used ticket of TLS 1.3 is followed by another, unless it spares a client its certificate`(
         verifies: Bool

@@ -124,6 +124,8 @@ static inline void haven_tls_set_defaults(SSL_CTX *context) {
 static inline void haven_tls_believe_ends(SSL_CTX *context) {
     SSL_CTX_set_options(context, SSL_OP_IGNORE_UNEXPECTED_EOF);
 }
+/* The same for one session, from now on. */
+static inline void haven_tls_believe_end(SSL *session) { SSL_set_options(session, SSL_OP_IGNORE_UNEXPECTED_EOF); }
 static inline int haven_tls_add_chain(SSL_CTX *context, X509 *certificate) {
     return (int)SSL_CTX_add0_chain_cert(context, certificate);
 }

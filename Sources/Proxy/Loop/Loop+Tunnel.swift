@@ -1,5 +1,6 @@
 import Balancing
 import CLinux
+import CTLS
 import HTTP1
 import ProxyControl
 
@@ -88,6 +89,8 @@ extension Loop {
             slot.pointee.fullReads = 0
             register(slot)
         }
+        // It is a stream from here on, and ends like one of TCP mode.
+        if let session = server.pointee.tls { haven_tls_believe_end(session) }
         server.pointee.flags.remove(.keepAlive)
         server.pointee.flags.insert(.readable)
         serveTunnel(client)
