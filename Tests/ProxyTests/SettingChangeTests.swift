@@ -35,6 +35,28 @@ func `A connection in clear text is not told as encrypted when its listener has 
     #expect(try !client.get("/x").text.contains("X-Forwarded-Proto"))
 }
 
+/// What is said first on a connection, a handshake or a header or the request itself, is that of the present settings.
+@Test(arguments: [true, false])
+func `A connection under way is given up when its server is gone or reached in another way`(isGone: Bool) throws {
+    let hole = try BlackHole()
+    defer { withExtendedLifetime(hole) {} }
+    let endpoint = try TestNet.freeEndpoint()
+    let proxy = try TestProxy(threads: 1)
+    proxy.origins = [try Origin("s1")]
+    var listener = Listener.test(endpoint, []) {
+        $0.servers = [Server(name: "s", endpoint: hole.endpoint)]
+        $0.redispatch = false
+        $0.timeouts.connect = 60_000
+    }
+    try proxy.apply([PlannedListener(listener)])
+    let client = try TestClient(endpoint)
+    try client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n")
+    #expect(try proxy.eventually { $0.listeners[0].requests == 1 })
+    listener.servers = [Server(name: isGone ? "other" : "s", endpoint: proxy.origins[0].endpoint)]
+    try proxy.apply([PlannedListener(listener)])
+    #expect(try client.response()["x-server"] == "s1")
+}
+
 /// Operators' changes of listeners and servers that are there, as the cluster makes them, while clients ask.
 @Suite
 struct SettingChangeTests {

@@ -113,6 +113,7 @@ extension Loop {
                 leave(slot)
                 continue
             }
+            if slot.pointee.phase == .connecting, restartIfOutdated(slot) { continue }
             let entry = server(slot.pointee.server)
             if entry.pointee.isUsable, isKept(slot) || slot.pointee.phase != .idle { continue }
             switch slot.pointee.phase {
@@ -126,6 +127,19 @@ extension Loop {
             default: break
             }
         }
+    }
+
+    /// Gives up a connection under way whose settings the table has no more: nothing would say that it was to be encrypted.
+    ///
+    /// - Returns: Whether it did.
+    private mutating func restartIfOutdated(_ slot: SlotPointer) -> Bool {
+        let entry = server(slot.pointee.server)
+        guard entry.pointee.family == 0 || entry.pointee.way != slot.pointee.way, let client = slot.pointee.peer else {
+            return false
+        }
+        closeServer(slot)
+        if entry.pointee.isUsable { connect(client) } else { redispatch(client) }
+        return true
     }
 
     private mutating func settle(client: SlotPointer) {
