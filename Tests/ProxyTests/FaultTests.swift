@@ -169,6 +169,26 @@ struct FaultTests {
         #expect(try client.response().status == 201)
     }
 
+    @Test
+    func `A server that says that it is still at work is not silent`() throws {
+        let server = try ScriptedServer { peer in
+            _ = peer.hear()
+            for _ in 0..<20 where haven_poll_one(peer.number, Int16(POLLIN), 100) == 0 {
+                peer.send("HTTP/1.1 102 Processing\r\n\r\n")
+            }
+            peer.send("HTTP/1.1 200 X\r\nContent-Length: 0\r\n\r\n")
+        }
+        let (proxy, endpoint) = try start([]) {
+            $0.servers = [Server(name: "s", endpoint: server.endpoint)]
+            $0.timeouts.server = 1500
+        }
+        defer { _ = proxy }
+        let client = try TestClient(endpoint)
+        var status = try client.get("/").status
+        while status == 102 { status = try client.response().status }
+        #expect(status == 200)
+    }
+
     @Test(arguments: [
         ("/drop", 502, "server-closed"), ("/garbage", 502, "bad-response"), ("/hang", 504, "server-timeout"),
     ])

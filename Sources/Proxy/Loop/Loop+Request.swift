@@ -11,16 +11,23 @@ extension Loop {
         case .announcement: readAnnouncement(client)
         case .waiting, .turnAround: serveWaiting(client)
         case .exchange: serveExchange(client)
-        case .flushing:
-            switch flush(client) {
-            case .done: endExchange(client)
-            case .sinkFailed: closeClient(client)
-            default: break
-            }
+        case .flushing: serveFlushing(client)
         case .lingering: drain(client)
         case .tunnel: serveTunnel(client)
         case .handshake: shakeHands(client)
         case .body, .connecting, .idle: break
+        }
+    }
+
+    private mutating func serveFlushing(_ client: SlotPointer) {
+        let left = client.pointee.output.count
+        switch flush(client) {
+        case .done: endExchange(client)
+        case .sinkFailed: closeClient(client)
+        default:
+            if client.pointee.output.count < left {
+                wheel.set(client, now + listener(client.pointee.listener).pointee.client)
+            }
         }
     }
 

@@ -82,6 +82,9 @@ extension Loop {
                         return true
                     }
                     guard passInterim(client, base + start, end) else { return true }
+                    if client.pointee.flags.contains(.requestDone) {
+                        wheel.set(server, now + listener(client.pointee.listener).pointee.server)
+                    }
                     start += end
                     if start == count {
                         blocks.release(&server.pointee.input)
