@@ -197,6 +197,8 @@ extension Loop {
         client.pointee.notes.noteConnected(now)
         noteStanding(client)
         counters.add(.requests, server: server.pointee.server)
+        // A server that turns everybody away may have said so while the connection was made; that event does not come again.
+        if server.pointee.flags.contains(.readable) { enqueue(server) }
         if client.pointee.flags.contains(.requestDone) {
             client.pointee.deadline = .max
             wheel.set(server, now + listener(client.pointee.listener).pointee.server)

@@ -73,11 +73,13 @@ extension Loop {
         {
             // The end was announced, and would have to be read anyway: known now, it leaves with the bytes before it.
             let more = haven_recv(source.pointee.fd, target + count, want - count, 0)
-            if more == 0 {
+            let hasFailed = more < 0 && more != -Int(EAGAIN) && more != -Int(EINTR)
+            // A server that has refused to hear more ends with an error, behind all that it had to say.
+            if more == 0 || (hasFailed && sink.pointee.flags.contains(.stopped) && sink.pointee.phase == .tunnel) {
                 source.pointee.flags.insert(.ended)
                 return send(sink, target, count, isCorked: true)
             }
-            if more < 0, more != -Int(EAGAIN), more != -Int(EINTR) {
+            if hasFailed {
                 // The kernel tells an error only once.
                 _ = send(sink, target, count)
                 return .sourceFailed

@@ -26,8 +26,10 @@ extension Loop {
 
     /// Reads what the server says and passes it on, as far as both sockets allow.
     mutating func pumpResponse(_ client: SlotPointer, _ server: SlotPointer) {
-        if server.pointee.phase == .exchange { return readResponse(client, server) }
-        pumpBody(client, server)
+        guard server.pointee.phase == .exchange else { return pumpBody(client, server) }
+        // The client may wait for an interim response that its socket had no room for.
+        if !client.pointee.output.isEmpty, case .sinkFailed = flush(client) { return closeClient(client) }
+        readResponse(client, server)
     }
 
     // MARK: Heads
