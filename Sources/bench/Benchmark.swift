@@ -12,6 +12,9 @@ enum Benchmark {
         """
 
     static func main(_ words: [String]) -> Int32 {
+        // The library's defaults for this program and all that it starts: where a machine prefers P-384, a handshake is that
+        // curve's arithmetic and little else.
+        setenv("OPENSSL_CONF", "/dev/null", 1)
         let rest = words.dropFirst()
         let run: (() throws -> Bool)? =
             switch words.first {
@@ -21,6 +24,7 @@ enum Benchmark {
             case "heartbeat": HeartbeatBenchmark(rest).map { benchmark in { try benchmark.run() } }
             case "detection": DetectionBenchmark(rest).map { benchmark in { try benchmark.run() } }
             case PacedClient.command: PacedClient(rest).map { client in { try client.run() } }
+            case HandshakeClient.command: HandshakeClient(rest).map { client in { try client.run() } }
             default: nil
             }
         guard let run else {

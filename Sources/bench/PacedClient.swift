@@ -29,15 +29,11 @@ struct PacedClient {
         (self.port, connections, seconds, rate) = (port, numbers[1], numbers[2], numbers[3])
     }
 
-    /// Prints how many requests there were, and the latencies of the middle one and of the one in a hundred, in us.
+    /// Prints what `LoadResult.line` says.
     func run() throws -> Bool {
         // Wake-ups are wanted when they are due, not when it suits the kernel.
         try Descriptor.open("/proc/self/timerslack_ns", O_WRONLY).writeAll(Array("1".utf8))
-        var latencies = try ask().sorted()
-        guard !latencies.isEmpty else { throw BenchmarkError("no answers") }
-        latencies = latencies.map { $0 / 1000 }
-        let (middle, late) = (latencies[latencies.count / 2], latencies[latencies.count * 99 / 100])
-        print("\(latencies.count) \(middle) \(late) \(latencies[latencies.count - 1])")
+        print(try LoadResult.line(of: ask()))
         return true
     }
 

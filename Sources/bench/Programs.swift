@@ -75,9 +75,6 @@ struct Programs {
     func pinned(_ processor: Int, _ program: String, _ arguments: [String]) -> Invocation {
         let isFirst = putsClientsFirst && processor == Self.processors.rest
         let priority = isFirst ? [chrt, "--rr", "1"] : [nice, "-n", "-20"]
-        var invocation = Invocation(taskset, ["-c", "\(processor)"] + priority + [program] + arguments)
-        // The library's defaults for all: where a machine prefers P-384, a handshake is that curve's arithmetic and little else.
-        invocation.environment = ["OPENSSL_CONF": "/dev/null"]
-        return invocation
+        return Invocation(taskset, ["-c", "\(processor)"] + priority + [program] + arguments)
     }
 }

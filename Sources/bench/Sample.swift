@@ -59,8 +59,17 @@ struct LoadResult {
         guard requests > 0 else { return nil }
     }
 
-    /// Reads what `PacedClient` prints; nil when it is not that.
-    init?(paced text: String) {
+    /// What this program's own load generators print: how many requests there were, and the latencies of the middle one, of
+    /// the one in a hundred and of the slowest, in microseconds.
+    static func line(of nanoseconds: [Int64]) throws -> String {
+        let latencies = nanoseconds.sorted().map { $0 / 1000 }
+        guard let slowest = latencies.last else { throw BenchmarkError("no answers") }
+        let (middle, late) = (latencies[latencies.count / 2], latencies[latencies.count * 99 / 100])
+        return "\(latencies.count) \(middle) \(late) \(slowest)"
+    }
+
+    /// Reads such a line; nil when it is none.
+    init?(line text: String) {
         let numbers = text.split(whereSeparator: \.isWhitespace).compactMap { Double($0) }
         guard numbers.count == 4 else { return nil }
         (requests, median, worst) = (Int(numbers[0]), numbers[1], numbers[2])

@@ -81,6 +81,9 @@ final class TestBed {
     }
 
     private func load(_ workload: Workload, _ seconds: Int) throws -> LoadResult {
+        if workload.isEncrypted, workload.closes {
+            return try generate(HandshakeClient(workload, seconds: seconds).arguments, seconds)
+        }
         var arguments = ["-t1", "-c\(workload.connections)", "-d\(seconds)s", "--latency"]
         for field in workload.fields { arguments += ["-H", field] }
         let scheme = workload.isEncrypted ? "https" : "http"
@@ -97,12 +100,17 @@ final class TestBed {
     private func pace(_ workload: Workload, _ seconds: Int) throws -> LoadResult {
         let port = Configurations.port(workload)
         let client = PacedClient(port: port, connections: workload.connections, seconds: seconds, rate: Self.rate)
-        let invocation = programs.pinned(Programs.processors.rest, Programs.beside("bench"), client.arguments)
+        return try generate(client.arguments, seconds)
+    }
+
+    /// Runs one of this program's own load generators.
+    private func generate(_ arguments: [String], _ seconds: Int) throws -> LoadResult {
+        let invocation = programs.pinned(Programs.processors.rest, Programs.beside("bench"), arguments)
         let run = try ChildProcess.run(invocation, timeout: .seconds(Int64(seconds) + 20))
-        guard run.isSuccess, var result = LoadResult(paced: run.output.text) else {
-            throw BenchmarkError("paced client: \(run.output.text) \(run.errors.text)")
+        guard run.isSuccess, var result = LoadResult(line: run.output.text) else {
+            throw BenchmarkError("bench \(arguments[0]): \(run.output.text) \(run.errors.text)")
         }
-        result.perSecond = Double(Self.rate)
+        result.perSecond = Double(result.requests) / Double(seconds)
         return result
     }
 

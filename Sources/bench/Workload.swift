@@ -57,7 +57,7 @@ struct Workload {
         Workload(name: "conn", fields: [close], goal: 0.65),
         Workload(name: "conn", mode: .tcp, fields: [close], goal: 0.9),
         Workload(name: "tls-128", isEncrypted: true, goal: 1),
-        Workload(name: "tls-handshake", isEncrypted: true, fields: [close], goal: 1),
+        Workload(name: "tls-handshake", isEncrypted: true, connections: 10, fields: [close], goal: 1),
         Workload(name: "latency", kind: .paced, connections: 20, goal: 1.1),
         Workload(name: "idle", kind: .idle, connections: 9000),
         Workload(name: "tls-idle", kind: .idle, isEncrypted: true, connections: 9000, goal: 1),
