@@ -119,7 +119,7 @@ extension AgentLoop {
     /// Tells the proxy what to do, but nothing of the past: an agent begins with its last snapshot, or with no listeners at all,
     /// and a proxy that has outlived the one before it knows better until the log has been applied again.
     private func followListeners() {
-        hasCaughtUp = hasCaughtUp || core.knowsItsPeers
+        hasCaughtUp = hasCaughtUp || core.hasReplayedLog
         guard hasCaughtUp else { return }
         let view = ProxyView(core: core)
         sticks.follow(view.listeners)

@@ -192,6 +192,15 @@ public struct NodeCore: Sendable {
     /// than what the disk holds.
     public var knowsItsPeers: Bool { contacts.isEmpty }
 
+    /// Whether the applied state is no older than any that an earlier start of this node had.
+    ///
+    /// A tail of the log that a later leader has cut off was never applied, and is not waited for.
+    public var hasReplayedLog: Bool {
+        if knowsItsPeers { return true }
+        return consensus.leader != nil && appliedTerm == consensus.term
+            && appliedIndex >= min(contactsThrough, consensus.lastIndex)
+    }
+
     /// The time of this node's wall clock, for rules that ask for it.
     public var wallTime: WallTime { WallTime(seconds: wallClock / 1000, offset: utcOffset) }
 

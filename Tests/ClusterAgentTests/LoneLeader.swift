@@ -76,6 +76,7 @@ extension NodeCore {
     static func first(
         of configuration: ClusterConfiguration,
         disk: DurableState = DurableState(),
+        contacts: [NodeID] = [],
         level: UInt8 = ProtocolLevel.newest,
         now: Instant
     ) -> NodeCore? {
@@ -84,6 +85,7 @@ extension NodeCore {
             incarnation: 1,
             session: Random128(high: 0, low: 1),
             initial: configuration,
+            contacts: contacts,
             durable: disk,
             codec: WireCodec.codec,
             level: level,

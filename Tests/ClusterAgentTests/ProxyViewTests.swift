@@ -1,7 +1,9 @@
 import ClusterModel
+import NodeCore
 import Testing
 
 @testable import ClusterAgent
+@testable import Consensus
 
 @Suite
 struct ProxyViewTests {
@@ -64,6 +66,45 @@ struct ProxyViewTests {
         #expect(stopped("db") == [true, false, true])
         state.configuration.properties.maintenanceMode = true
         #expect(stopped("db") == [false, false, false])
+    }
+
+    @Test
+    func `A node has read its log again once a leader has cut off the tail that was never decided`() throws {
+        let nodes = (1...3).map { Node(id: NodeID($0), name: "n\($0)", addresses: []) }
+        var disk = DurableState(term: 1)
+        disk.log = (1...9).map { LogEntry(index: $0, term: 1, payload: .noop) }
+        let now = Instant(nanoseconds: 1_000_000_000)
+        let configuration = ClusterConfiguration(name: "c", nodes: nodes)
+        var core = try #require(NodeCore.first(of: configuration, disk: disk, contacts: nodes.map(\.id), now: now))
+        var effects: [NodeEffect] = []
+        core.start(now: now, wallClock: 0, into: &effects)
+        func feed(_ input: NodeInput) {
+            var effects: [NodeEffect] = []
+            core.receive(input, now: now, wallClock: 0, into: &effects)
+            for case .persist(let batch) in effects { feed(.persisted(batch.write { disk.apply($0) })) }
+        }
+        func decide(through index: LogIndex) {
+            let entries = (3...4).map { LogEntry(index: $0, term: 2, payload: .noop) }
+            let previous = LogPosition(index: 2, term: 1)
+            let append = Append(term: 2, sentAt: 1, previous: previous, commitIndex: index, entries: entries)
+            feed(.message(.consensus(.append(append)), from: NodeID(2)))
+        }
+        feed(.peerSession(NodeID(2), 1, Random128(high: 0, low: 2), level: ProtocolLevel.newest))
+        let heartbeat = Heartbeat(
+            incarnation: 1,
+            term: 2,
+            leader: NodeID(2),
+            last: LogPosition(index: 4, term: 2),
+            commitIndex: 2,
+            configurationDigest: 0,
+            sentAt: 1
+        )
+        feed(.message(.consensus(.heartbeat(heartbeat)), from: NodeID(2)))
+        #expect(!core.hasReplayedLog)
+        decide(through: 3)
+        #expect(!core.hasReplayedLog)
+        decide(through: 4)
+        #expect(core.hasReplayedLog && !core.knowsItsPeers)
     }
 
     @Test
