@@ -107,10 +107,15 @@ struct ProxyView: Equatable, Sendable {
         }
     }
 
+    /// Whether a node's last fence is about its newest start; the log may know of one that this agent has not heard yet.
+    static func isFenced(_ node: NodeID, heardAs incarnation: Incarnation, _ state: ClusterState) -> Bool {
+        state.fences[node].map { $0.incarnation >= max(incarnation, state.incarnations[node] ?? 0) } ?? false
+    }
+
     private static func condition(of node: Node, core: NodeCore) -> NodeCondition {
         if node.id != core.id, let peer = core.consensus.peer(node.id) {
             if case .lost = peer.state { return .lost }
-            if let fence = core.state.fences[node.id], fence.incarnation >= peer.incarnation { return .lost }
+            if isFenced(node.id, heardAs: peer.incarnation, core.state) { return .lost }
         }
         return node.standby ? .standby : .available
     }

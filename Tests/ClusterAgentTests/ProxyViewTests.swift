@@ -108,6 +108,17 @@ struct ProxyViewTests {
     }
 
     @Test
+    func `A node that has returned from its fence is not lost to an agent that has not heard it yet`() {
+        let node = NodeID(3)
+        var state = ClusterState(configuration: ClusterConfiguration(name: "c", nodes: []))
+        state.fences[node] = FenceRecord(incarnation: 4, reason: "lost", orderedAt: 0)
+        state.incarnations[node] = 4
+        #expect([0, 4, 5].map { ProxyView.isFenced(node, heardAs: $0, state) } == [true, true, false])
+        state.incarnations[node] = 5
+        #expect(!ProxyView.isFenced(node, heardAs: 0, state))
+    }
+
+    @Test
     func `An address is elsewhere once it is given to another node, and not while nobody has it`() throws {
         let address = try #require(IPAddress("192.168.0.30"))
         var configuration = ClusterConfiguration(name: "c", nodes: [])
