@@ -182,7 +182,7 @@ final class TLSContext {
 
     // MARK: Servers
 
-    /// Authorities that have been read already: those of a system take some 40 ms and a megabyte, and most servers have the same.
+    /// Authorities that have been read already: those of a system take some 20 ms and a megabyte, and most servers have the same.
     struct Authorities {
         private var known: [[PlannedFile?]: TLSContext] = [:]
 
