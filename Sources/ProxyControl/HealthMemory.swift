@@ -1,10 +1,6 @@
 public import Balancing
 public import ClusterModel
 
-extension Listener {
-    fileprivate var sticksTogether: Bool { stick?.key == .destination }
-}
-
 /// What a proxy knows of a server's health: the agent hands it to the next process, so that a restart does not send
 /// clients to servers that are known to be down.
 public struct HealthMemory: Hashable, Codable, Sendable {

@@ -35,3 +35,8 @@ public enum StickinessKey: String, Codable, CaseIterable, Sendable {
     /// the one before is back.
     case destination = "dst"
 }
+
+extension Listener {
+    /// Whether all its clients go to one server.
+    public var sticksTogether: Bool { stick?.key == .destination }
+}

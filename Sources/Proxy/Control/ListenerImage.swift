@@ -186,7 +186,7 @@ extension ListenerEntry {
         retries = Int32(configuration.retries)
         redispatchInterval = Int32(clamping: configuration.redispatchInterval ?? -1)
         if let words = configuration.retryOn { retryOn = RetryCauses(words) }
-        sticksTogether = configuration.stick?.key == .destination
+        sticksTogether = configuration.sticksTogether
         acceptsProxy = configuration.acceptsProxy == true
         heads = HeadBounds(
             bytes: configuration.headSize ?? HeadLimits.headBytes,

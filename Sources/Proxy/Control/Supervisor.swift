@@ -115,7 +115,7 @@ final class Supervisor {
     func followSuccessor() {
         guard isLeaving else { return }
         var isChanged = false
-        for live in listeners where live.planned.listener.stick?.key == .destination {
+        for live in listeners where live.planned.listener.sticksTogether {
             guard let one = sticks.serverOfAll(live.planned.listener.name) else { continue }
             for (index, server) in live.servers.enumerated()
             where StickServer.number(of: server.configuration.name) != one
@@ -241,7 +241,7 @@ final class Supervisor {
             if isLeaving, let memory = planned.memories?[server.name], memory.isAbout(server) { live.recall(memory) }
             encrypt(&live, of: planned, before: before, known?.planned)
             live.way = before.map { $0.way &+ ($0.configuration.isReached(as: server) ? 0 : 1) } ?? 0
-            if let before, planned.listener.stick?.key == .destination, before.configuration.place != server.place {
+            if let before, planned.listener.sticksTogether, before.configuration.place != server.place {
                 // Those at its former address would not be with all others.
                 live.sessions = before.sessions &+ 1
             }
