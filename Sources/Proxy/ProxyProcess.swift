@@ -203,12 +203,10 @@ public final class ProxyProcess {
                 return
             }
         case .plan:
-            var (plan, files) = (try frame.decode(ProxyPlan.self), RepeatedFiles())
-            for index in plan.listeners.indices { files.restore(in: &plan.listeners[index]) }
+            let plan = try frame.decode(ProxyPlan.self).withRepeatedFiles
             handle(plan: plan, fresh: plan.listeners, from: token)
         case .planChange:
-            var (change, files) = (try frame.decode(PlanChange.self), RepeatedFiles())
-            change.listeners.changeNew { files.restore(in: &$0) }
+            let change = try frame.decode(PlanChange.self).withRepeatedFiles
             guard change.base == supervisor.plans,
                 let plan = change.applied(to: supervisor.listeners.map(\.planned))
             else {

@@ -85,7 +85,8 @@ public final class ProxyClient: Sendable {
         to state: inout State,
         deadline: Instant
     ) throws(ProxyControlError) -> PlanResult {
-        func ask(_ kind: ControlFrame.Kind, _ message: some Encodable) throws(ProxyControlError) -> PlanResult {
+        func ask(_ kind: ControlFrame.Kind, _ whole: some ListenerMessage) throws(ProxyControlError) -> PlanResult {
+            let message = hello.restoresFiles == true ? whole.withoutRepeatedFiles : whole
             let frame: ControlFrame
             do throws(ProxyControlError) { frame = try ControlFrame(kind, message) } catch {
                 guard case .tooLarge = error else { throw error }
@@ -97,15 +98,9 @@ public final class ProxyClient: Sendable {
             return try Self.expect(.result, PlanResult.self, from: &state.channel, deadline: deadline)
         }
         if let (listeners, count) = state.known {
-            var (change, files) = (PlanChange(from: listeners, base: count, to: plan), RepeatedFiles())
-            if hello.restoresFiles == true { change.listeners.changeNew { files.leaveOut(of: &$0) } }
-            let result = try ask(.planChange, change)
+            let result = try ask(.planChange, PlanChange(from: listeners, base: count, to: plan))
             if result.refusal == nil || result.count == count { return result }
             // Somebody else has given it another one.
-        }
-        var (plan, files) = (plan, RepeatedFiles())
-        for index in plan.listeners.indices where hello.restoresFiles == true {
-            files.leaveOut(of: &plan.listeners[index])
         }
         return try ask(.plan, plan)
     }

@@ -1,15 +1,14 @@
+import ClusterModel
+
 /// Lets a file that many servers name stand once in a message: the authorities of a system are some 200 KiB.
 ///
 /// Sender and receiver go through the listeners of a message in the same order, each with one of these.
-public struct RepeatedFiles {
+struct RepeatedFiles {
     /// The last file of each path.
     private var seen: [String: PlannedFile] = [:]
 
-    /// At the start of a message.
-    public init() {}
-
     /// Takes the content out of files that were there before.
-    public mutating func leaveOut(of planned: inout PlannedListener) {
+    mutating func leaveOut(of planned: inout PlannedListener) {
         Self.change(&planned) { file in
             guard seen.updateValue(file, forKey: file.path) == file else { return file }
             var mark = PlannedFile(path: file.path, content: "")
@@ -19,7 +18,7 @@ public struct RepeatedFiles {
     }
 
     /// Puts it in again.
-    public mutating func restore(in planned: inout PlannedListener) {
+    mutating func restore(in planned: inout PlannedListener) {
         Self.change(&planned) { file in
             if file.isRepeated != true { seen[file.path] = file }
             return seen[file.path] ?? PlannedFile(path: file.path, fault: "it did not come with the plan")
@@ -35,4 +34,38 @@ public struct RepeatedFiles {
             planned.serverTLS?[name] = files
         }
     }
+}
+
+/// A message to a proxy with listeners in it.
+public protocol ListenerMessage: Codable {
+    /// Changes the listeners that it carries, in their order.
+    mutating func changeListeners(_ body: (inout PlannedListener) -> Void)
+}
+
+extension ListenerMessage {
+    /// As it is sent: each file once.
+    var withoutRepeatedFiles: Self {
+        var (message, files) = (self, RepeatedFiles())
+        message.changeListeners { files.leaveOut(of: &$0) }
+        return message
+    }
+
+    /// As it was before it was sent.
+    public var withRepeatedFiles: Self {
+        var (message, files) = (self, RepeatedFiles())
+        message.changeListeners { files.restore(in: &$0) }
+        return message
+    }
+}
+
+extension ProxyPlan: ListenerMessage {
+    /// Changes all its listeners.
+    public mutating func changeListeners(_ body: (inout PlannedListener) -> Void) {
+        for index in listeners.indices { body(&listeners[index]) }
+    }
+}
+
+extension PlanChange: ListenerMessage {
+    /// Changes those that are new.
+    public mutating func changeListeners(_ body: (inout PlannedListener) -> Void) { listeners.changeNew(body) }
 }
