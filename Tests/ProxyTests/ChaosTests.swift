@@ -59,7 +59,7 @@ struct ChaosTests {
         #expect(try proxy.eventually { _ in (try? proxy.descriptors().count) == few })
         // The first check begins at once.
         try proxy.apply([plan(checks: true)])
-        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        try proxy.comeRound()
         silent.removeAll()
         #expect(try proxy.eventually { $0.listeners[0].servers[0].lastCheck?.result == .connected })
         #expect(try proxy.listener().servers[0].status == .up)
@@ -84,7 +84,7 @@ struct ChaosTests {
         #expect(try proxy.eventually { _ in (try? proxy.descriptors().count) == few })
         try client.send("GET /x HTTP/1.1\r\nHost: a\r\n\r\n")
         // The loop has seen the request when it has come round.
-        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        try proxy.comeRound()
         silent.removeAll()
         #expect(try client.response().status == 200)
         #expect(try TestClient(endpoint).get("/y").status == 200)

@@ -18,6 +18,14 @@ struct FaultTests {
         return (proxy, endpoint)
     }
 
+    /// In front of a server that may be silent for a second and a half.
+    private func start(impatientWith server: ScriptedServer) throws -> (TestProxy, Endpoint) {
+        try start([]) {
+            $0.servers = [Server(name: "s", endpoint: server.endpoint)]
+            $0.timeouts.server = 1500
+        }
+    }
+
     @Test(arguments: [
         ("GET / HTTP/1.1\r\n\r\n", 400, "bad-request"),
         ("\u{0}\u{1}\u{2}\u{3}", 400, "bad-request"),
@@ -81,7 +89,7 @@ struct FaultTests {
         try client.send("GET / HTTP/1.1\r\nHost: a\r\nX: " + String(repeating: "x", count: begun))
         #expect(try proxy.eventually { $0.connections == 1 })
         // The loop has read it when it has come round.
-        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        try proxy.comeRound()
         try proxy.apply([PlannedListener(.test(endpoint, [origin]) { $0.headSize = to })])
         try client.send(String(repeating: "x", count: 60_000 - begun) + "\r\n\r\n")
         #expect(try client.response().status == status)
@@ -151,10 +159,7 @@ struct FaultTests {
             while let last = peer.hear().last, last != UInt8(ascii: "!") {}
             peer.send("HTTP/1.1 201 X\r\nContent-Length: 0\r\n\r\n")
         }
-        let (proxy, endpoint) = try start([]) {
-            $0.servers = [Server(name: "s", endpoint: server.endpoint)]
-            $0.timeouts.server = 1500
-        }
+        let (proxy, endpoint) = try start(impatientWith: server)
         defer { _ = proxy }
         let client = try TestClient(endpoint)
         try client.send("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 1000000000\r\n\r\n")
@@ -178,10 +183,7 @@ struct FaultTests {
             }
             peer.send("HTTP/1.1 200 X\r\nContent-Length: 0\r\n\r\n")
         }
-        let (proxy, endpoint) = try start([]) {
-            $0.servers = [Server(name: "s", endpoint: server.endpoint)]
-            $0.timeouts.server = 1500
-        }
+        let (proxy, endpoint) = try start(impatientWith: server)
         defer { _ = proxy }
         let client = try TestClient(endpoint)
         var status = try client.get("/").status

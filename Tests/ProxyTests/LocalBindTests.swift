@@ -81,7 +81,7 @@ struct LocalBindTests {
         #expect(try proxy.eventually { _ in origin.desk.present == 1 })
         try say("/work?second")
         #expect(try proxy.eventually { $0.listeners[0].queued == 1 })
-        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        try proxy.comeRound()
         origin.desk.release()
         #expect(try proxy.eventually { _ in origin.desk.order == ["first", "second"] })
     }

@@ -54,7 +54,7 @@ struct ProxyHeaderTests {
         let cookies = String(repeating: "a;", count: 20_000)
         try client.send(Self.line + Array("POST / HTTP/1.1\r\nHost: a\r\nCookie: SRV=s;\(cookies)\r\n".utf8))
         #expect(try proxy.eventually { $0.connections == 1 })
-        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        try proxy.comeRound()
         try client.send("Content-Length: 25001\r\n\r\n" + String(repeating: "x", count: 25_000) + "!")
         #expect(try client.response().status == 200)
     }

@@ -275,7 +275,7 @@ struct QueueTests {
         try proxy.apply([planned(1)])
         origins[1].desk.release()
         #expect(try held[1].response().status == 200)
-        for _ in 0..<2 { try proxy.client.heartbeat(patience: .seconds(30)) }
+        try proxy.comeRound()
         #expect(try proxy.listener().queued == 2)
         origins[0].desk.release()
         for client in [held[0]] + waiting { #expect(try client.response()["x-server"] == "s1") }

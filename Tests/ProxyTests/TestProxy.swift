@@ -112,6 +112,9 @@ final class TestProxy {
         }
     }
 
+    /// Waits until every loop has made a whole pass, and so has seen what was sent before.
+    func comeRound() throws { for _ in 0..<2 { try client.heartbeat(patience: .seconds(30)) } }
+
     func status() throws -> ProxyStatus { try client.status(deadline: Self.soon) }
 
     func listener(_ name: String = "web") throws -> ListenerStatus {
