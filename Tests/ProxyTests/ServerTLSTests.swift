@@ -158,6 +158,25 @@ struct ServerTLSTests {
     }
 
     @Test
+    func `A connection that was kept serves nobody once its server's certificate is revoked`() throws {
+        let (own, other) = (try authority.certificate("back.test"), try authority.certificate("back.test"))
+        var settings = named("back.test")
+        settings.revocations = "/crl.pem"
+        var files = PlannedServerTLS(authority: try authority.own)
+        files.revocations = try authority.revocations(of: other)
+        let (proxy, endpoint) = try start(settings, files) { $0.tls?.certificates = [own] }
+        var listeners = proxy.listeners
+        let client = try TestClient(endpoint)
+        #expect(try client.get("/").status == 200)
+        listeners[0].listener.retries = 0
+        try proxy.apply(listeners)
+        #expect(try client.get("/").status == 200 && proxy.listener("back").accepted == 1)
+        listeners[0].serverTLS?["back"]?.revocations = try authority.revocations(of: own)
+        try proxy.apply(listeners)
+        #expect(try client.get("/").status == 503)
+    }
+
+    @Test
     func `A certificate is shown to a server that wants one`() throws {
         let own = try authority.certificate("proxy.test")
         let authority = try authority.own

@@ -21,6 +21,8 @@ final class TestProxy {
     private(set) var client: ProxyClient
     /// Servers behind it; they live as long as the proxy.
     var origins: [Origin] = []
+    /// What was applied last.
+    private(set) var listeners: [PlannedListener] = []
     private var generation: UInt64 = 0
     private static let serial = Atomic<Int>(0)
 
@@ -97,6 +99,7 @@ final class TestProxy {
         let result = try client.apply(plan(listeners), deadline: Self.soon)
         #expect(result.refusal == nil && result.failedBinds.isEmpty, "\(result)")
         #expect(result.generation == generation)
+        self.listeners = listeners
     }
 
     func plan(_ listeners: [PlannedListener]) -> ProxyPlan {

@@ -61,6 +61,15 @@ struct LiveServer {
         )
     }
 
+    /// Whether a connection that was made for the one could as well have been made for the other.
+    ///
+    /// Another context stands for other files, by which the server might not have been believed.
+    func isReached(as other: LiveServer) -> Bool {
+        let (own, others) = (configuration, other.configuration)
+        return own.place == others.place && own.tls == others.tls && own.sendProxy == others.sendProxy
+            && tls === other.tls
+    }
+
     /// Whether it is in maintenance because its drain is over.
     var isDrained: Bool { configuration.state == .maint && configuration.drain != nil }
 
@@ -200,11 +209,6 @@ struct LiveServer {
 }
 
 extension Server {
-    /// Whether a connection that was made for the one could as well have been made for the other.
-    func isReached(as other: Server) -> Bool {
-        place == other.place && tls == other.tls && sendProxy == other.sendProxy
-    }
-
     /// Where its checks go.
     func checkedPlace(_ check: ServerCheck) -> ServerPlace {
         if check.address == nil, path != nil { return place }
