@@ -30,10 +30,7 @@ extension AnswerReason {
 extension Loop {
     /// Ends the exchange with an answer of our own; cuts the connection if a response has begun already.
     mutating func answer(_ client: SlotPointer, _ reason: AnswerReason) {
-        // Nothing may get into the middle of an interim response that is still on its way.
-        if client.pointee.flags.contains(.responseStarted) || !client.pointee.output.isEmpty {
-            return cut(client, reason)
-        }
+        if client.pointee.flags.contains(.responseStarted) { return cut(client, reason) }
         noteAnswer(client, reason)
         if let server = client.pointee.peer { closeServer(server) }
         endPlace(client)
@@ -42,7 +39,8 @@ extension Loop {
         if !keeps { client.pointee.flags.remove([.keepAlive, .requestDone]) }
         client.pointee.flags.insert(.responseStarted)
         let count = write(reason, withBody: client.pointee.method != .head, keeps: keeps)
-        switch send(client, out, count) {
+        // An interim response may still be on its way.
+        switch client.pointee.output.isEmpty ? send(client, out, count) : append(client, out, 0, headBytes: count) {
         case .done: endExchange(client)
         case .blocked:
             client.pointee.phase = .flushing

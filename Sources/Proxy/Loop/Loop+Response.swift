@@ -197,7 +197,7 @@ extension Loop {
     }
 
     /// Puts a response behind output that waits already; rare.
-    private mutating func append(
+    mutating func append(
         _ client: SlotPointer,
         _ body: UnsafeMutablePointer<UInt8>,
         _ count: Int,
