@@ -41,19 +41,23 @@ extension ExchangesView {
         self.init(
             node: node,
             listeners: report.listeners.map { listener in
-                let servers = listener.servers.map {
-                    ServerReasonsView(name: $0.name, picks: $0.picks, retries: $0.retries, answers: $0.answers)
-                }
-                return ListenerReasonsView(
+                ListenerReasonsView(
                     name: listener.name,
                     clientCookies: listener.clientCookies,
                     serverCookies: listener.serverCookies,
                     answers: listener.answers,
-                    servers: servers
+                    servers: listener.servers.map { ServerReasonsView($0, now: now) }
                 )
             },
             exchanges: report.exchanges.map { ExchangeView($0, now: now) }
         )
+    }
+}
+
+extension ServerReasonsView {
+    fileprivate init(_ reasons: ServerReasons, now: Int64) {
+        self.init(name: reasons.name, picks: reasons.picks, retries: reasons.retries, answers: reasons.answers)
+        lastAttemptAt = reasons.lastAttemptAgo.map { now - $0 }
     }
 }
 

@@ -41,13 +41,18 @@ struct ProxyView: Equatable, Sendable {
         let configuration = core.state.configuration
         let virtual = configuration.virtualAddresses
         var conditions: [NodeID: NodeCondition] = [:]
-        for node in configuration.nodes { conditions[node.id] = Self.condition(of: node, core: core) }
+        var lossesDue: [NodeID: Int64] = [:]
+        for node in configuration.nodes {
+            conditions[node.id] = Self.condition(of: node, core: core)
+            lossesDue[node.id] = core.consensus.lossDue(of: node.id).map { $0.nanoseconds / 1_000_000 }
+        }
         // While all nodes are well it is of interest of few servers to which of them they belong.
-        let areAllWell = conditions.values.allSatisfy { $0 == .available }
+        let areAllWell = lossesDue.isEmpty && conditions.values.allSatisfy { $0 == .available }
         let haveServices = configuration.listeners.contains { $0.servers.contains { $0.resource != nil } }
         let services = haveServices ? ClusterServices(core.state) : nil
         listeners = configuration.listeners.map { listener in
             var nodes: [String: NodeCondition] = [:]
+            var due: [String: Int64] = [:]
             for server in listener.servers where !areAllWell || server.resource != nil {
                 let node = Self.node(of: server, in: configuration)?.id
                 var condition = node.flatMap { conditions[$0] } ?? .available
@@ -57,9 +62,11 @@ struct ProxyView: Equatable, Sendable {
                     if services?.isStopped(resource, on: place) == true { condition = .stopped }
                 }
                 if condition != .available { nodes[server.name] = condition }
+                due[server.name] = node.flatMap { lossesDue[$0] }
             }
             let binds = virtual.isEmpty ? [] : Set(listener.binds.filter { virtual.contains($0.address) })
             var planned = PlannedListener(listener, virtualBinds: binds, nodes: nodes)
+            planned.lossesDue = due.isEmpty ? nil : due
             if !binds.isEmpty {
                 let away = binds.filter { Self.isElsewhere($0.address, than: core.id, core.state) }
                 planned.awayBinds = away.isEmpty ? nil : away

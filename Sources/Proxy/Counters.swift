@@ -15,6 +15,8 @@ struct Counters {
         case requests, open, idle, connectFailures, badResponses, retries, handshakeFailures
         /// All of its answer reasons together.
         case answers
+        /// No count: when a connection to it was last begun or taken for a request, in milliseconds; 0 for never.
+        case lastAttempt
     }
 
     // Where each kind starts, with room for more of the one before. These are literals, because anything that is computed
@@ -96,6 +98,11 @@ struct Counters {
     @inline(__always)
     func add(_ field: ServerField, server: Int32, _ amount: Int64 = 1) {
         add(Self.serverIndex(server) + field.rawValue, amount)
+    }
+
+    @inline(__always)
+    func noteAttempt(server: Int32, at now: Int64) {
+        base[Self.serverIndex(server) + ServerField.lastAttempt.rawValue].store(UInt64(now), ordering: .relaxed)
     }
 
     private static func serverIndex(_ server: Int32) -> Int {

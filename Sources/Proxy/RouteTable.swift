@@ -71,6 +71,8 @@ enum PickMethod: UInt8 {
     var isBySource: Bool { self == .sourceMap || self == .sourceRing }
     var isByPath: Bool { self == .pathMap || self == .pathRing }
     var isByHash: Bool { isBySource || isByPath }
+    /// Whether any server is as good for a client as another one.
+    var isIndifferent: Bool { self == .sequence || self == .leastLoaded || self == .twoRandom }
 }
 
 /// A listener as the loops see it; times in milliseconds.
@@ -167,6 +169,8 @@ struct ServerEntry {
     /// Whether its node is gone, or it is marked down and ends its sessions, so that open connections will never be
     /// answered.
     var isLost = false
+    /// When nothing is sent to it, in milliseconds of the loops' clock.
+    var suspicion = Suspicion(lossDue: nil)
     /// Whether connections that only pass bytes on end now: a drain is over that said so.
     var cutsTunnels = false
     /// Whether broken, late and 5xx answers count as errors, too.

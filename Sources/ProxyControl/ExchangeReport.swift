@@ -55,6 +55,8 @@ public struct ServerReasons: Codable, Sendable {
     public var retries: UInt64 = 0
     /// Those of the listener's `answers` that clients got after it had been picked for them; nil for none.
     public var answers: [String: UInt64]?
+    /// Milliseconds since this process last sent it a request, or began a connection for one; nil for never.
+    public var lastAttemptAgo: Int64?
 
     /// Starts with nothing counted.
     public init(name: String) { self.name = name }

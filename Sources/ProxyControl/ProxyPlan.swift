@@ -29,6 +29,9 @@ public struct PlannedListener: Hashable, Codable, Sendable {
     ///
     /// `nodes` calls them lost, for a proxy that knows no better.
     public var stopped: Set<String>?
+    /// When the silent nodes of servers are lost unless they are heard, by server name, in milliseconds of this machine's
+    /// CLOCK_BOOTTIME; nil for none.
+    public var lossesDue: [String: Int64]?
     /// Whether another node holds its virtual IPs, so that `passiveCheckFactor` counts; nil: no.
     public var isPassive: Bool?
     /// What an earlier process knew of its servers, by their names; counts only for servers that the proxy does not know.

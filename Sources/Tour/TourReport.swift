@@ -74,8 +74,9 @@ public struct TourReport: Sendable {
     private static func objections(to step: StepName, losses: [ServerLoss?]) -> [String] {
         guard step == .serverLoss else { return [] }
         if losses.contains(nil) { return ["\(step.rawValue): the server got no requests, so nothing was measured"] }
-        let late = losses.reduce(0) { $0 + ($1?.lateRequests ?? 0) }
-        return late > 0 ? ["\(step.rawValue): \(late) requests went to a server after its node was given up"] : []
+        return losses.compactMap(\.self).filter(\.isLate).map {
+            "\(step.rawValue): a server of a dead node got \($0.text)"
+        }
     }
 
     /// When the last request went to a server that died, for people; nil where that was not measured.
@@ -144,7 +145,6 @@ public struct TourReport: Sendable {
             var services: [String: Double]
             /// In milliseconds after the loss, the worst; left out where it is not what the step is about.
             var lastRequest: Double?
-            var lateRequests: Int?
 
             enum CodingKeys: String, CodingKey {
                 case name
@@ -155,7 +155,6 @@ public struct TourReport: Sendable {
                 case doubleOwner = "double_owner_ms"
                 case services = "services_ms_median"
                 case lastRequest = "last_request_after_loss_ms"
-                case lateRequests = "requests_after_loss"
             }
 
             func encode(to encoder: any Encoder) throws {
@@ -168,7 +167,6 @@ public struct TourReport: Sendable {
                 try container.encode(doubleOwner, forKey: .doubleOwner)
                 try container.encode(services, forKey: .services)
                 try container.encodeIfPresent(lastRequest, forKey: .lastRequest)
-                try container.encodeIfPresent(lateRequests, forKey: .lateRequests)
             }
         }
 
@@ -200,8 +198,7 @@ public struct TourReport: Sendable {
                         return (service.rawValue, Self.rounded(Series(values: outages).median ?? 0))
                     }
                 ),
-                lastRequest: losses.map(\.lastRequest).max(),
-                lateRequests: losses.isEmpty ? nil : losses.reduce(0) { $0 + $1.lateRequests }
+                lastRequest: losses.map(\.lastRequest).max()
             )
         }
         let encoder = JSONEncoder()

@@ -28,6 +28,7 @@ struct DetectionTests {
         var lastHeard = start
         var seen: [PeerState: Instant] = [:]
         var lost: Set<NodeID> = []
+        var announced: Set<Instant> = []
         var now = start
         var beat = start
         while now < silentFrom + timing.lostAfter * 2 {
@@ -45,12 +46,13 @@ struct DetectionTests {
                 if peer == dead, now > silentFrom { seen[state.kind] = now }
                 if case .lost = state { lost.insert(peer) }
             }
+            announced.formUnion(voters.compactMap(core.lossDue))
         }
         let suspectAfter = try #require(seen[.suspect]) - lastHeard
         let lostAfter = try #require(seen[PeerState.lost(since: .zero)]) - lastHeard
         #expect(suspectAfter >= timing.suspectAfter && suspectAfter <= timing.suspectAfter + .milliseconds(5))
         #expect(lostAfter >= timing.lostAfter && lostAfter <= timing.lostAfter + .milliseconds(5))
-        #expect(lost == [dead])
+        #expect(lost == [dead] && announced == [lastHeard + timing.lostAfter])
     }
 
     @Test

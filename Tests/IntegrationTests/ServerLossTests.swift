@@ -37,7 +37,7 @@ extension IntegrationTests {
             try cluster.lab.power(.off, victim)
             let watch = LossWatch(host: try cluster.lab.host(leader), listener: "web", server: victim)
             let loss = try #require(try watch.run(patience: TestCluster.patience) {}, "it got no requests")
-            #expect(loss.lateRequests == 0, "\(loss)")
+            #expect(!loss.isLate, "\(loss)")
             let status = try #require(cluster.status(leader))
             #expect(status.quorum.leader == leader && status.nodes.first { $0.name == victim }?.lostAt != nil)
         }

@@ -12,7 +12,7 @@ struct TourReportTests {
             result.web = 40
             result.solo = 90
             for service in TourService.allCases { result.services[service] = 30 }
-            if step == .serverLoss { result.loss = ServerLoss(lastRequest: -4, lateRequests: 0) }
+            if step == .serverLoss { result.loss = ServerLoss(lastRequest: -4) }
             change(&result)
             report.results.append(result)
         }
@@ -63,31 +63,21 @@ struct TourReportTests {
     @Test
     func `Requests to a server whose node was given up spoil the verdict, and so does not having looked`() throws {
         #expect(report().lossLine?.contains("its last request 4 ms before") == true)
-        let late = report { if $0.step == .serverLoss { $0.loss = ServerLoss(lastRequest: 90, lateRequests: 3) } }
-        #expect(late.objections == ["server-loss: 3 requests went to a server after its node was given up"])
+        let late = report { if $0.step == .serverLoss { $0.loss = ServerLoss(lastRequest: 90) } }
+        #expect(
+            late.objections == [
+                "server-loss: a server of a dead node got its last request 90 ms after the cluster gave it up"
+            ]
+        )
         #expect(try late.json().contains("\"last_request_after_loss_ms\" : 90"))
         #expect(report { $0.loss = nil }.objections.count == 1)
     }
 
-    /// Looks at moments 0, 10, 20 …; the node is lost at 30, and the agent may take until 50 to tell its proxy.
-    private static let losses: [(picks: [UInt64], requests: [Int64], late: Int?)] = [
-        ([1, 2, 3, 3, 3, 3, 3], [2, 21], 0), ([1, 2, 3, 4, 5, 5, 5], [2, 41, 21], 0),
-        ([1, 2, 3, 4, 4, 4, 7], [21], 3), ([1, 2, 3, 4, 5, 6, 6], [2, 51], 1),
-        ([4, 4, 4, 4, 4, 4, 4], [], nil), ([1, 2, 3, 4], [2], nil),
-    ]
-
-    @Test(arguments: losses)
-    func `What a lost server got is known by counts and by times`(
-        picks: [UInt64],
-        requests: [Int64],
-        late: Int?
-    ) {
-        func time(_ moment: Int64) -> Int64 { moment * ServerLoss.grace / 20 }
-        let counts = picks.enumerated().map { RequestCount(asked: time(Int64($0) * 10), picks: $1) }
-        let loss = ServerLoss(counts, requests: requests.map(time), lostAt: time(30))
-        #expect(loss?.lateRequests == late)
-        let newest = late == nil ? nil : requests.max()
-        #expect(loss?.lastRequest == newest.map { Double(time($0) - time(30)) })
+    @Test
+    func `A request is late a millisecond after the loss, and a server that was not in use tells nothing`() {
+        let attempts = [nil, 10_000 - ServerLoss.disuse, 9700, 10_000, 10_001]
+        let verdicts = attempts.map { ServerLoss(lastAttempt: $0, lostAt: 10_000)?.isLate }
+        #expect(verdicts == [nil, nil, false, false, true])
     }
 
     @Test

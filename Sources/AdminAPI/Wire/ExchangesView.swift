@@ -56,8 +56,10 @@ public struct ServerReasonsView: Hashable, Codable, Sendable {
     public var retries: UInt64
     /// Those of the listener's `answers` that clients got after it had been picked for them; nil for none.
     public var answers: [String: UInt64]?
+    /// When it was last sent a request, or a connection for one was begun, in milliseconds since 1970; nil for never.
+    public var lastAttemptAt: Int64?
 
-    /// States all of it.
+    /// States what was counted.
     public init(name: String, picks: [String: UInt64], retries: UInt64, answers: [String: UInt64]? = nil) {
         self.name = name
         self.picks = picks

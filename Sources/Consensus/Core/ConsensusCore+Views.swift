@@ -88,6 +88,14 @@ extension ConsensusCore {
     /// How one other voter is; nil for this node and for nodes that do not vote.
     public func state(of node: NodeID) -> PeerState? { slot(of: node).map { records[$0].state } }
 
+    /// When a node that has fallen silent is lost, unless it is heard or this one stands still; nil for all others.
+    public func lossDue(of node: NodeID) -> Instant? {
+        guard let record = slot(of: node).map({ records[$0] }), record.state == .suspect, record.isHeard else {
+            return nil
+        }
+        return record.detector.silentSince + record.silenceLimits(timing).lostAfter
+    }
+
     /// Whether another node belongs to the cluster, as far as this one was told.
     package func isPeer(_ node: NodeID) -> Bool { slot(of: node) != nil }
 

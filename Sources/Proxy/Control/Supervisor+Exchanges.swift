@@ -14,7 +14,7 @@ extension Supervisor {
             query.listener == nil || chosen.contains { $0.id == record.listener && Self.began(record, in: $0.created) }
         }
         return ExchangeReport(
-            listeners: chosen.map(reasons),
+            listeners: chosen.map { reasons($0, now: now) },
             exchanges: wanted.suffix(last).map { exchange($0, now: now) }
         )
     }
@@ -45,7 +45,7 @@ extension Supervisor {
         return exchange
     }
 
-    private func reasons(_ live: LiveListener) -> ListenerReasons {
+    private func reasons(_ live: LiveListener, now: Instant) -> ListenerReasons {
         var reasons = ListenerReasons(name: live.planned.listener.name)
         for cookie in ClientCookie.allCases {
             let count = threads.total { $0.value(cookie, listener: live.id) }
@@ -65,6 +65,8 @@ extension Supervisor {
             }
             own.retries = threads.total { $0.value(.retries, server: server.id) }
             own.answers = self.answers(ofServer: server.id)
+            let last = threads.counters.map { Int64($0.value(.lastAttempt, server: server.id)) }.max() ?? 0
+            own.lastAttemptAgo = last == 0 ? nil : max(0, now.nanoseconds / 1_000_000 - last)
             return own
         }
         return reasons

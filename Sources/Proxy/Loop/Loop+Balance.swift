@@ -12,7 +12,11 @@ extension Loop {
         let first = Int(entry.pointee.firstInSequence)
         let end = first + Int(entry.pointee.sequenceCount)
         let sequence = UnsafeBufferPointer(rebasing: table.pointee.sequences[first..<end])
-        guard let picked = pick(client, entry, sequence, avoiding: row) else { return false }
+        guard var picked = pick(client, entry, sequence, avoiding: row) else { return false }
+        // One who is bound to nobody need not wait for a verdict.
+        if row < 0, entry.pointee.method.isIndifferent, isSuspect(serverNumber(entry, picked)) {
+            picked = pick(client, entry, sequence, avoiding: picked) ?? picked
+        }
         // Whom a hash or a stick table keeps at one server waits for that one.
         if entry.pointee.isLimited, !entry.pointee.method.isByHash, entry.pointee.stick == nil {
             pickFree(client, entry, from: picked, avoiding: row, reason)

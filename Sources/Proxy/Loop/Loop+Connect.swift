@@ -20,7 +20,7 @@ extension Loop {
     /// Sends the request in `out` over an idle connection, or over a new one once it stands.
     mutating func forward(_ client: SlotPointer, _ count: Int) {
         let isReplayable = mayRepeat(client)
-        while let server = takeReusable(client) {
+        while !isSuspect(client.pointee.server), let server = takeReusable(client) {
             // What cannot be sent twice must not meet a connection that its server has just closed.
             if !isReplayable, !isAlive(server) {
                 discard(server, reset: false)
@@ -40,6 +40,18 @@ extension Loop {
         connect(client)
     }
 
+    /// The request of a client that had to wait goes to its server as if it had just come.
+    mutating func forwardHeld(_ client: SlotPointer) {
+        guard client.pointee.flags.contains(.http), let held = client.pointee.request.base else {
+            return connect(client)
+        }
+        let count = client.pointee.request.count
+        out.update(from: held + Int(client.pointee.request.start), count: count)
+        blocks.release(&client.pointee.request)
+        client.pointee.flags.remove(.replayable)
+        forward(client, count)
+    }
+
     /// Keeps a copy of the request in `out`.
     mutating func hold(_ client: SlotPointer, _ count: Int) {
         var copy = blocks.take(count)
@@ -53,6 +65,7 @@ extension Loop {
         server.pointee.peer = client
         client.pointee.peer = server
         counters.add(.open, server: server.pointee.server, 1)
+        counters.noteAttempt(server: server.pointee.server, at: now)
         if server.pointee.phase == .idle {
             counters.add(.idle, server: server.pointee.server, -1)
             server.pointee.phase = .exchange
@@ -61,6 +74,7 @@ extension Loop {
 
     /// Starts a connection to the client's server.
     mutating func connect(_ client: SlotPointer) {
+        guard !isSuspect(client.pointee.server) else { return awaitVerdict(client) }
         client.pointee.phase = .waiting
         client.pointee.deadline = .max
         let entry = server(client.pointee.server)
@@ -281,13 +295,14 @@ extension Loop {
     /// The pause before another attempt at the same server is over.
     mutating func endTurnAround(_ client: SlotPointer) {
         let entry = listener(client.pointee.listener)
+        let wasSuspect = client.pointee.flags.remove(.awaitsVerdict) != nil
         let isUsable = server(client.pointee.server).pointee.isUsable
         // A number that left the listener meanwhile may be somebody else's soon.
         let isLost = server(client.pointee.server).pointee.isLost
         if isLost || row(of: client.pointee.server, entry) < 0 || (entry.pointee.redispatches && !isUsable) {
             return redispatch(client)
         }
-        connect(client)
+        if wasSuspect { forwardHeld(client) } else { connect(client) }
     }
 
     mutating func giveUp(_ client: SlotPointer, _ reason: AnswerReason) {

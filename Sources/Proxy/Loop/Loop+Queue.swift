@@ -149,7 +149,7 @@ extension Loop {
         closeClient(client)
     }
 
-    /// A client has got a place: its request goes to the server as if it had just come.
+    /// A client has got a place.
     private mutating func goOn(_ client: SlotPointer) {
         let entry = listener(client.pointee.listener)
         let hasLeft = row(of: client.pointee.server, entry) < 0
@@ -158,14 +158,7 @@ extension Loop {
         if hasLeft || (mayMove && !own.pointee.isUsable) { return redispatch(client) }
         if client.pointee.waiter.wanted < 0 { notePick(client, client.pointee.notes.pick) }
         takePlace(client)
-        guard client.pointee.flags.contains(.http), let held = client.pointee.request.base else {
-            return connect(client)
-        }
-        let count = client.pointee.request.count
-        out.update(from: held + Int(client.pointee.request.start), count: count)
-        blocks.release(&client.pointee.request)
-        client.pointee.flags.remove(.replayable)
-        forward(client, count)
+        forwardHeld(client)
     }
 
     /// A client has waited as long as it may.

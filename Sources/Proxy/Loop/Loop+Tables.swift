@@ -147,7 +147,9 @@ extension Loop {
         if listener(client.pointee.listener).pointee.isLimited { countPlace(client) }
         guard client.pointee.phase == .turnAround else { return closeIfRemoved(client) }
         // The pause before a lost server would be asked again is of no use.
-        if server(client.pointee.server).pointee.isLost { endTurnAround(client) }
+        if server(client.pointee.server).pointee.isLost { return endTurnAround(client) }
+        // Not at once: idle connections that this table has no use for may still be in their pools.
+        if client.pointee.flags.contains(.awaitsVerdict), !isSuspect(client.pointee.server) { wheel.set(client, now) }
     }
 
     /// Ends a client of a removed listener between two requests; in the middle of one it ends with the response.

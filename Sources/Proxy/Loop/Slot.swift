@@ -19,7 +19,7 @@ struct Slot {
         case head
         /// Client: has a request, and no server connection that could take it yet.
         case waiting
-        /// Client: waits before the same server is tried again.
+        /// Client: waits before the same server is tried again, or while that is suspect.
         case turnAround
         /// Client: its request is with a server. Server: response head expected.
         case exchange
@@ -89,6 +89,8 @@ struct Slot {
         static let firstRequest = Flags(rawValue: 1 << 24)
         /// Client: has logged in on a server connection, and shares none from then on.
         static let authenticated = Flags(rawValue: 1 << 25)
+        /// Client: its pause is for the cluster's verdict on its server's node.
+        static let awaitsVerdict = Flags(rawValue: 1 << 26)
         /// Client: has a place at its server, of those that the server's limit allows.
         static let holdsPlace = Flags(rawValue: 1 << 28)
         /// Client: waits in a queue for such a place.

@@ -1,0 +1,124 @@
+import Balancing
+import ClusterModel
+import LinuxIO
+import ProxyControl
+import Testing
+
+/// Servers whose node the cluster is about to give up. They answer well, so that whatever is sent to them shows.
+@Suite
+struct SuspectServerTests {
+    /// Two servers, of which `s1` is the first; a connection to it is open already.
+    private struct Rig {
+        let proxy: TestProxy
+        let endpoint: Endpoint
+        var planned: PlannedListener
+        private var end: Int64 = 0
+        private static var now: Int64 { Clock.monotonic().nanoseconds / 1_000_000 }
+
+        init(mode: ListenerMode = .http, _ change: (inout Listener) -> Void = { _ in }) throws {
+            proxy = try TestProxy(threads: 1)
+            proxy.origins = [try Origin("s1"), try Origin("s2")]
+            endpoint = try TestNet.freeEndpoint()
+            planned = PlannedListener(.test(endpoint, [proxy.origins[0]], mode: mode))
+            try proxy.apply([planned])
+            #expect(try TestClient(endpoint).get("/")["x-server"] == "s1")
+            planned = PlannedListener(.test(endpoint, proxy.origins, mode: mode, change))
+        }
+
+        /// Whether the machine was so slow that the suspicion has ended by itself: nothing follows from what was seen then.
+        var isOver: Bool { Self.now >= end }
+
+        mutating func suspect() throws {
+            let due = Self.now + 300
+            planned.lossesDue = ["s1": due]
+            end = Suspicion(lossDue: due).end
+            try proxy.apply([planned])
+        }
+
+        mutating func judge(_ condition: NodeCondition) throws {
+            (planned.lossesDue, planned.nodes) = (nil, ["s1": condition])
+            try proxy.apply([planned])
+        }
+
+        /// A request that cannot be sent twice, once the proxy has seen it.
+        func post(on known: TestClient? = nil, _ fields: String = "") throws -> TestClient {
+            let before = try proxy.listener(planned.listener.name).requests
+            let client = try known ?? TestClient(endpoint)
+            try client.send("POST /x HTTP/1.1\r\nHost: a\r\nCookie: SRV=s1\r\n\(fields)Content-Length: 2\r\n\r\nhi")
+            #expect(try proxy.eventually { $0.listeners[0].requests > before })
+            try proxy.comeRound()
+            return client
+        }
+    }
+
+    /// What keeps a client at `s1`.
+    enum Bond: CaseIterable {
+        case cookie, first, backup, limit, stream
+
+        var mode: ListenerMode { self == .stream ? .tcp : .http }
+
+        func tie(_ listener: inout Listener) {
+            switch self {
+            case .cookie: listener.cookie = CookiePersistence(name: "SRV")
+            case .first, .stream: listener.balance = .first
+            case .backup: listener.servers[1].isBackup = true
+            case .limit:
+                listener.cookie = CookiePersistence(name: "SRV")
+                listener.servers[0].maxConnections = 1
+            }
+        }
+    }
+
+    @Test(arguments: Bond.allCases, [NodeCondition.available, .lost])
+    func `A client that is bound to it waits for the verdict, and is served either way`(
+        bond: Bond,
+        verdict: NodeCondition
+    ) throws {
+        var rig = try Rig(mode: bond.mode, bond.tie)
+        try rig.suspect()
+        let client = try rig.post()
+        try rig.judge(verdict)
+        let response = try client.response()
+        #expect(response.text.hasSuffix("hi"))
+        #expect(response["x-server"] == (verdict == .lost ? "s2" : "s1") || rig.isOver)
+        #expect(rig.proxy.origins.map(\.requests).reduce(0, +) == 2)
+    }
+
+    @Test(arguments: [BalanceAlgorithm.roundRobin, .leastConnections, .random])
+    func `A client that is bound to nobody goes to another server at once`(method: BalanceAlgorithm) throws {
+        var rig = try Rig { $0.balance = method }
+        try rig.suspect()
+        // Were one of them to wait, he would do so until the suspicion is over.
+        for _ in 0..<8 { _ = try rig.post() }
+        let servers = try rig.proxy.listener().servers
+        #expect(servers[0].status == .up)
+        let report = try rig.proxy.client.exchanges(ExchangeQuery(listener: nil, last: 1), deadline: TestProxy.soon)
+        #expect(report.listeners[0].servers.map { $0.picks.values.reduce(0, +) } == [1, 8] || rig.isOver)
+    }
+
+    @Test
+    func `Where no verdict comes the client goes on, over the connection on which he has logged in`() throws {
+        var rig = try Rig(Bond.cookie.tie)
+        try rig.judge(.available)
+        let client = try rig.post("Authorization: NTLM abc\r\n")
+        #expect(try client.response().status == 200)
+        let connections = rig.proxy.origins[0].connections
+        try rig.suspect()
+        #expect(try rig.post(on: client).response()["x-server"] == "s1")
+        #expect(rig.isOver && rig.proxy.origins[0].connections == connections)
+    }
+
+    @Test
+    func `Streams to it go on, even where all clients have one server`() throws {
+        var rig = try Rig(mode: .tcp) {
+            $0.balance = .first
+            $0.stick = Stickiness(.destination)
+        }
+        try rig.judge(.available)
+        let client = try TestClient(rig.endpoint)
+        #expect(try client.get("/")["x-server"] == "s1")
+        try rig.suspect()
+        #expect(try client.get("/")["x-server"] == "s1")
+        #expect(try TestClient(rig.endpoint).get("/")["x-server"] == "s1")
+    }
+}
