@@ -40,13 +40,14 @@ asan tsan: ground
 	swift test --skip-build --no-parallel --sanitize $(SANITIZER) --scratch-path .build-$@ $(if $(FILTER),--filter $(FILTER))
 
 # New plans for haven-proxy without a pause, PLANS (5000) of them, while clients and servers do everything wrong: good requests
-# must succeed, and nothing may leak. SEED=n is another story.
+# must succeed, and nothing may leak. Then CONVERSATIONS (1000) with bytes in all sizes and pieces. SEED=n is another story.
 chaos: export HAVEN_TESTS = haven-proxy ProxyTests
 chaos: export HAVEN_FAULT_PLANS = $(or $(PLANS),5000)
+chaos: export HAVEN_FAULT_CONVERSATIONS = $(or $(CONVERSATIONS),1000)
 chaos: export HAVEN_FAULT_SEED = $(or $(SEED),1)
 chaos: ground
 	swift build --build-tests
-	.ci/tests --filter ChaosTests
+	.ci/tests --filter 'ChaosTests|ConversationTests'
 
 # Feeds a parser of strangers' bytes with ever stranger ones, for SECONDS (60): make fuzz PARSER=request-head. Bytes that break
 # a promise are left in .build-fuzz/broken, and what told something new in .build-fuzz/corpus; `make test` replays those that

@@ -162,12 +162,14 @@ final class TestClient {
         }
     }
 
-    private func transmit(_ bytes: UnsafeRawPointer?, _ count: Int) -> Int {
+    /// One write that does not wait.
+    func transmit(_ bytes: UnsafeRawPointer?, _ count: Int) -> Int {
         guard let session else { return haven_send(number, bytes, count, 0) }
         return haven_tls_write(session, bytes, count)
     }
 
-    private func receive(_ bytes: inout [UInt8]) -> Int {
+    /// One read that does not wait.
+    func receive(_ bytes: inout [UInt8]) -> Int {
         guard let session else { return haven_recv(number, &bytes, bytes.count, 0) }
         wire.pointee.state |= HAVEN_WIRE_READABLE
         return haven_tls_read(session, &bytes, bytes.count)
