@@ -20,8 +20,6 @@ struct StallNote {
 extension AgentLoop {
     /// This process itself did not run: the operator is told, and the others are when they may have missed this node.
     func tell(stall: Duration) {
-        // Silent nodes are lost so much later, and the proxy goes by that time.
-        needsRefresh = true
         let timing = core.consensus.timing
         guard stall >= timing.suspectAfter else {
             log.warning("this process did not run for \(stall.milliseconds) ms")

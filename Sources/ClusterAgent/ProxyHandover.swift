@@ -78,6 +78,8 @@ final class ProxyHandover {
     private var successor: Successor?
     private var leaving: [Leaving] = []
     private var nextTend = Instant.zero
+    /// The listeners as they were when those that leave were last looked after.
+    private var tended: [PlannedListener] = []
     /// What the running proxy said of stick tables since those that leave were told.
     private var heard: [String] = []
     private var fault: String?
@@ -289,8 +291,9 @@ final class ProxyHandover {
     /// Looks after those that leave: they follow the plan and the health that the running one finds out, so that no server
     /// is left by the one and kept by the other.
     func tend(_ listeners: [PlannedListener], _ status: ProxyStatus?, _ plan: ([PlannedListener]) -> ProxyPlan) {
-        guard isFinishing, Clock.monotonic() >= nextTend else { return }
-        nextTend = Clock.monotonic() + Self.tendInterval
+        // A new plan does not wait: it may say that a node is about to be lost.
+        guard isFinishing, Clock.monotonic() >= nextTend || listeners != tended else { return }
+        (nextTend, tended) = (Clock.monotonic() + Self.tendInterval, listeners)
         let planned = ProxyPlan(generation: 0, listeners: listeners).remembering(status?.memories ?? [:]).listeners
         let batches = heard
         heard = []

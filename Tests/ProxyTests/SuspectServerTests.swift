@@ -4,7 +4,9 @@ import LinuxIO
 import ProxyControl
 import Testing
 
-/// Servers whose node the cluster is about to give up. They answer well, so that whatever is sent to them shows.
+/// Servers whose node the cluster is about to give up.
+///
+/// They answer well, so that whatever is sent to them shows.
 @Suite
 struct SuspectServerTests {
     /// Two servers, of which `s1` is the first; a connection to it is open already.
@@ -28,9 +30,9 @@ struct SuspectServerTests {
         /// Whether the machine was so slow that the suspicion has ended by itself: nothing follows from what was seen then.
         var isOver: Bool { Self.now >= end }
 
-        mutating func suspect() throws {
+        mutating func suspect(_ servers: [String] = ["s1"]) throws {
             let due = Self.now + 300
-            planned.lossesDue = ["s1": due]
+            planned.lossesDue = Dictionary(uniqueKeysWithValues: servers.map { ($0, due) })
             end = Suspicion(lossDue: due).end
             try proxy.apply([planned])
         }
@@ -86,14 +88,17 @@ struct SuspectServerTests {
 
     @Test(arguments: [BalanceAlgorithm.roundRobin, .leastConnections, .random])
     func `A client that is bound to nobody goes to another server at once`(method: BalanceAlgorithm) throws {
-        var rig = try Rig { $0.balance = method }
-        try rig.suspect()
+        var rig = try Rig {
+            $0.balance = method
+            $0.servers.insert(Server(name: "twin", endpoint: $0.servers[0].endpoint), at: 1)
+        }
+        try rig.suspect(["s1", "twin"])
         // Were one of them to wait, he would do so until the suspicion is over.
         for _ in 0..<8 { _ = try rig.post() }
         let servers = try rig.proxy.listener().servers
         #expect(servers[0].status == .up)
         let report = try rig.proxy.client.exchanges(ExchangeQuery(listener: nil, last: 1), deadline: TestProxy.soon)
-        #expect(report.listeners[0].servers.map { $0.picks.values.reduce(0, +) } == [1, 8] || rig.isOver)
+        #expect(report.listeners[0].servers.map { $0.picks.values.reduce(0, +) } == [1, 0, 8] || rig.isOver)
     }
 
     @Test
@@ -106,6 +111,41 @@ struct SuspectServerTests {
         try rig.suspect()
         #expect(try rig.post(on: client).response()["x-server"] == "s1")
         #expect(rig.isOver && rig.proxy.origins[0].connections == connections)
+    }
+
+    @Test
+    func `Who waits for a backup goes to the server that has come back and ended the backups' sessions`() throws {
+        var rig = try Rig(mode: .tcp) {
+            $0.servers[0].isBackup = true
+            $0.servers[1].onMarkedUp = .shutdownBackupSessions
+        }
+        rig.planned.nodes = ["s2": .lost]
+        try rig.suspect()
+        let client = try rig.post()
+        try rig.judge(.available)
+        #expect(try rig.isOver || client.response()["x-server"] == "s2")
+    }
+
+    @Test
+    func `Who has waited goes where all go by then`() throws {
+        var rig = try Rig(mode: .tcp) {
+            $0.balance = .first
+            $0.stick = Stickiness(.destination)
+        }
+        try rig.judge(.available)
+        #expect(try TestClient(rig.endpoint).get("/")["x-server"] == "s1")
+        var planned = rig.planned
+        let next = try TestProxy(threads: 1)
+        try rig.suspect()
+        let client = try rig.post()
+        try next.takeOver(from: rig.proxy, [planned])
+        planned.nodes["s1"] = .lost
+        try next.apply([planned])
+        #expect(try TestClient(rig.endpoint).get("/")["x-server"] == "s2")
+        let news = try next.client.exchangeSticks(StickUpdate(batches: [], wantsAll: true), deadline: TestProxy.soon)
+        let update = StickUpdate(batches: news.batches, wantsAll: false)
+        _ = try rig.proxy.client.exchangeSticks(update, deadline: TestProxy.soon)
+        #expect(try rig.isOver || client.response()["x-server"] == "s2")
     }
 
     @Test

@@ -14,8 +14,8 @@ extension Loop {
         let sequence = UnsafeBufferPointer(rebasing: table.pointee.sequences[first..<end])
         guard var picked = pick(client, entry, sequence, avoiding: row) else { return false }
         // One who is bound to nobody need not wait for a verdict.
-        if row < 0, entry.pointee.method.isIndifferent, isSuspect(serverNumber(entry, picked)) {
-            picked = pick(client, entry, sequence, avoiding: picked) ?? picked
+        if entry.pointee.method.isIndifferent, isSuspect(serverNumber(entry, picked)) {
+            picked = unsuspected(entry, after: picked, avoiding: row) ?? picked
         }
         // Whom a hash or a stick table keeps at one server waits for that one.
         if entry.pointee.isLimited, !entry.pointee.method.isByHash, entry.pointee.stick == nil {

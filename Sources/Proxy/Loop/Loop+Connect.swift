@@ -282,7 +282,7 @@ extension Loop {
     /// Tries another server; the client's cookie counts no longer.
     mutating func redispatch(_ client: SlotPointer) {
         leavePlace(client)
-        client.pointee.flags.remove(.followsCookie)
+        client.pointee.flags.remove([.followsCookie, .awaitsVerdict])
         client.pointee.notes.noteRedispatch()
         let failed = row(of: client.pointee.server, listener(client.pointee.listener))
         guard balance(client, avoiding: failed, reason: .redispatch) else {
@@ -298,8 +298,8 @@ extension Loop {
         let wasSuspect = client.pointee.flags.remove(.awaitsVerdict) != nil
         let isUsable = server(client.pointee.server).pointee.isUsable
         // A number that left the listener meanwhile may be somebody else's soon.
-        let isLost = server(client.pointee.server).pointee.isLost
-        if isLost || row(of: client.pointee.server, entry) < 0 || (entry.pointee.redispatches && !isUsable) {
+        let isGone = server(client.pointee.server).pointee.isLost || row(of: client.pointee.server, entry) < 0
+        if isGone || (entry.pointee.redispatches && !isUsable) || isLeftBehind(client, entry) {
             return redispatch(client)
         }
         if wasSuspect { forwardHeld(client) } else { connect(client) }

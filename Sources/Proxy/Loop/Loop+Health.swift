@@ -57,7 +57,7 @@ extension Loop {
 
     // MARK: Sessions
 
-    /// Whether the table that was just taken over ends the sessions of a connection's server.
+    /// Whether the table that was just taken over ends the sessions of a connection's server, or of the one picked for a client.
     mutating func isLeft(_ slot: SlotPointer, since former: UnsafeMutablePointer<RouteTable>?) -> Bool {
         let number = slot.pointee.server
         // Where all go to one server they go to another one now, be it that this one has left the configuration.

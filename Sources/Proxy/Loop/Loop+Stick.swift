@@ -103,6 +103,13 @@ extension Loop {
         stick.pointee.withdraw(stickKey(client, entry), server(client.pointee.server).pointee.name)
     }
 
+    /// Whether all clients go to one server, and that has become another one than this client's while it waited.
+    mutating func isLeftBehind(_ client: SlotPointer, _ entry: UnsafePointer<ListenerEntry>) -> Bool {
+        guard entry.pointee.sticksTogether, let stick = entry.pointee.stick else { return false }
+        let one = stick.pointee.find(.everybody, now: now).server
+        return one != StickServer.none && one != server(client.pointee.server).pointee.name
+    }
+
     /// Whether the client must not be sent elsewhere: all go to its server, and that one counts as up.
     mutating func isHeld(_ client: SlotPointer, _ entry: UnsafePointer<ListenerEntry>) -> Bool {
         entry.pointee.sticksTogether && server(client.pointee.server).pointee.isUsable

@@ -107,7 +107,7 @@ extension Loop {
     private mutating func settleConnections(_ former: UnsafeMutablePointer<RouteTable>?) {
         for index in 0..<slab.high {
             let slot = slab.slot(at: index)
-            if slot.pointee.kind == .client { settle(client: slot) }
+            if slot.pointee.kind == .client { settle(client: slot, since: former) }
             guard slot.pointee.kind == .server else { continue }
             if isLeft(slot, since: former), slot.pointee.phase != .idle {
                 leave(slot)
@@ -142,12 +142,12 @@ extension Loop {
         return true
     }
 
-    private mutating func settle(client: SlotPointer) {
+    private mutating func settle(client: SlotPointer, since former: UnsafeMutablePointer<RouteTable>?) {
         if client.pointee.flags.contains(.inLine) { return settleInLine(client) }
         if listener(client.pointee.listener).pointee.isLimited { countPlace(client) }
         guard client.pointee.phase == .turnAround else { return closeIfRemoved(client) }
-        // The pause before a lost server would be asked again is of no use.
-        if server(client.pointee.server).pointee.isLost { return endTurnAround(client) }
+        // A pause is of no use before a server that is lost, or whose sessions end.
+        if server(client.pointee.server).pointee.isLost || isLeft(client, since: former) { return redispatch(client) }
         // Not at once: idle connections that this table has no use for may still be in their pools.
         if client.pointee.flags.contains(.awaitsVerdict), !isSuspect(client.pointee.server) { wheel.set(client, now) }
     }
