@@ -3,7 +3,9 @@ import HTTP1
 
 /// What one client and the servers say to each other, made up from a seed; sizes lie where buffers of the proxy end.
 struct Conversation {
-    /// One head with what follows it, as it is sent. The proxy rewrites heads, and passes all else on as it is.
+    /// One head with what follows it, as it is sent.
+    ///
+    /// The proxy rewrites heads, and passes all else on as it is.
     struct Message {
         var head: [UInt8]
         /// Long fields of the head, which have to arrive.

@@ -39,7 +39,9 @@ final class PiecewiseEnd {
 
     func say(_ bytes: [UInt8]) { output += bytes }
 
-    /// Writes up to so many bytes; whether any went. What the other side refuses to hear is dropped.
+    /// Writes up to so many bytes; whether any went.
+    ///
+    /// What the other side refuses to hear is dropped.
     func write(_ most: Int) -> Bool {
         let left = output.count - sent
         guard left > 0 else { return false }
@@ -152,6 +154,7 @@ final class ConversingServer {
     /// Judges what has come, and answers.
     ///
     /// - Parameter claim: Gives the turn of a name, once.
+    /// - Throws: When a request is not one that a client has sent, or comes twice.
     func proceed(claim: (String) -> Conversation.Turn?) throws {
         if turn == nil, let head = end.takeHead() {
             guard let named = head.turn.flatMap(claim), named.course != .longRequest, !closes, !isSpoilt,

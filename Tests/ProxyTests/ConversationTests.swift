@@ -91,7 +91,7 @@ private final class ConversationStage {
             let client = try TestClient(front)
             if listeners[0].tls != nil { try client.encrypt(context) }
             try proxy.comeRound()
-            narrow(towards: client.number)
+            if one(of: [true, false]) { TestNet.narrow(towards: client.number) }
             clients.append(ConversingClient(client, story))
         }
         var (idle, deadline) = (0, TestProxy.soon)
@@ -141,7 +141,7 @@ private final class ConversationStage {
     /// Lets one end read or write a piece; whether anything happened.
     private func step() throws -> Bool {
         if let (number, _) = try? StreamSocket.accept(from: listening.descriptor) {
-            narrow(towards: number)
+            if one(of: [true, false]) { TestNet.narrow(towards: number) }
             servers.append(ConversingServer(number))
         }
         let end = one(of: clients.map(\.end) + servers.map(\.end))
@@ -161,26 +161,6 @@ private final class ConversationStage {
         var listeners = proxy.listeners
         listeners[0].lossesDue = listeners[0].lossesDue == nil ? ["s": Clock.monotonic().nanoseconds / 1_000_000] : nil
         try proxy.apply(listeners)
-    }
-
-    /// Now and then gives the proxy's socket at the other end, which is in this process, the smallest buffer there is.
-    ///
-    /// On loopback it would take megabytes before a write has to wait.
-    private func narrow(towards number: Int32) {
-        guard one(of: [true, false]), let own = Self.address(of: number, getsockname) else { return }
-        for other in 0..<(number + 64) where Self.address(of: other, getpeername) == own {
-            _ = haven_setsockopt_int(other, SOL_SOCKET, SO_SNDBUF, 1)
-        }
-    }
-
-    /// Family, port and address of one end of an IPv4 socket.
-    private static func address(
-        of number: Int32,
-        _ call: (Int32, UnsafeMutablePointer<sockaddr>?, UnsafeMutablePointer<socklen_t>?) -> Int32
-    ) -> UInt64? {
-        var (address, length) = (sockaddr(), socklen_t(MemoryLayout<sockaddr>.size))
-        return call(number, &address, &length) == 0
-            ? withUnsafeBytes(of: address) { $0.loadUnaligned(as: UInt64.self) } : nil
     }
 
     private func one<Value>(of values: [Value]) -> Value { values[Int.random(in: values.indices, using: &random)] }

@@ -156,6 +156,14 @@ final class BlackHole {
         for _ in 0..<4 { waiting.append(try StreamSocket.connect(to: endpoint).release()) }
     }
 
+    /// Takes connections again; gives the listening socket, with nobody in its queue.
+    func open() throws -> Int32 {
+        for number in waiting { _ = haven_close(number) }
+        waiting = []
+        while let (number, _) = try StreamSocket.accept(from: listening) { _ = haven_close(number) }
+        return listening
+    }
+
     deinit {
         for number in waiting + [listening] { _ = haven_close(number) }
     }

@@ -74,6 +74,26 @@ enum TestNet {
         return number
     }
 
+    /// Gives the proxy's socket at the other end, which is in this process, the smallest buffer there is.
+    ///
+    /// On loopback it would take megabytes before a write has to wait.
+    static func narrow(towards number: Int32) {
+        guard let own = address(of: number, getsockname) else { return }
+        for other in 0..<(number + 64) where address(of: other, getpeername) == own {
+            _ = haven_setsockopt_int(other, SOL_SOCKET, SO_SNDBUF, 1)
+        }
+    }
+
+    /// Family, port and address of one end of an IPv4 socket.
+    private static func address(
+        of number: Int32,
+        _ call: (Int32, UnsafeMutablePointer<sockaddr>?, UnsafeMutablePointer<socklen_t>?) -> Int32
+    ) -> UInt64? {
+        var (address, length) = (sockaddr(), socklen_t(MemoryLayout<sockaddr>.size))
+        return call(number, &address, &length) == 0
+            ? withUnsafeBytes(of: address) { $0.loadUnaligned(as: UInt64.self) } : nil
+    }
+
     private static let given = Atomic<Int>(0)
 
     /// An endpoint where nobody listens: a loopback address of its own for everyone who asks, so that tests that run at
