@@ -6,7 +6,10 @@ extension NodeCore {
     /// Runs consensus and acts on what it hands out.
     mutating func step(_ input: Input, now: Instant, into effects: inout [NodeEffect]) {
         let ready = consensus.receive(input, now: now)
-        if let batch = ready.persist { effects.append(.persist(batch)) }
+        if let batch = ready.persist {
+            effects.append(.persist(batch))
+            storedThrough = min(storedThrough, consensus.lastIndex)
+        }
         for outgoing in ready.sendNow { effects.append(.send(.consensus(outgoing.message), to: outgoing.to)) }
         // Acting on an event may commit more, inside of this call; entries are applied in their order all the same.
         if !ready.committed.isEmpty { unapplied += ready.committed }

@@ -9,12 +9,17 @@ extension NodeCore {
     ///
     /// Nor is it one that does not name the leader: who began this history may have been taken out before, and leads until
     /// it has found another.
+    var hasCaughtUp: Bool {
+        guard let leader = consensus.leader, state.configuration.node(leader) != nil else { return false }
+        return appliedIndex >= contactsThrough && !consensus.isMeeting && isPastStoredLog
+    }
+
+    /// Whether all is applied that was decided before this node started, as far as its disk and its leader tell.
     ///
     /// The first entry of a leader's term stands behind all that was committed before; what a leader says of its commits
     /// may be little right after it has started.
-    var hasCaughtUp: Bool {
-        guard let leader = consensus.leader, state.configuration.node(leader) != nil else { return false }
-        return appliedIndex >= contactsThrough && !consensus.isMeeting && appliedTerm == consensus.term
+    var isPastStoredLog: Bool {
+        consensus.leader != nil && appliedTerm == consensus.term && appliedIndex >= storedThrough
     }
 
     /// How often a node is told again.

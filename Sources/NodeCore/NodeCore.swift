@@ -89,8 +89,10 @@ public struct NodeCore: Sendable {
     /// Nodes that are known from elsewhere than the applied configuration: it may be an old one until the log has been
     /// heard, and a leader of later days must be understood.
     var contacts: NodeSet
-    /// Up to here the log names nodes that were known at the start.
-    var contactsThrough: LogIndex
+    /// Up to here the log names nodes that others have told of.
+    var contactsThrough: LogIndex = 0
+    /// How much is left of the log that was on the disk at the start: a tail that a leader has cut off was never applied.
+    var storedThrough: LogIndex
     /// The highest level that an entry on the disk raises the cluster to, decided or not.
     let levelOnDisk: UInt8
     /// When this node began, or last lost its leader.
@@ -169,7 +171,7 @@ public struct NodeCore: Sendable {
         }
         profiles = Profiles(state)
         self.contacts = NodeSet(contacts)
-        contactsThrough = max(1, durable.log.last?.index ?? 0)
+        storedThrough = durable.log.last?.index ?? 0
         leaderlessSince = now
         consensus = ConsensusCore(
             id: id,
@@ -193,13 +195,7 @@ public struct NodeCore: Sendable {
     public var knowsItsPeers: Bool { contacts.isEmpty }
 
     /// Whether the applied state is no older than any that an earlier start of this node had.
-    ///
-    /// A tail of the log that a later leader has cut off was never applied, and is not waited for.
-    public var hasReplayedLog: Bool {
-        if knowsItsPeers { return true }
-        return consensus.leader != nil && appliedTerm == consensus.term
-            && appliedIndex >= min(contactsThrough, consensus.lastIndex)
-    }
+    public var hasReplayedLog: Bool { knowsItsPeers || isPastStoredLog }
 
     /// The time of this node's wall clock, for rules that ask for it.
     public var wallTime: WallTime { WallTime(seconds: wallClock / 1000, offset: utcOffset) }

@@ -104,7 +104,7 @@ struct ProxyViewTests {
         decide(through: 3)
         #expect(!core.hasReplayedLog)
         decide(through: 4)
-        #expect(core.hasReplayedLog && !core.knowsItsPeers)
+        #expect(core.hasReplayedLog && core.knowsItsPeers)
     }
 
     @Test
