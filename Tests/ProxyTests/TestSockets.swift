@@ -89,9 +89,9 @@ enum TestNet {
         of number: Int32,
         _ call: (Int32, UnsafeMutablePointer<sockaddr>?, UnsafeMutablePointer<socklen_t>?) -> Int32
     ) -> UInt64? {
-        var (address, length) = (sockaddr(), socklen_t(MemoryLayout<sockaddr>.size))
-        return call(number, &address, &length) == 0
-            ? withUnsafeBytes(of: address) { $0.loadUnaligned(as: UInt64.self) } : nil
+        var (address, length) = (UInt64(0), socklen_t(MemoryLayout<UInt64>.size))
+        let result = withUnsafeMutablePointer(to: &address) { call(number, .init(OpaquePointer($0)), &length) }
+        return result == 0 ? address : nil
     }
 
     private static let given = Atomic<Int>(0)
