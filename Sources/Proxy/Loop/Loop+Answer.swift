@@ -39,8 +39,7 @@ extension Loop {
         if !keeps { client.pointee.flags.remove([.keepAlive, .requestDone]) }
         client.pointee.flags.insert(.responseStarted)
         let count = write(reason, withBody: client.pointee.method != .head, keeps: keeps)
-        // An interim response may still be on its way.
-        switch client.pointee.output.isEmpty ? send(client, out, count) : append(client, out, 0, headBytes: count) {
+        switch sendResponse(client, out + count, 0, headBytes: count) {
         case .done: endExchange(client)
         case .blocked:
             client.pointee.phase = .flushing

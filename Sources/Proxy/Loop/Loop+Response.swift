@@ -169,7 +169,7 @@ extension Loop {
             server.pointee.framing == .none || (server.pointee.framing == .length && server.pointee.bodyLeft == 0)
         // The end of the connection, or more of the body, leaves in one piece with it.
         let isCorked = isWhole ? !client.pointee.flags.contains(.keepAlive) : spliceAhead(server)
-        let sent = sendResponse(client, server, base + end, body, headBytes: length, isCorked: isCorked)
+        let sent = sendResponse(client, base + end, body, headBytes: length, isCorked: isCorked)
         if server.pointee.input.base != nil { blocks.release(&server.pointee.input) }
         if case .sinkFailed = sent { return closeClient(client) }
         if isWhole { return finishResponse(client, server) }
@@ -179,7 +179,6 @@ extension Loop {
     /// Sends the head in `out` with the body bytes at `body`.
     mutating func sendResponse(
         _ client: SlotPointer,
-        _ server: SlotPointer,
         _ body: UnsafeMutablePointer<UInt8>,
         _ count: Int,
         headBytes: Int,
@@ -197,7 +196,7 @@ extension Loop {
     }
 
     /// Puts a response behind output that waits already; rare.
-    mutating func append(
+    private mutating func append(
         _ client: SlotPointer,
         _ body: UnsafeMutablePointer<UInt8>,
         _ count: Int,

@@ -77,7 +77,7 @@ extension Loop {
         blocks.release(&client.pointee.request)
         client.pointee.flags.remove([.replayable, .keepAlive])
         client.pointee.flags.insert([.responseStarted, .readable])
-        let sent = sendResponse(client, server, base + end, count - end, headBytes: length)
+        let sent = sendResponse(client, base + end, count - end, headBytes: length)
         if server.pointee.input.base != nil { blocks.release(&server.pointee.input) }
         if case .sinkFailed = sent { return closeClient(client) }
         // What the client sent behind its request is of the new protocol, too.
