@@ -127,11 +127,20 @@ extension IntegrationTests {
             }
             try cluster.lab.power(.on, lost)
             try cluster.waitForVoters(all)
+            let leader = try #require(cluster.status(other)?.quorum.leader)
             try cluster.lab.power(.off, "ctl3")
             for host in ["ctl1", "ctl2"] {
                 try cluster.waitUntilSaid(["Quorate: yes", "Votes: 2 of 3 heard", "ctl3: MISSING"], by: host)
             }
-            #expect(try cluster.owners(of: TestCluster.virtualAddress) == [other])
+            if leader == "ctl3" {
+                // Leases end before a successor is elected, and the address is set up anew after it has a quorum.
+                try cluster.waitUntil("a member leads", on: other) { [lost, other].contains($0.quorum.leader) }
+                try cluster.wait("the address is where it was") {
+                    try cluster.owners(of: TestCluster.virtualAddress) == [other]
+                }
+            } else {
+                #expect(try cluster.owners(of: TestCluster.virtualAddress) == [other])
+            }
             try cluster.lab.power(.on, "ctl3")
             try cluster.waitForVoters(all)
             try cut("ctl1", "ctl2", cluster)
