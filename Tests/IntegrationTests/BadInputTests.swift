@@ -159,7 +159,8 @@ extension IntegrationTests {
             let cluster = try TestCluster.current()
             try cluster.lab.partition([["ctl1", "ctl2"], ["ctl3"]])
             defer { try? cluster.lab.heal() }
-            try cluster.waitUntil("the minority knows", on: "ctl3") { !$0.quorum.isQuorate }
+            // One that still leads would take the change, and could not say what becomes of it.
+            try cluster.waitUntil("the minority knows", on: "ctl3") { !$0.quorum.isQuorate && $0.quorum.leader == nil }
             let said = try cluster.refused(
                 3,
                 "ctl3",

@@ -73,8 +73,11 @@ extension IntegrationTests {
             #expect(text.contains("off and verified") && text.contains("ordered by an operator"), "\(text)")
             try cluster.waitUntil("it is back", on: other) { $0.online.count == 3 }
             #expect(try cluster.refused(1, leader, "stonith", "fence", "nobody").contains("nobody"))
-            let history = try cluster.haven(other, "stonith", "history", other)
-            #expect(history.contains("by ipmi-\(other) from \(leader)") && history.contains("user 0 on"), "\(history)")
+            // It answers from its own log, which may still be catching up.
+            try cluster.wait("it knows how it was fenced") {
+                let history = try cluster.haven(other, "stonith", "history", other)
+                return history.contains("by ipmi-\(other) from \(leader)") && history.contains("user 0 on")
+            }
         }
 
         @Test

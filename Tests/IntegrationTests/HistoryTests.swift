@@ -30,6 +30,8 @@ extension IntegrationTests {
             #expect(try cluster.run(other, ["haven", "history"]).errors.text.contains("no answer from \(leader)"))
             try cluster.lab.power(.on, leader)
             try cluster.waitUntil("it is back", on: other) { $0.online.count == 3 }
+            // That was the word of the new leader; the one that is back answers from what it hears itself.
+            try cluster.wait("it knows of its loss") { try cluster.haven(leader, "history").contains(loss) }
             let lines = try cluster.haven(leader, "history").split(separator: "\n")
             #expect(lines.first?.contains("VirtualIP started on ") == true)
             let line = try #require(lines.first { $0.contains(loss) })

@@ -168,7 +168,7 @@ extension IntegrationTests {
                 try cluster.fetch("http://\(Self.address)/") != nil
             }
             let status = try cluster.waitUntil("the status tells", on: other) {
-                $0.state(of: active) == .lost && $0.place(of: "HAProxy") != nil
+                $0.state(of: active) == .lost && $0.place(of: "HAProxy") != nil && $0.place(of: "VirtualIP") != nil
             }
             #expect(status.place(of: "VirtualIP") == status.place(of: "HAProxy"))
             #expect(status.place(of: "VirtualIP") != active)
