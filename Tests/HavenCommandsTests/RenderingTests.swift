@@ -210,6 +210,9 @@ struct RenderingTests {
         #expect(half.contains("Half of the voters answers: what runs keeps running, nothing is started or moved."))
         #expect(half.contains("Or these must be proven dead, by power-off or clean leave: controller2"))
         #expect(half.contains("They cannot be powered off: no fence device for controller2"))
+        quorum.holdsLease = false
+        let leaseless = QuorumText.text(quorum)
+        #expect(leaseless.contains("its virtual IPs are down") && !leaseless.contains("keeps running"))
         quorum.isListed = false
         #expect(QuorumText.text(quorum).contains("is not listed as it runs"))
         quorum.voters.append(QuorumView.Voter(node: "controller3", incarnation: 7, isHeard: false, lastHeard: nil))

@@ -15,27 +15,39 @@ extension IntegrationTests {
             let cluster = try TestCluster.current()
             try cluster.haven("ctl1", "cluster", "setup", "--start", "pair", "ctl1", "ctl2")
             try cluster.waitForVoters(["ctl1", "ctl2"])
-            try noDevice(cluster)
+            try cluster.createAddress(TestCluster.virtualAddress)
+            try noDevice(cluster, losesLeader: false)
+            try noDevice(cluster, losesLeader: true)
             try coldStart(cluster)
             try silentDevice(cluster)
             try cutLink(cluster)
             try cleanLeaves(cluster)
         }
 
-        private func noDevice(_ cluster: TestCluster) throws {
-            try cluster.createAddress(TestCluster.virtualAddress)
-            try cluster.haven("ctl1", "resource", "move", "VirtualIP", "ctl1")
-            try cluster.waitUntil("it is there", on: "ctl1") { $0.place(of: "VirtualIP") == "ctl1" }
-            try cluster.lab.power(.off, "ctl2")
+        /// The survivor keeps its address if it leads; otherwise its lease ends with the leader.
+        private func noDevice(_ cluster: TestCluster, losesLeader: Bool) throws {
+            let leader = try #require(cluster.status("ctl1")?.quorum.leader)
+            let follower = leader == "ctl1" ? "ctl2" : "ctl1"
+            let (lost, survivor) = losesLeader ? (leader, follower) : (follower, leader)
+            try cluster.haven(survivor, "resource", "move", "VirtualIP", survivor)
+            try cluster.waitUntil("it is there", on: survivor) { $0.place(of: "VirtualIP") == survivor }
+            try cluster.lab.power(.off, lost)
+            let half = losesLeader ? TestCluster.halfWithoutLease : TestCluster.half
             try cluster.waitUntilSaid(
-                ["Quorate: NO", TestCluster.half, "They cannot be powered off: no fence device for ctl2"],
-                by: "ctl1"
+                ["Quorate: NO", half, "They cannot be powered off: no fence device for \(lost)"],
+                by: survivor
             )
-            #expect(try cluster.owners(of: TestCluster.virtualAddress) == ["ctl1"])
+            #expect(try cluster.owners(of: TestCluster.virtualAddress) == (losesLeader ? [] : [survivor]))
+            try cluster.lab.power(.on, lost)
+            try cluster.waitForVoters(["ctl1", "ctl2"])
+            try cluster.wait("the address is served") {
+                try cluster.owners(of: TestCluster.virtualAddress) == [survivor]
+            }
         }
 
         /// Both are off, and one is started.
         private func coldStart(_ cluster: TestCluster) throws {
+            try cluster.lab.power(.off, "ctl2")
             try cluster.lab.power(.off, "ctl1")
             try cluster.lab.power(.on, "ctl1")
             let text = try cluster.waitUntilSaid(
@@ -45,7 +57,7 @@ extension IntegrationTests {
                 ],
                 by: "ctl1"
             )
-            #expect(!text.contains(TestCluster.half), "\(text)")
+            #expect(!text.contains("Half of the voters answers"), "\(text)")
             try cluster.lab.power(.on, "ctl2")
             try cluster.waitForVoters(["ctl1", "ctl2"])
         }
@@ -53,14 +65,15 @@ extension IntegrationTests {
         /// The way to the power outlets is cut: requests vanish, and the fence waits until the way is there again.
         private func silentDevice(_ cluster: TestCluster) throws {
             try cluster.createOutlets(for: ["ctl1", "ctl2"], "login_timeout=3")
+            let half = cluster.status("ctl1")?.quorum.leader == "ctl1" ? TestCluster.half : TestCluster.halfWithoutLease
             // A fenced machine is switched on again; here its agent does not start by itself.
             try cluster.shell("ctl2", "chmod a-x /etc/haven/boot.d/havend")
             let rule = "chain output { type filter hook output priority 0; tcp dport 8470 drop; }"
             try cluster.shell("ctl1", "nft -f -", input: "table inet outage { \(rule); }")
             try cluster.lab.power(.off, "ctl2")
-            try cluster.waitUntilSaid(["Quorate: NO", TestCluster.half, "ctl2: being powered off"], by: "ctl1")
+            try cluster.waitUntilSaid(["Quorate: NO", half, "ctl2: being powered off"], by: "ctl1")
             let failure = "They cannot be powered off: the fence devices of ctl2 do not answer: outlets: "
-            try cluster.waitUntilSaid(["Quorate: NO", TestCluster.half, failure], by: "ctl1")
+            try cluster.waitUntilSaid(["Quorate: NO", half, failure], by: "ctl1")
             try cluster.shell("ctl1", "nft delete table inet outage")
             try cluster.waitUntilSaid(["Quorate: yes", "Votes: 1 of 1 heard, 1 needed"], by: "ctl1")
             try cluster.wait("it is switched on again") { try cluster.lab.host("ctl2").isOn }
@@ -186,8 +199,8 @@ extension IntegrationTests {
                 by: leader
             )
             // The half without a leader has chosen a holder.
-            try cluster.wait("one of \(others) says the same") {
-                try others.contains { try cluster.quorumStatus($0).contains(TestCluster.half) }
+            try cluster.wait("one of \(others) says that it is half") {
+                try others.contains { try cluster.quorumStatus($0).contains(TestCluster.halfWithoutLease) }
             }
             try cluster.lab.heal()
             try cluster.waitForVoters(Self.all)
@@ -213,7 +226,7 @@ extension IntegrationTests {
             for host in [leader, rest[0]] { try cluster.lab.power(.off, host) }
             let others = Array(rest.dropFirst())
             try cluster.wait("one of \(others) says that it is half") {
-                try others.contains { try cluster.quorumStatus($0).contains(TestCluster.half) }
+                try others.contains { try cluster.quorumStatus($0).contains(TestCluster.halfWithoutLease) }
             }
             for host in others { try cluster.waitUntilSaid(["Quorate: yes"], by: host) }
         }
@@ -232,6 +245,9 @@ extension TestCluster {
     /// What a node says that has half of the voters.
     fileprivate static let half =
         "Half of the voters answers: what runs keeps running, nothing is started or moved."
+    /// What it says instead where the leader was in the other half.
+    fileprivate static let halfWithoutLease =
+        "Half of the voters answers, and this node's lease has ended: its virtual IPs are down until there is a quorum."
 
     /// The text of `haven quorum status`; empty while no agent answers.
     fileprivate func quorumStatus(_ host: String) throws -> String {

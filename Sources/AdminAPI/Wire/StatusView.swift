@@ -61,8 +61,10 @@ public struct QuorumView: Hashable, Codable, Sendable {
     public var needed: Int
     /// The voters with what is known of them, in the order of their numbers.
     public var voters: [Voter]
-    /// Whether half of the voters answers and the others are not proven dead: what runs keeps running, nothing starts.
+    /// Whether half of the voters answers and the others are not proven dead: leases are renewed, nothing starts.
     public var isHalf: Bool?
+    /// Whether the answering node holds a lease; half of the voters renews none that has ended.
+    public var holdsLease: Bool?
     /// Whether the answering node runs the start that is listed for it; only then it may count half of the voters.
     public var isListed: Bool?
     /// Whom half of the voters has to see dead before it decides.

@@ -30,7 +30,12 @@ enum QuorumText {
         let heard = view.voters.filter { $0.isHeard && $0.isForgetful != true }.count
         let missing = view.voters.filter { !$0.isHeard }
         var lines: [String] = []
-        if view.isHalf == true {
+        if view.isHalf == true, view.holdsLease == false {
+            lines += [
+                "Half of the voters answers, and this node's lease has ended: its virtual IPs are down until there is a quorum.",
+                "Nothing is started or moved; what else runs here follows no-quorum-policy.",
+            ]
+        } else if view.isHalf == true {
             lines.append("Half of the voters answers: what runs keeps running, nothing is started or moved.")
         }
         if view.meetsOtherHistory == true {
