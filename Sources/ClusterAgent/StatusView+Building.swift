@@ -70,7 +70,7 @@ struct StatusBuilder {
             voters: voters
         )
         view.isHalf = consensus.isHolder || (consensus.role == .leader && !consensus.isQuorate)
-        view.holdsLease = holdsLease
+        view.holdsLease = consensus.holdsLease(at: now)
         view.isListed = set.incarnation(of: core.id) == core.incarnation
         view.wantedDead = core.wantedDead.map { name(of: $0.node) }
         view.fencingFailure = core.quorumFencingFailure
@@ -82,10 +82,8 @@ struct StatusBuilder {
     /// A leader is part of a quorum while one answers it; another node while it holds a lease of a leader.
     var isQuorate: Bool {
         if core.consensus.role == .leader { return core.consensus.decides(at: now) }
-        return core.consensus.isQuorate && holdsLease
+        return core.consensus.isQuorate && core.consensus.holdsLease(at: now)
     }
-
-    private var holdsLease: Bool { core.consensus.leaseEnd.map { $0 > now } ?? false }
 
     private func isHeard(_ peer: PeerView) -> Bool {
         if case .alive = peer.state { return true }

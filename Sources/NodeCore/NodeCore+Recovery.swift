@@ -92,8 +92,7 @@ extension NodeCore {
     /// How a node is heard; nil while that is not decided.
     private func liveness(of node: NodeID, now: Instant) -> NodeLiveness? {
         if node == id {
-            let holds = consensus.leaseEnd.map { $0 > now } ?? false
-            return .alive(incarnation: incarnation, session: session, holdsLease: holds)
+            return .alive(incarnation: incarnation, session: session, holdsLease: consensus.holdsLease(at: now))
         }
         switch consensus.state(of: node) {
         case .alive(let holdsLease):

@@ -35,7 +35,7 @@ extension ConsensusCore {
         )
         heartbeat.hears = hears
         heartbeat.reaches = reaches
-        heartbeat.holdsLease = lease.end.map { $0 > clock } ?? false
+        heartbeat.holdsLease = holdsLease(at: clock)
         heartbeat.wantsLease = lease.isEligible && takesPart
         heartbeat.hasLeft = own.leftAt != nil
         heartbeat.isHolder = holding != nil

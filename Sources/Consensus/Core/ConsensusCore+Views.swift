@@ -36,6 +36,9 @@ extension ConsensusCore {
     /// past for as long as no tick came.
     public var leaseEnd: Instant? { lease.end }
 
+    /// Whether this node's lease lasts beyond an instant of its own clock.
+    public func holdsLease(at now: Instant) -> Bool { lease.end.map { $0 > now } ?? false }
+
     /// The term of the leader that granted the lease; 0 before the first.
     public var leaseTerm: Term { lease.term }
 
