@@ -1,29 +1,52 @@
-# The commands of a developer and of an operator who tries Haven out. Needs Swift 6.3; the rest is looked for by
-# .ci/system-packages, which installs it when make runs as root.
+# Commands for developers, and for operators who try Haven out. Needs Swift 6.3 (SWIFT=/path/to/swift selects one).
+# .ci/system-packages checks for everything else, and installs it when make runs as root.
 CONFIGURATION ?= release
 SOURCES := Sources Tests Package.swift
 
 .PHONY: build lab test asan tsan chaos fuzz simulate planted-bugs partitions soak bench bench-lb bench-instructions bench-changes bench-heartbeat bench-detection bench-placement
-.PHONY: oracle format lint clean ground
+.PHONY: oracle format lint clean toolchain build-dependencies ground test-long upgrade-test vm-lab
 .DEFAULT_GOAL := build
 
-ground:
-	@command -v swift >/dev/null || { echo "make: no swift on this machine: Swift 6.3 is at https://www.swift.org/install/linux" >&2; exit 1; }
-	@.ci/system-packages
+# Not simply `swift`: on OpenStack nodes that is the object storage client.
+override SWIFT := $(or $(shell SWIFT='$(SWIFT)' .ci/find-swift 2>/dev/null),$(SWIFT))
+export SWIFT
+
+toolchain:
+	@.ci/find-swift >/dev/null
+
+# What compiling needs.
+build-dependencies: toolchain
+	@.ci/system-packages build
+
+# What the lab, the tests and the benchmarks need.
+ground: toolchain
+	@.ci/system-packages build test
 
 # All programs of the product.
-build: ground
-	swift build -c $(CONFIGURATION)
+build: build-dependencies
+	$(SWIFT) build -c $(CONFIGURATION)
+
+# make package, make install
+include packaging/package.mk
+
+# Upgrades a three-node lab cluster from the last release to the working tree, node by node under client load. Needs root.
+upgrade-test: ground
+	Tests/Upgrade/run
+
+# Installs the package on three QEMU guests with Debian's kernel and systemd, and runs the main job there. Needs root.
+vm-lab: package
+	@.ci/system-packages vm
+	Tests/VMLab/run
 
 # The guided tour: three controllers on this machine, what can happen to them, and what clients see of it. Needs root.
 # KEEP=1 leaves the lab running, RUNS=n does everything n times, PROFILE=fast|lan|wan chooses the cluster's times.
 # Figures go to lab-report.json.
-lab: build
-	@"$$(swift build -c $(CONFIGURATION) --show-bin-path)/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
+lab: ground build
+	@"$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
 	  $(if $(KEEP),--keep) --report lab-report.json
 
 test: ground
-	swift build --build-tests
+	$(SWIFT) build --build-tests
 	HAVEN_SUSHY_EMULATOR="$$(.ci/sushy-emulator)" .ci/tests
 
 # The tests of the data plane with AddressSanitizer, or with ThreadSanitizer, in builds of their own; FILTER=ChaosTests runs a part.
@@ -36,8 +59,8 @@ asan: export ASAN_OPTIONS = detect_leaks=0:quarantine_size_mb=8
 # Threads of tests may end with the program.
 tsan: export TSAN_OPTIONS = suppressions=$(CURDIR)/.ci/tsan-suppressions:report_thread_leaks=0
 asan tsan: ground
-	swift build --build-tests --sanitize $(SANITIZER) --scratch-path .build-$@
-	swift test --skip-build --no-parallel --sanitize $(SANITIZER) --scratch-path .build-$@ $(if $(FILTER),--filter $(FILTER))
+	$(SWIFT) build --build-tests --sanitize $(SANITIZER) --scratch-path .build-$@
+	$(SWIFT) test --skip-build --no-parallel --sanitize $(SANITIZER) --scratch-path .build-$@ $(if $(FILTER),--filter $(FILTER))
 
 # New plans for haven-proxy without a pause, PLANS (5000) of them, while clients and servers do everything wrong: good requests
 # must succeed, and nothing may leak. Then CONVERSATIONS (1000) with bytes in all sizes and pieces. SEED=n is another story.
@@ -46,7 +69,7 @@ chaos: export HAVEN_FAULT_PLANS = $(or $(PLANS),5000)
 chaos: export HAVEN_FAULT_CONVERSATIONS = $(or $(CONVERSATIONS),1000)
 chaos: export HAVEN_FAULT_SEED = $(or $(SEED),1)
 chaos: ground
-	swift build --build-tests
+	$(SWIFT) build --build-tests
 	.ci/tests --filter 'ChaosTests|ConversationTests'
 
 # Feeds a parser of strangers' bytes with ever stranger ones, for SECONDS (60): make fuzz PARSER=request-head. Bytes that break
@@ -54,7 +77,7 @@ chaos: ground
 # were copied to Tests/FuzzingTests/Corpus.
 fuzz: ground
 	@ls Tests/FuzzingTests/Corpus | grep -qx "$(PARSER)" || { echo "PARSER= one of:" $$(ls Tests/FuzzingTests/Corpus); exit 1; }
-	HAVEN_FUZZ=1 swift build -c release --scratch-path .build-fuzz --sanitize fuzzer -Xswiftc -sanitize=fuzzer,address --product fuzz
+	HAVEN_FUZZ=1 $(SWIFT) build -c release --scratch-path .build-fuzz --sanitize fuzzer -Xswiftc -sanitize=fuzzer,address --product fuzz
 	@mkdir -p .build-fuzz/corpus/$(PARSER) .build-fuzz/broken
 	FUZZ_PARSER=$(PARSER) ASAN_OPTIONS=detect_leaks=0 .build-fuzz/release/fuzz -max_total_time=$(or $(SECONDS),60) -max_len=4096 \
 	  -print_final_stats=1 -artifact_prefix=.build-fuzz/broken/$(PARSER)- \
@@ -77,20 +100,20 @@ partitions: simulator
 # modules. It also touches its machines dozens of times for each; the tests keep the checks of exclusive access for that.
 .PHONY: simulator
 simulator: ground
-	swift build -c release --product simulate --scratch-path .build-simulate --static-swift-stdlib \
+	$(SWIFT) build -c release --product simulate --scratch-path .build-simulate --static-swift-stdlib \
 	  --experimental-lto-mode full -Xswiftc -use-ld=lld -Xswiftc -enforce-exclusivity=unchecked
 
 # What an idle agent costs in clusters of 5 and 32, all on this machine in a network of their own.
 bench-heartbeat: ground
-	swift build -c release --product bench
-	swift build -c release --product havend
+	$(SWIFT) build -c release --product bench
+	$(SWIFT) build -c release --product havend
 	.build/release/bench heartbeat
 
 # How long three real agents take to notice that one is dead, RUNS (10) times in the profiles lan and fast; PROFILE=fast|lan|wan chooses
 # one. NODES=n is a larger cluster: all of it runs on this machine, with real-time priority, which 32 agents fill.
 bench-detection: ground
-	swift build -c release --product bench
-	swift build -c release --product havend
+	$(SWIFT) build -c release --product bench
+	$(SWIFT) build -c release --product havend
 	.build/release/bench detection $(if $(NODES),--nodes $(NODES)) $(if $(PROFILE),--profile $(PROFILE)) $(if $(RUNS),--runs $(RUNS))
 
 # How long it takes to decide where 1,000 and 10,000 resources run, beside crm_simulate where that is installed.
@@ -106,7 +129,7 @@ oracle: compare-schedulers
 .PHONY: compare-schedulers
 compare-schedulers: export HAVEN_TESTS = oracle
 compare-schedulers: ground
-	swift build -c release --product oracle
+	$(SWIFT) build -c release --product oracle
 
 # haven-proxy beside the distribution's HAProxy and nginx: CPU time, latencies, memory; needs root. The table and the
 # figures also go to bench-results/lb.md and lb.json. WORKLOADS=128,16k measures a part, RUNS=n turns of SECONDS=n each.
@@ -124,26 +147,26 @@ bench-instructions: proxy-bench
 
 # How fast haven-proxy, and a cluster of three, follow changes where there are 10,000 servers in 1,000 pools; needs root.
 bench-changes: proxy-bench
-	swift build -c release --product havend
+	$(SWIFT) build -c release --product havend
 	.build/release/bench changes
 
 .PHONY: proxy-bench
 proxy-bench: ground
-	swift build -c release --product haven-proxy
-	swift build -c release --product bench
+	$(SWIFT) build -c release --product haven-proxy
+	$(SWIFT) build -c release --product bench
 
 # The lab's cluster while all processors are busy, MINUTES (10) with real-time priority of the agents and as many without
 # (PRIORITY=realtime|normal|both): nobody may be given up who lives. Before that, what idle programs take. Needs root.
 # PAUSES=1 also stops each agent at random, for up to 80% of the time after which a node is lost; SEED=n decides when.
-soak: build
-	@"$$(swift build -c $(CONFIGURATION) --show-bin-path)/haven" lab soak --lab soak \
+soak: ground build
+	@"$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)/haven" lab soak --lab soak \
 	  --minutes $(or $(MINUTES),10) --priority $(or $(PRIORITY),both) $(if $(PAUSES),--pauses --seed $(or $(SEED),1))
 
-format: ground
-	swift format --in-place --recursive --parallel $(SOURCES)
+format: toolchain
+	$(SWIFT) format --in-place --recursive --parallel $(SOURCES)
 
-lint: ground
-	swift format lint --strict --recursive --parallel $(SOURCES)
+lint: toolchain
+	$(SWIFT) format lint --strict --recursive --parallel $(SOURCES)
 
 clean:
-	rm -rf .build .build-* lab-report.json bench-results
+	rm -rf .build .build-* dist lab-report.json bench-results

@@ -1,0 +1,1 @@
+# Packaging targets, included by the Makefile.
