@@ -57,6 +57,12 @@ let package = Package(
         .target(name: "CTLS"),
         .systemLibrary(name: "COpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
 
+        // What --version prints; the plugin writes version and commit before every build.
+        .target(name: "BuildVersion", swiftSettings: shared, plugins: ["StampVersion"]),
+        .plugin(name: "StampVersion", capability: .buildTool()),
+        // The oldest system that Haven works on.
+        pure("Prerequisites"),
+
         // Nouns and bytes.
         pure("Bytes"),
         // Documents of agents and of other clusters.
@@ -108,7 +114,10 @@ let package = Package(
                 "RMCPPlus", "Redfish", "Supervision",
             ]
         ),
-        shell("FenceCommands", ["AgentAPI", "CLinux", "ClusterModel", "FenceRunner", "LinuxIO", "Processes"]),
+        shell(
+            "FenceCommands",
+            ["AgentAPI", "BuildVersion", "CLinux", "ClusterModel", "FenceRunner", "LinuxIO", "Processes"]
+        ),
         shell("ProxyControl", ["Balancing", "ClusterModel", "LinuxIO", "CLinux"]),
         shell(
             "Proxy",
@@ -144,7 +153,7 @@ let package = Package(
             "HavenCommands",
             [
                 "AdminAPI", "ClusterConfig", "ClusterModel", "ClusterSetup", "Lab", "LinuxIO", "PacemakerCIB",
-                "Placement", "Processes", "Tour", argumentParser,
+                "Placement", "Processes", "Tour", "BuildVersion", argumentParser,
             ]
         ),
 
@@ -153,18 +162,19 @@ let package = Package(
         .executableTarget(
             name: "havend",
             dependencies: [
-                "ClusterAgent", "ClusterModel", "ClusterSetup", "LinuxIO", "Processes", argumentParser, logging,
+                "BuildVersion", "ClusterAgent", "ClusterModel", "ClusterSetup", "LinuxIO", "Prerequisites", "Processes",
+                argumentParser, logging,
             ],
             swiftSettings: shared
         ),
         .executableTarget(
             name: "haven-proxy",
-            dependencies: ["Proxy", "ProxyControl", "LinuxIO", "CLinux"],
+            dependencies: ["BuildVersion", "Proxy", "ProxyControl", "LinuxIO", "CLinux"],
             swiftSettings: shared
         ),
         .executableTarget(
             name: "haven-guard",
-            dependencies: ["Guard", "LinuxIO", "Processes", "CLinux"],
+            dependencies: ["BuildVersion", "Guard", "LinuxIO", "Processes", "CLinux"],
             swiftSettings: shared
         ),
         // Our clients of management controllers as fence agents, for Pacemaker too.
@@ -217,6 +227,7 @@ let package = Package(
 
         // The house rules; they read sources and import nothing.
         tests("TidyTests", []),
+        tests("PackagingTests", ["ClusterModel", "LinuxIO", "Prerequisites", "Processes"]),
         tests("BytesTests", ["Bytes"]),
         tests("ClusterModelTests", ["ClusterModel"]),
         tests("LinuxIOTests", ["LinuxIO", "CLinux"]),
@@ -296,7 +307,7 @@ if Context.environment["HAVEN_FUZZ"] != nil {
 
 // `make chaos` builds what these targets need, and nothing else.
 if let chosen = Context.environment["HAVEN_TESTS"]?.split(separator: " ").map(String.init) {
-    var (needed, open) = (Set(chosen), chosen)
+    var (needed, open) = (Set(chosen + ["StampVersion"]), chosen)
     while let name = open.popLast() {
         for case .byNameItem(let other, _) in package.targets.first(where: { $0.name == name })?.dependencies ?? []
         where needed.insert(other).inserted {

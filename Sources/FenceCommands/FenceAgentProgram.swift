@@ -1,4 +1,5 @@
 internal import AgentAPI
+internal import BuildVersion
 internal import CLinux
 internal import ClusterModel
 public import FenceRunner
@@ -26,6 +27,11 @@ public struct FenceAgentProgram {
     /// - Parameter words: The command line after the program's name; without any, standard input says what to do.
     /// - Returns: The exit code.
     public func run(_ words: [String]) -> Int32 {
+        // -V as in the agents of fence-agents.
+        if words == ["--version"] || words == ["-V"] {
+            say(BuildVersion.text())
+            return 0
+        }
         // Passwords must not get into a core file.
         var none = rlimit(rlim_cur: 0, rlim_max: 0)
         setrlimit(__rlimit_resource_t(RLIMIT_CORE.rawValue), &none)

@@ -1,5 +1,6 @@
 import AdminAPI
 import ArgumentParser
+import BuildVersion
 import ClusterConfig
 import ClusterModel
 
@@ -69,7 +70,7 @@ struct HavenCommand: ParsableCommand {
         commandName: "haven",
         abstract: "Keeps a control plane reachable: virtual IPs, services, fencing and load balancing on one cluster.",
         discussion: "Exit codes: 0 done, 1 failed, 2 usage, 3 no quorum or no agent.",
-        version: "0.1",
+        version: BuildVersion.text(),
         subcommands: [
             ClusterCommand.self, StatusCommand.self, PlacementCommand.self, QuorumCommand.self, LinkCommand.self,
             KeyCommand.self,

@@ -1,3 +1,4 @@
+import BuildVersion
 import CLinux
 import Guard
 import LinuxIO
@@ -11,6 +12,10 @@ enum GuardProgram {
 
     /// Guards; the process's exit code.
     static func run(_ words: [String]) -> Int32 {
+        if words == ["--version"] {
+            print(BuildVersion.text())
+            return 0
+        }
         var values: [String: String] = [:]
         var rest = words[...]
         var isRealtime = true

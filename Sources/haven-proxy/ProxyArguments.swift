@@ -15,6 +15,7 @@ struct ProxyArguments {
     private static let usage = """
         usage: haven-proxy --control SOCKET [--lease FILE] [--user NAME] [--threads N]
                haven-proxy --standalone PLAN.json [--user NAME] [--threads N]
+               haven-proxy --version
 
         """
 

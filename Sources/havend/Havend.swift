@@ -1,4 +1,5 @@
 import ArgumentParser
+import BuildVersion
 import ClusterAgent
 import ClusterSetup
 import Foundation
@@ -9,7 +10,8 @@ import Processes
 struct Havend: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "havend",
-        abstract: "The agent of a Haven cluster: one on every node, started by systemd or by: haven cluster start"
+        abstract: "The agent of a Haven cluster: one on every node, started by systemd or by: haven cluster start",
+        version: BuildVersion.text()
     )
 
     @Option(help: "Where the node's durable state is kept.")
@@ -30,6 +32,10 @@ struct Havend: ParsableCommand {
     func run() throws {
         var log = Logger(label: "havend") { StreamLogHandler.standardError(label: $0) }
         log.logLevel = .info
+        if let problem: String = SystemCheck.problem() {
+            log.critical("\(problem)")
+            throw ExitCode(AgentRefusal.exitCode)
+        }
         if supervise {
             try Supervisor(log: log).run(arguments: CommandLine.arguments.dropFirst().filter { $0 != "--supervise" })
             return

@@ -6,7 +6,7 @@ enum Layer: Int {
 
     static let contents: [(Layer, [String])] = [
         (.system, ["CLinux", "COpenSSL", "CTLS"]),
-        (.bytes, ["Bytes", "XML"]),
+        (.bytes, ["Bytes", "XML", "BuildVersion", "Prerequisites"]),
         (.nouns, ["ClusterModel"]),
         (.platform, ["LinuxIO", "Netlink", "Processes", "Store", "Cryptography", "Supervision"]),
         (
