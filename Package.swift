@@ -189,6 +189,7 @@ let package = Package(
             swiftSettings: shared
         ),
         // Development only.
+        .executableTarget(name: "manpages", dependencies: [argumentParser], swiftSettings: shared),
         pure("Simulation", ["Bytes", "ClusterModel", "Consensus", "NodeCore", "Recovery", "TransportCore"]),
         .executableTarget(
             name: "simulate",

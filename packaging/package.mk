@@ -1,1 +1,30 @@
-# Packaging targets, included by the Makefile.
+# Packaging targets, included by the Makefile. docs/install.md describes them.
+.PHONY: programs package install
+
+PREFIX ?= /usr/local
+# The build that `make install` takes the programs from.
+PROGRAMS ?= .build/release
+# Written by packaging/build, and removed while it runs.
+PROGRAMS_BUILT := .build/release/programs.built
+
+ifeq ($(origin VERSION),command line)
+export HAVEN_VERSION := $(VERSION)
+endif
+
+# The programs that are shipped, with the Swift runtime linked in.
+programs: build-dependencies
+	packaging/build
+
+# dist/: the Debian package, its debug symbols and a tarball. VERSION=0.2.0 overrides the version.
+package: programs
+	@.ci/system-packages package
+	packaging/package .build/release dist
+
+# Installs under DESTDIR and PREFIX. It builds only what is out of date, so `sudo make install` needs no toolchain after
+# `make programs`.
+install:
+	@[ '$(PROGRAMS)' != .build/release ] || { [ -z "$$HAVEN_VERSION" ] && [ -e $(PROGRAMS_BUILT) ] && \
+	  [ -z "$$(find Sources Package.swift packaging/build .build/release/haven* .build/release/fence_haven_* \
+	    -name '*.build' -prune -o -type f -newer $(PROGRAMS_BUILT) -print -quit)" ]; } || $(MAKE) programs
+	@tree=$$(mktemp -d) && trap 'rm -rf "$$tree"' EXIT && packaging/stage '$(PROGRAMS)' "$$tree" && \
+	  DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' "$$tree/install"

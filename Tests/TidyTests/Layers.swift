@@ -30,7 +30,7 @@ enum Layer: Int {
             .development,
             [
                 "Simulation", "simulate", "bench", "RandomClusters", "oracle", "Fuzzing", "fuzz", "TestSupport",
-                "SimulatedBMC", "SimulatedRedfish",
+                "SimulatedBMC", "SimulatedRedfish", "manpages",
             ]
         ),
     ]
