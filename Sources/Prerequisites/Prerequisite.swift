@@ -7,10 +7,10 @@ public struct Prerequisite: Sendable {
     /// The numbers of the oldest version, most significant first.
     public let oldest: [Int]
 
-    /// The kernel.
-    public static let linux: Prerequisite = Prerequisite(name: "Linux kernel", oldest: [5, 14])
+    /// The kernel: `close_range` is the newest system call without a fallback.
+    public static let linux: Prerequisite = Prerequisite(name: "Linux kernel", oldest: [5, 9])
 
-    /// The oldest version, such as `5.14`.
+    /// The oldest version, such as `5.9`.
     public var oldestText: String { oldest.map(String.init).joined(separator: ".") }
 
     /// Why a version is too old, or nil if it is not.

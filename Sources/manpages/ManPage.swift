@@ -31,7 +31,8 @@ struct ManPage {
     }
 
     mutating func item(_ term: String, _ text: String) {
-        lines += [".TP", "\\fB\(Self.escaped(term))\\fR"] + text.split(separator: "\n").map { Self.escaped(String($0)) }
+        lines +=
+            [".TP", "\\fB\(Self.escaped(term))\\fR"] + text.split(separator: "\n").map { Self.escaped(String($0)) }
     }
 
     /// Text that roff prints as it is, so that examples can be copied.

@@ -1,0 +1,27 @@
+import FoundationEssentials
+import Processes
+
+/// This repository, and the programs that were built beside these tests.
+enum Checkout {
+    static let root = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+
+    static let programs: String = {
+        let test = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
+        return "/" + test.split(separator: "/").dropLast().joined(separator: "/")
+    }()
+
+    static let shipped = [
+        "haven", "havend", "haven-guard", "haven-proxy", "fence_haven_ipmi", "fence_haven_redfish",
+    ]
+
+    /// Runs a script in an empty directory, with the repository in `$root` and the programs in `$programs`.
+    static func run(_ script: String) throws -> RunResult {
+        let directory = FileManager.default.temporaryDirectory.appending(path: "haven-packaging-\(UUID())").path()
+        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(atPath: directory) }
+        var call = Invocation("/bin/sh", ["-euc", script])
+        call.directory = directory
+        call.environment = ["PATH": Invocation.searchPath, "LC_ALL": "C", "root": root, "programs": programs]
+        return try ChildProcess.run(call, timeout: .seconds(300))
+    }
+}

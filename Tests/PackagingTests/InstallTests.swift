@@ -1,0 +1,98 @@
+import Processes
+import Testing
+
+/// `make install` with the debug programs. A release build takes too long for a test.
+@Suite
+struct InstallTests {
+    private static let install = "make -s -C \"$root\" install PROGRAMS=\"$programs\" DESTDIR=\"$PWD/stage\""
+
+    @Test
+    func `Everything goes below DESTDIR and PREFIX, and the unit follows`() throws {
+        let result = try Checkout.run(
+            """
+            mkdir -p stage/opt/ha/etc/default
+            echo mine >stage/opt/ha/etc/default/havend
+            \(Self.install) PREFIX=/opt/ha
+            cd stage
+            find . ! -type d ! -path './opt/ha/*'
+            cd opt/ha
+            cat etc/default/havend
+            grep -E '^(ExecStart|EnvironmentFile)=' lib/systemd/system/havend.service
+            find -L bin sbin -type f -perm 755 | sort | xargs
+            for file in lib/sysusers.d/haven.conf etc/logrotate.d/haven etc/firewalld/services/haven.xml \\
+              share/bash-completion/completions/haven share/zsh/site-functions/_haven \\
+              share/fish/vendor_completions.d/haven.fish share/doc/haven/README.md share/doc/haven/docs/install.md \\
+              share/doc/haven/examples/three-controllers.yaml share/man/man8/havend.8.gz; do
+              [ -s $file ] || echo "missing: $file"
+            done
+            bash -n share/bash-completion/completions/haven
+            # Debug programs load the Swift runtime from the toolchain, which a package must not do.
+            if "$root/packaging/check-programs" . "$root" 2>../report; then echo accepted; fi
+            grep -E '^(haven-guard (has|needs libswiftCore)|sbin/haven-guard)' ../report | cut -d' ' -f1-3
+            """
+        )
+        #expect(result.isSuccess, "\(result.errors.text)")
+        #expect(
+            result.output.text.hasPrefix(
+                """
+                mine
+                EnvironmentFile=-/opt/ha/etc/default/havend
+                ExecStart=/opt/ha/sbin/havend $HAVEND_OPTIONS
+                bin/haven bin/havend sbin/fence_haven_ipmi sbin/fence_haven_redfish sbin/haven sbin/haven-guard \
+                sbin/haven-proxy sbin/havend
+                haven-guard has a
+                haven-guard needs libswiftCore.so,
+
+                """
+            ),
+            "\(result.output.text)"
+        )
+    }
+
+    @Test
+    func `A file that names the checkout, or links out of the package, fails the check`() throws {
+        let result = try Checkout.run(
+            """
+            mkdir bin sbin
+            cp /bin/true bin
+            cp /bin/true sbin
+            printf 'at\\000/haven/Sources/X.swift' >bad
+            echo /var/lib/haven/state.db >good
+            ln -s /bin/true link
+            "$root/packaging/check-programs" . /haven
+            """
+        )
+        #expect(result.exit == .exited(code: 1))
+        #expect(result.errors.text.hasSuffix("bad names /haven\nlink links to something outside the package\n"))
+        #expect(!result.errors.text.contains("good"))
+    }
+
+    /// The commands are found by reading `--help`, not from the description that the pages are made of.
+    @Test
+    func `The manual pages cover every command and option`() throws {
+        let result = try Checkout.run(
+            #"""
+            "$programs/haven" --experimental-dump-help | "$programs/manpages" tree 1 1.0 .
+            walk() {
+              help=$("$programs/haven" "$@" --help)
+              page=$(sed 's/\\-/-/g' "haven${1:+-$1}.1")
+              for word in "\\fBhaven${1:+ $*}\\fR" \
+                $(echo "$help" | sed -n '/^OPTIONS:/,/^$/p' | grep -oE '^  (-., )?--[a-z0-9-]+' | grep -oE -e '--.*'); do
+                case $word in --help | --version) continue ;; esac
+                case $page in *"$word"*) ;; *) echo "missing in the page of $*: $word" >&2 ;; esac
+              done
+              echo "haven $*"
+              for command in $(echo "$help" | sed -n '/^SUBCOMMANDS:/,/^$/s/^  \([a-z][a-z0-9-]*\).*/\1/p'); do
+                (walk "$@" "$command")
+              done
+            }
+            walk
+            """#
+        )
+        #expect(result.isSuccess)
+        #expect(result.errors.text == "")
+        let commands = result.output.text.split(separator: "\n")
+        #expect(commands.contains("haven lb listener create"))
+        #expect(commands.count > 100)
+    }
+}
