@@ -2,10 +2,12 @@
 .PHONY: programs package install
 
 PREFIX ?= /usr/local
+# Apart from .build, because other compiler flags there would make each build undo the other.
+PACKAGE_BUILD ?= .build-package
 # The build that `make install` takes the programs from.
-PROGRAMS ?= .build/release
+PROGRAMS ?= $(PACKAGE_BUILD)/release
 # Written by packaging/build, and removed while it runs.
-PROGRAMS_BUILT := .build/release/programs.built
+PROGRAMS_BUILT := $(PACKAGE_BUILD)/programs.built
 
 ifeq ($(origin VERSION),command line)
 export HAVEN_VERSION := $(VERSION)
@@ -13,18 +15,17 @@ endif
 
 # The programs that are shipped, with the Swift runtime linked in.
 programs: build-dependencies
-	packaging/build
+	packaging/build $(PACKAGE_BUILD)
 
 # dist/: the Debian package, its debug symbols and a tarball. VERSION=0.2.0 overrides the version.
 package: programs
 	@.ci/system-packages package
-	packaging/package .build/release dist
+	packaging/package $(PACKAGE_BUILD)/release dist
 
 # Installs under DESTDIR and PREFIX. It builds only what is out of date, so `sudo make install` needs no toolchain after
 # `make programs`.
 install:
-	@[ '$(PROGRAMS)' != .build/release ] || { [ -z "$$HAVEN_VERSION" ] && [ -e $(PROGRAMS_BUILT) ] && \
-	  [ -z "$$(find Sources Package.swift packaging/build .build/release/haven* .build/release/fence_haven_* \
-	    -name '*.build' -prune -o -type f -newer $(PROGRAMS_BUILT) -print -quit)" ]; } || $(MAKE) programs
+	@[ '$(PROGRAMS)' != $(PACKAGE_BUILD)/release ] || { [ -z "$$HAVEN_VERSION" ] && [ -e $(PROGRAMS_BUILT) ] && \
+	  [ -z "$$(find Sources Package.swift packaging/build -type f -newer $(PROGRAMS_BUILT) -print -quit)" ]; } || $(MAKE) programs
 	@tree=$$(mktemp -d) && trap 'rm -rf "$$tree"' EXIT && packaging/stage '$(PROGRAMS)' "$$tree" && \
 	  DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' "$$tree/install"
