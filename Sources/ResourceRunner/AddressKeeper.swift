@@ -7,8 +7,8 @@ import Synchronization
 
 /// Keeps the kernel's lease of this node's virtual IPs (`AddressLease`) up with the node's own.
 ///
-/// Renewals come from a thread of its own, so that one that has to wait for an operator's change of firewall rules holds
-/// up nothing else; the address is silent for that time if the wait is too long, and never too late.
+/// A thread of its own renews the lease and repairs the tables, on standby nodes too. A repair may have to wait for an
+/// operator's change of firewall rules, and then holds up nothing else.
 public final class AddressKeeper: Sendable {
     private let kernel: KernelSide
     private let worker: Worker<Nudge>
@@ -20,6 +20,8 @@ public final class AddressKeeper: Sendable {
     static let shortestInterval = Duration.milliseconds(25)
     /// The pause after a renewal that the kernel refused.
     static let retryInterval = Duration.milliseconds(50)
+    /// The longest time between two checks that the tables are intact.
+    static let checkInterval: Duration = .milliseconds(100)
 
     /// Opens the kernel's side, with nothing held, in the calling thread's network namespace.
     ///
@@ -31,12 +33,18 @@ public final class AddressKeeper: Sendable {
         realtimePriority: Int32?,
         remark: @escaping @Sendable (String) -> Void = { _ in }
     ) throws(SystemError) {
-        let kernel = KernelSide(try AddressLease(), remark: remark)
+        let kernel: KernelSide
+        do throws(SystemError) { kernel = KernelSide(try AddressLease(), remark: remark) } catch {
+            // Tables of an earlier agent would never be renewed, and would keep every virtual IP silent here.
+            try? AddressLease.removeTables()
+            throw error
+        }
         self.kernel = kernel
         // One nudge stands for all that follow it until it is seen.
         worker = try Worker(name: "address-lease", limit: 1) { loop in
             if let realtimePriority { try? Scheduling.becomeRealtime(priority: realtimePriority) }
             let renewal = Renewal(loop: loop, kernel: kernel)
+            renewal.look()
             return { _ in renewal.look() }
         }
     }
@@ -182,13 +190,13 @@ private final class KernelSide: Sendable {
                     until: wish.end
                 )
                 kernel.version = wish.version
-                let least = Clock.monotonic() + AddressLease.margin + AddressLease.shortestRest
                 // One that came too late though there is time left is tried again.
-                if isHeld || wish.held.isEmpty || wish.end.map({ $0 < least }) ?? true { kernel.end = wish.end }
+                let isLate: Bool = !wish.held.isEmpty && wish.end.map { kernel.lease.needsRenewal(until: $0) } == true
+                kernel.end = isLate ? nil : wish.end
                 tell(nil)
                 if kernel.lease.rebuilds > kernel.rebuilds {
                     kernel.rebuilds = kernel.lease.rebuilds
-                    remark("somebody removed the nftables tables \"haven\"; they were made again")
+                    remark("another program changed or removed the nftables tables \"haven\"; they were restored")
                 }
                 return isHeld
             } catch {
@@ -228,6 +236,7 @@ private final class Renewal {
     private let loop: EventLoop
     private let kernel: KernelSide
     private var next = Instant(nanoseconds: 0)
+    private var nextCheck: Instant = Instant(nanoseconds: 0)
     private var timer: EventLoop.Token?
     private var seen: UInt64 = 0
 
@@ -237,16 +246,18 @@ private final class Renewal {
     }
 
     func look() {
-        guard kernel.isBehind else { return }
-        let version = kernel.change { $0.version }
+        guard !kernel.change({ $0.hasEnded }) else { return }
         let now = Clock.monotonic()
+        guard now >= nextCheck || kernel.isBehind else { return lookAgain(at: nextCheck) }
+        let version = kernel.change { $0.version }
         guard now >= next || version != seen else { return lookAgain(at: next) }
         seen = version
+        nextCheck = now + AddressKeeper.checkInterval
         do throws(SystemError) {
             try kernel.write()
             next = now + AddressKeeper.shortestInterval
-        } catch { next = now + AddressKeeper.retryInterval }
-        if kernel.isBehind { lookAgain(at: next) }
+        } catch { next = Clock.monotonic() + AddressKeeper.retryInterval }
+        lookAgain(at: kernel.isBehind ? next : nextCheck)
     }
 
     private func lookAgain(at moment: Instant) {

@@ -66,6 +66,9 @@ final class Neighbour {
         return false
     }
 
+    /// Sends a packet of this EtherType to the node.
+    func send(type: [UInt8], _ packet: [UInt8]) { send(node + own + type + packet) }
+
     private func send(_ frame: [UInt8]) { _ = haven_send(socket.number, frame, frame.count, 0) }
 
     /// Whose answer came, and to what.

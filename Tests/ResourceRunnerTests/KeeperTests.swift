@@ -90,9 +90,20 @@ struct KeeperTests {
         keeper.renew(until: Clock.monotonic() + .seconds(2))
         #expect(try await stand.run(.start, vip) == .succeeded)
         keeper.renew(until: Clock.monotonic() + .seconds(100))
-        try await until { try await set("held4").contains("expires 1m") }
+        // Only the longest renewal leaves more than two seconds.
+        try await until { try await set("lease").contains("expires 2s") }
         keeper.renew(until: nil)
         try await until { try await !isHeld() }
+        #expect(try await !set("lease").contains("expires"))
+    }
+
+    @Test(arguments: ["flush ruleset", "flush table inet haven", "flush set inet haven virtual4"])
+    func `A standby node repairs its tables without being prompted`(damage: String) async throws {
+        try await until { try await set("virtual4").contains("10.9.9.100") }
+        _ = try await network.output(of: "/usr/sbin/nft", [damage])
+        try await until { remarks.texts.withLock { $0 }.contains { $0.contains("restored") } }
+        #expect(try await set("virtual4").contains("10.9.9.100"))
+        #expect(try await network.output(of: "/usr/sbin/nft", ["list ruleset"]).contains("ip daddr @virtual4"))
     }
 
     @Test

@@ -5,46 +5,63 @@ public import LinuxIO
 /// The virtual IPs for which the kernel lets this node answer, each only until a time that the kernel itself watches.
 ///
 /// A process that hangs or dies leaves nothing to be done: the time runs out, and from then on the node sends no ARP
-/// reply and no neighbour advertisement for the address, and packets to and from it are dropped (see `LeaseTables`).
+/// reply and no neighbour advertisement for the address, and packets to and from it are dropped (see `LeaseRules`).
 ///
-/// The kernel takes a time-out, not an end, and takes it at a moment that the caller does not know: the caller may be
-/// stopped between reading the clock and sending. So every renewal has two steps. The first puts a mark into the kernel
-/// that lives for `margin`. Then the clock is read, and what is left until the end, less `margin`, is sent together with
-/// the removal of the mark. If more than `margin` passed in between, the mark is gone, and the kernel refuses all of it.
-/// What it does take is therefore over at the end or before it, however long the caller was stopped.
+/// A renewal is a packet, so it does not change the ruleset. It carries a timeout, not an end, and takes effect at a
+/// moment that the caller does not know. So the caller first has the kernel create a ticket that lives for `margin`,
+/// sees that it exists, and only then reads the clock. The renewal names the ticket and asks for at most the remaining
+/// time less `margin`. If it is delayed by more than `margin`, in the caller or in a queue, the ticket has expired and
+/// the kernel ignores it. A renewal that is accepted therefore expires at the end of the lease or before.
 public struct AddressLease: ~Copyable, Sendable {
-    private var socket: FilterSocket
-    /// What the kernel's sets hold by our doing; nil when they may hold more.
-    private var virtual: Set<IPAddress>?
+    private var tables: InstalledTables
+    private let socket: RenewalSocket
+    /// What was virtual for an earlier process, until the caller knows all addresses.
+    private var inherited: Set<IPAddress>
+    private var lastTicket: UInt32 = 0
+    /// When the last confirmed renewal expires, to within a tick or two; nil without one.
+    private var expiry: Instant?
+    /// When the renewals that were sent expire, at the latest; nil without any.
+    private var bound: Instant?
     /// How often the kernel refused a renewal because it came too late.
     private(set) var lateRenewals = 0
-    /// How often somebody had removed the tables, and they were made again.
-    public private(set) var rebuilds = 0
 
     /// How much earlier than asked for the kernel stops answering; also the longest that a renewal may take.
     ///
     /// At least two ticks of a kernel with 100 of them a second: times are rounded down to whole ticks.
-    public static let margin = Duration.milliseconds(20)
-    /// A rest that is shorter than this is none: kernels before 6.12 never end a time-out below one tick.
-    public static let shortestRest = Duration.milliseconds(20)
+    public static let margin: Duration = LeaseRules.ticketTimeout
     /// The most addresses of either family.
     public static let mostAddresses = LeaseTables.mostAddresses
     /// How often a renewal that came too late is tried again at once.
     private static let attempts = 3
-    private static let mark: [UInt8] = [0, 0, 0, 1]
+    /// The longest tick of a kernel, and so the resolution of a timeout.
+    private static let tick: Duration = .milliseconds(10)
+    /// The pause before checking again for a packet that is still queued, as it is when the kernel defers softirqs.
+    private static let pollInterval: Duration = .milliseconds(1)
+    /// How many tickets are requested before the packets count as blocked.
+    private static let mostTicketRequests: Int = 100
 
-    /// Opens the socket in the calling thread's network namespace and makes the tables, with nothing held.
+    /// Opens the sockets in the calling thread's network namespace and makes the tables, with nothing held.
     ///
     /// Addresses that were virtual for an earlier process stay so until `write` is told all that are.
     ///
     /// - Throws: where the kernel has no nf_tables, or the process has no right to use it.
     public init() throws(SystemError) {
-        var socket = try FilterSocket()
-        try Self.prepare(&socket)
+        var tables: InstalledTables = try InstalledTables()
+        let inherited: Set<IPAddress> = try tables.readVirtual()
+        let socket: RenewalSocket = try RenewalSocket()
+        try tables.update(to: InstalledTables.Contents(virtual: inherited))
         self.socket = socket
+        self.tables = tables
+        self.inherited = inherited
+        _ = try? requestTicket()
     }
 
+    /// How often another program had changed or removed the tables, and they were restored.
+    public var rebuilds: Int { tables.installations - 1 }
+
     /// Says which addresses are virtual, and for which of them this node may answer until then.
+    ///
+    /// It also repairs the tables. It changes the ruleset only for that, or if the addresses differ from the last call.
     ///
     /// - Parameters:
     ///   - virtual: Every address that nobody but a holder may answer for; what is held belongs to them.
@@ -52,7 +69,7 @@ public struct AddressLease: ~Copyable, Sendable {
     ///   - held: Those that this node answers for; the others are silent from now on.
     ///   - end: Until when, by the monotonic clock; nil holds nothing.
     /// - Returns: Whether the addresses are held; false when the time is over or nearly so.
-    /// - Throws: what the kernel refused; then nothing has changed, and what was held runs out.
+    /// - Throws: what the kernel refused, or that renewals do not arrive; then what was held runs out.
     @discardableResult
     public mutating func write(
         virtual: Set<IPAddress>,
@@ -71,113 +88,126 @@ public struct AddressLease: ~Copyable, Sendable {
         until end: Instant?,
         gap: () -> Void
     ) throws(SystemError) -> Bool {
-        let everything = virtual.union(held)
-        guard LeaseTables.mostAddresses >= everything.count else {
-            throw SystemError(call: "nf_tables", subject: "\(everything.count) addresses", code: E2BIG)
+        let known: Set<IPAddress> = virtual.union(held)
+        guard LeaseTables.mostAddresses >= known.count else {
+            throw SystemError(call: "nf_tables", subject: "\(known.count) addresses", code: E2BIG)
         }
-        if let end, !held.isEmpty {
-            for _ in 0..<Self.attempts {
-                try setMark()
-                let now = Clock.monotonic()
-                let rest = end - now - Self.margin
-                guard rest >= Self.shortestRest else { break }
-                gap()
-                guard try send(everything, isWhole, held, milliseconds: rest.milliseconds) else { continue }
-                // The kernel may have begun in time and ended late.
-                if Clock.monotonic() < now + Self.margin { return true }
-            }
+        if isWhole { inherited = [] }
+        let everything: Set<IPAddress> = known.union(inherited)
+        guard let end, end > Clock.monotonic(), !held.isEmpty else {
+            try update(virtual: everything, held: [])
+            return false
         }
-        if try !send(everything, isWhole, [], milliseconds: nil) {
-            try rebuild()
-            _ = try send(everything, isWhole, [], milliseconds: nil)
-        }
-        return false
+        var failure: SystemError?
+        do throws(SystemError) {
+            try renew(virtual: everything, held: held, until: end, gap: gap)
+        } catch { failure = error }
+        // The lease was shortened, and no renewal has told the kernel.
+        if let bound, bound > end { try update(virtual: everything, held: []) }
+        let isHeld: Bool = expiry.map { $0 > Clock.monotonic() } ?? false
+        // Lost packets are no failure yet while an earlier renewal lasts.
+        if let failure, !isHeld || failure.code != ETIMEDOUT { throw failure }
+        return isHeld
+    }
+
+    /// Whether a renewal now would bring the kernel's timeout closer to this end of the lease.
+    public func needsRenewal(until end: Instant) -> Bool {
+        let now: Instant = Clock.monotonic()
+        guard let duration = Self.duration(from: now, until: end) else { return false }
+        guard let expiry, let bound, bound <= end else { return true }
+        return now + duration >= expiry + Self.tick
     }
 
     /// Removes the tables: nothing stands between anybody and any address any more.
-    public mutating func remove() throws(SystemError) { try Self.remove(&socket) }
+    public mutating func remove() throws(SystemError) { try tables.remove() }
 
     /// Removes tables that another process left; none are no error.
     public static func removeTables() throws(SystemError) {
-        var socket = try FilterSocket()
-        try remove(&socket)
+        var tables: InstalledTables = try InstalledTables()
+        try tables.remove()
     }
 
-    private static func remove(_ socket: inout FilterSocket) throws(SystemError) {
+    /// The longest renewal that expires by the end even if it takes all of `margin` to arrive; nil if none does.
+    static func duration(from now: Instant, until end: Instant) -> Duration? {
+        LeaseRules.durations.last { now + margin + $0 <= end }
+    }
+
+    private mutating func update(virtual: Set<IPAddress>, held: Set<IPAddress>) throws(SystemError) {
+        let before: Int = tables.installations
+        defer { if tables.installations != before { (expiry, bound) = (nil, nil) } }
+        try tables.update(to: InstalledTables.Contents(virtual: virtual, held: held))
+        if held.isEmpty { (expiry, bound) = (nil, nil) }
+        // The first packet makes new rules record their identity. If it is lost, the next one does.
+        if tables.installations != before { _ = try? requestTicket() }
+    }
+
+    private mutating func renew(
+        virtual: Set<IPAddress>,
+        held: Set<IPAddress>,
+        until end: Instant,
+        gap: () -> Void
+    ) throws(SystemError) {
+        var requested: [[UInt8]] = []
+        var attempts: Int = 0
+        for _ in 0..<Self.mostTicketRequests {
+            try update(virtual: virtual, held: held)
+            guard attempts < Self.attempts, needsRenewal(until: end) else { return }
+            requested.append(try requestTicket())
+            guard let ticket = try newestTicket(of: requested) else {
+                Pause.until(Clock.monotonic() + Self.pollInterval)
+                continue
+            }
+            // The safety of a late renewal rests on this order: the ticket exists before the clock is read.
+            let now: Instant = Clock.monotonic()
+            guard let duration = Self.duration(from: now, until: end) else { return }
+            let latest: Instant = now + Self.margin + duration
+            bound = max(bound ?? latest, latest)
+            gap()
+            try socket.send(RenewalPacket(token: tables.token, ticket: ticket, duration: duration))
+            if try confirm(duration, from: now) {
+                expiry = now + duration
+                // A confirmation that took longer may have seen an earlier, longer renewal.
+                if Clock.monotonic() < now + Self.margin { bound = latest }
+                if let bound, bound <= end { return }
+            }
+            lateRenewals += 1
+            attempts += 1
+        }
+        let subject: String = "lease packets on the interface lo (is it filtered? see firewall.md)"
+        throw SystemError(call: "deliver", subject: subject, code: ETIMEDOUT)
+    }
+
+    /// Every ticket is requested once, so one that has expired never returns.
+    private mutating func requestTicket() throws(SystemError) -> [UInt8] {
+        lastTicket &+= 1
+        let ticket: [UInt8] = RenewalPacket.address(lastTicket)
+        try socket.send(RenewalPacket(token: tables.token, ticket: ticket, duration: .zero))
+        return ticket
+    }
+
+    /// The last of these tickets that both tables have.
+    private mutating func newestTicket(of requested: [[UInt8]]) throws(SystemError) -> [UInt8]? {
+        var valid: [[UInt8]] = requested
         for family in FilterBatch.Family.allCases {
-            var batch = FilterBatch()
-            LeaseTables.remove(family, in: &batch)
-            do throws(SystemError) { try socket.commit(batch, "remove tables") } catch {
-                guard error.code == ENOENT else { throw error }
+            let present: [[UInt8]] = try tables.elements(of: LeaseTables.tickets(family)).map(\.key)
+            valid.removeAll { !present.contains($0) }
+        }
+        return valid.last
+    }
+
+    /// Waits until both tables show the renewal; false when its ticket has expired and they do not.
+    private mutating func confirm(_ duration: Duration, from start: Instant) throws(SystemError) -> Bool {
+        while true {
+            let isLast: Bool = Clock.monotonic() >= start + Self.margin
+            var isRenewed: Bool = true
+            for family in FilterBatch.Family.allCases where isRenewed {
+                let remaining: Duration? = try tables.elements(of: LeaseTables.lease(family)).first?.remaining
+                // The kernel rounds the timeout down to ticks, and the next tick may come at once.
+                let least: Duration = duration - (Clock.monotonic() - start) - Self.tick * 2
+                isRenewed = remaining.map { $0 >= least && $0 <= duration } ?? false
             }
+            if isRenewed || isLast { return isRenewed }
+            Pause.until(Clock.monotonic() + Self.pollInterval)
         }
-    }
-
-    private static func prepare(_ socket: inout FilterSocket) throws(SystemError) {
-        do throws(SystemError) {
-            var batch = FilterBatch()
-            LeaseTables.prepare(in: &batch)
-            try socket.commit(batch, "make tables")
-        } catch {
-            guard [EEXIST, EINVAL, EOPNOTSUPP, EBUSY].contains(error.code) else { throw error }
-            // Tables of our name that another version made.
-            var batch = FilterBatch()
-            for family in FilterBatch.Family.allCases {
-                LeaseTables.make(family, in: &batch)
-                LeaseTables.remove(family, in: &batch)
-            }
-            LeaseTables.prepare(in: &batch)
-            try socket.commit(batch, "make tables")
-        }
-    }
-
-    /// Somebody has removed the tables, with all others perhaps: they come back at once.
-    private mutating func rebuild() throws(SystemError) {
-        rebuilds += 1
-        virtual = nil
-        try Self.prepare(&socket)
-    }
-
-    private mutating func setMark() throws(SystemError) {
-        var batch = FilterBatch()
-        LeaseTables.add([Self.mark], to: LeaseTables.pulse, milliseconds: Self.margin.milliseconds, in: &batch)
-        do throws(SystemError) { try socket.commit(batch, "renew") } catch {
-            guard error.code == ENOENT else { throw error }
-            try rebuild()
-            try socket.commit(batch, "renew")
-        }
-    }
-
-    /// Writes the sets; false when the mark, or all of the tables, are gone.
-    private mutating func send(
-        _ everything: Set<IPAddress>,
-        _ isWhole: Bool,
-        _ held: Set<IPAddress>,
-        milliseconds: Int64?
-    ) throws(SystemError) -> Bool {
-        var batch = FilterBatch()
-        if milliseconds != nil { LeaseTables.remove(Self.mark, from: LeaseTables.pulse, in: &batch) }
-        if virtual != everything {
-            for (set, family) in LeaseTables.virtual {
-                if isWhole { LeaseTables.clear(set, in: &batch) }
-                LeaseTables.add(Self.keys(everything, family), to: set, milliseconds: nil, in: &batch)
-            }
-        }
-        // All are written anew, and together: kernels before 6.12 do not renew an element that is there.
-        for (set, family) in LeaseTables.held {
-            LeaseTables.clear(set, in: &batch)
-            LeaseTables.add(Self.keys(held, family), to: set, milliseconds: milliseconds, in: &batch)
-        }
-        do throws(SystemError) { try socket.commit(batch, "renew") } catch {
-            guard error.code == ENOENT else { throw error }
-            if milliseconds != nil { lateRenewals += 1 }
-            return false
-        }
-        virtual = isWhole ? everything : nil
-        return true
-    }
-
-    private static func keys(_ addresses: Set<IPAddress>, _ family: IPAddress.Family) -> [[UInt8]] {
-        addresses.filter { $0.family == family }.map(\.bytes).sorted { $0.lexicographicallyPrecedes($1) }
     }
 }

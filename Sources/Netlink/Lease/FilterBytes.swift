@@ -46,7 +46,6 @@ struct FilterBatch {
         case deleteTable = 2
         case newChain = 3
         case newRule = 6
-        case deleteRules = 8
         case newSet = 9
         case newElements = 12
         case deleteElements = 14
@@ -60,7 +59,7 @@ struct FilterBatch {
 
     private var messages: [Message] = []
 
-    private static let subsystem: UInt16 = 10
+    static let subsystem: UInt16 = 10
     private static let begin: UInt16 = 0x10
     private static let end: UInt16 = 0x11
 
@@ -95,11 +94,11 @@ struct FilterBatch {
         // Rules keep the order in which they are told.
         case .newRule: UInt16(NLM_F_CREATE | NLM_F_APPEND)
         case .newTable, .newChain, .newSet, .newElements: UInt16(NLM_F_CREATE)
-        case .deleteTable, .deleteRules, .deleteElements: 0
+        case .deleteTable, .deleteElements: 0
         }
     }
 
-    private static func message(
+    static func message(
         _ type: UInt16,
         flags: UInt16,
         family: UInt8,

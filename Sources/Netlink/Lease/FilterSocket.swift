@@ -12,6 +12,8 @@ struct FilterSocket: ~Copyable, Sendable {
 
     /// The most receives for one answer.
     private static let mostReceives = 64
+    /// The most receives for one dump, of up to 32 KiB each.
+    private static let mostDumpReceives: Int = 1024
     private static let netlinkOptions: Int32 = 270
     private static let shortAcknowledgements: Int32 = 10
 
@@ -63,5 +65,39 @@ struct FilterSocket: ~Copyable, Sendable {
         }
         if let refusal { throw SystemError(call: "nf_tables", subject: subject, code: refusal) }
         guard isTaken else { throw SystemError(call: "nf_tables", subject: subject, code: EPROTO) }
+    }
+
+    /// Reads from the ruleset, which neither changes its generation nor waits for a transaction.
+    ///
+    /// - Returns: The attributes of each message of the reply; none if the table or set does not exist.
+    mutating func read(_ query: FilterQuery) throws(SystemError) -> [FilterReply] {
+        let number: Int32 = descriptor.number
+        let own: UInt32 = sequence
+        sequence &+= 1
+        let bytes: [UInt8] = query.encoded(sequence: own)
+        try SystemError.check("nf_tables", "read") {
+            bytes.withUnsafeBytes { haven_send(number, $0.baseAddress, $0.count, 0) }
+        }
+        var replies: [FilterReply] = []
+        for _ in 0..<Self.mostDumpReceives {
+            let count: Int = try SystemError.check("nf_tables", "read") {
+                buffer.withUnsafeMutableBytes { haven_recv(number, $0.baseAddress, $0.count, 0) }
+            }
+            // A copy: replies that shared the buffer would make the next receive copy all of it.
+            for answer in NetlinkAnswer.split(Array(buffer[..<count])[...]) where answer.sequence == own {
+                guard [NLMSG_ERROR, NLMSG_DONE].contains(Int32(answer.type)) else {
+                    // Skips `nfgenmsg`.
+                    replies.append(FilterReply(answer.body.dropFirst(4)))
+                    if query.isDump { continue }
+                    return replies
+                }
+                var reader: NativeReader = NativeReader(answer.body)
+                let code: Int32 = -(reader.read(Int32.self) ?? 0)
+                if code == ENOENT { return [] }
+                guard code <= 0 else { throw SystemError(call: "nf_tables", subject: "read", code: code) }
+                return replies
+            }
+        }
+        throw SystemError(call: "nf_tables", subject: "read", code: EMSGSIZE)
     }
 }

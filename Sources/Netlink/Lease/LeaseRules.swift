@@ -1,0 +1,209 @@
+internal import ClusterModel
+
+/// The chains and rules of one table, in the order in which they are created.
+///
+/// In `nft` syntax, for IPv4 in the table `inet haven`; IPv6 and the table `arp haven` are alike:
+///
+///     chain arriving { type filter hook prerouting priority -310
+///         ip daddr @virtual4 ip daddr != @held4 fib daddr type local drop
+///         ip daddr @held4 fib daddr type local jump leased }
+///     chain leaving { type filter hook postrouting priority 310; the same for saddr }
+///     chain leased { jump verify; 0 != @lease drop }
+///     chain verify { IDENTITY != @original meta mark set IDENTITY jump unknown }
+///     chain unknown { 0 != @original add @original { meta mark } add @original { 0 }; drop }
+///     chain renewals { type filter hook prerouting priority -1000
+///         iif lo ip protocol 253 ip saddr TOKEN jump renew }
+///     chain renew { jump verify
+///         ip id 0 add @tickets { ip daddr timeout 20ms } drop
+///         ip daddr != @tickets drop
+///         ip id 440 update @lease { 0 timeout 440ms } drop; one such rule for each duration
+///         drop }
+///
+/// Arriving packets are checked before connection tracking and address translation, leaving ones after it: an
+/// established connection has no way around, nor has one that is forwarded into a container. `type local` lets a node
+/// that only forwards for an address of another node do so. ARP from the network is not filtered, so that every node
+/// learns of a new owner.
+struct LeaseRules {
+    /// A chain; only base chains have a hook.
+    struct Chain {
+        let name: String
+        let hook: (number: UInt32, priority: Int32)?
+        var rules: [FilterExpressions] = []
+    }
+
+    private(set) var chains: [Chain] = []
+    private let family: FilterBatch.Family
+
+    /// The lifetime of a ticket.
+    static let ticketTimeout: Duration = .milliseconds(20)
+    /// The durations that a renewal can have, ascending: a rule's timeout is a constant.
+    ///
+    /// They lie closest below the leases of the three profiles: 112 ms, 480 ms and 2.4 s.
+    static let durations: [Duration] = [
+        20, 40, 50, 60, 70, 80, 120, 160, 200, 240, 280, 320, 360, 400, 440, 640, 960, 1280, 1600, 1920, 2080, 2240,
+    ].map { .milliseconds($0) }
+
+    /// - Parameters:
+    ///   - family: The table's family.
+    ///   - token: What renewal packets for this table carry.
+    init(_ family: FilterBatch.Family, token: [UInt8]) {
+        self.family = family
+        addCopyCheck()
+        chain("leased")
+        rule { $0.jump(to: "verify") }
+        rule { rule in
+            rule.loadZero()
+            rule.lookUp(LeaseTables.lease(family), inverted: true)
+            rule.drop()
+        }
+        addRenewal()
+        addRenewalHook(token)
+        if family == .arp { addARPFilter() } else { addIPFilter() }
+    }
+
+    var ruleCount: Int { chains.reduce(0) { $0 + $1.rules.count } }
+
+    /// Drops every packet if these rules were loaded from a saved ruleset.
+    ///
+    /// The first packet records the rule's identity in `original`, and a zero that closes the set. A saved ruleset
+    /// restores both elements, but its rule has another identity.
+    private mutating func addCopyCheck() {
+        let original: LeaseTables.Set = LeaseTables.original(family)
+        chain("unknown")
+        rule { rule in
+            rule.loadZero()
+            rule.lookUp(original, inverted: true)
+            rule.loadMark()
+            rule.insert(into: original)
+            rule.loadZero()
+            rule.insert(into: original)
+        }
+        rule { $0.drop() }
+        chain("verify")
+        rule { rule in
+            rule.loadRuleIdentity()
+            rule.lookUp(original, inverted: true)
+            rule.storeMark()
+            rule.jump(to: "unknown")
+        }
+    }
+
+    private mutating func addRenewal() {
+        let layout: RenewalPacket.Layout = RenewalPacket.Layout(family)
+        let tickets: LeaseTables.Set = LeaseTables.tickets(family)
+        let lease: LeaseTables.Set = LeaseTables.lease(family)
+        chain("renew")
+        rule { $0.jump(to: "verify") }
+        renewalRule { rule in
+            rule.loadNetwork(offset: layout.duration, length: 2)
+            rule.isEqual(RenewalPacket.field(.zero))
+            rule.loadNetwork(offset: layout.ticket, length: 4)
+            rule.insert(into: tickets, timeout: Self.ticketTimeout)
+            rule.drop()
+        }
+        renewalRule { rule in
+            rule.loadNetwork(offset: layout.ticket, length: 4)
+            rule.lookUp(tickets, inverted: true)
+            rule.drop()
+        }
+        for duration in Self.durations {
+            renewalRule { rule in
+                rule.loadNetwork(offset: layout.duration, length: 2)
+                rule.isEqual(RenewalPacket.field(duration))
+                rule.loadZero()
+                // An element is listed with the timeout that it was created with, and newer kernels refuse to load
+                // one that expires later than that. So it is created with the longest, which is corrected at once.
+                rule.insert(into: lease, timeout: Self.durations.last)
+                rule.insert(into: lease, timeout: duration, refreshes: true)
+                rule.drop()
+            }
+        }
+        rule { $0.drop() }
+    }
+
+    /// Appends a rule that reads a renewal packet; `nft` types its fields only after a test of the protocol.
+    private mutating func renewalRule(_ fill: (inout FilterExpressions) -> Void) {
+        let isIP: Bool = family == .inet
+        rule { rule in
+            if isIP { rule.isProtocol(.v4) }
+            fill(&rule)
+        }
+    }
+
+    /// Takes renewal packets before defragmentation (-400), connection tracking, routing and the usual filter chains.
+    private mutating func addRenewalHook(_ token: [UInt8]) {
+        let family: FilterBatch.Family = family
+        // NF_INET_PRE_ROUTING and NF_ARP_IN are both 0.
+        chain("renewals", hook: (0, -1000))
+        rule { rule in
+            rule.isFromLoopback()
+            if family == .inet {
+                rule.isProtocol(.v4)
+                rule.loadNetwork(offset: 9, length: 1)
+                rule.isEqual([RenewalPacket.ipProtocol])
+            }
+            rule.loadNetwork(offset: RenewalPacket.Layout(family).token, length: 4)
+            rule.isEqual(token)
+            rule.jump(to: "renew")
+        }
+    }
+
+    private mutating func addARPFilter() {
+        chain("leaving", hook: (1, 310))
+        filter(LeaseTables.arp) { $0.loadNetwork(offset: 14, length: 4) }
+    }
+
+    private mutating func addIPFilter() {
+        for isLeaving in [false, true] {
+            chain(isLeaving ? "leaving" : "arriving", hook: isLeaving ? (4, 310) : (0, -310))
+            for sets in [LeaseTables.ipv4, LeaseTables.ipv6] {
+                let (source, length): (Int, Int) = sets.family == .v4 ? (12, 4) : (8, 16)
+                filter(sets) { rule in
+                    rule.isProtocol(sets.family)
+                    rule.loadNetwork(offset: isLeaving ? source : source + length, length: length)
+                } provided: {
+                    $0.isLocal(source: isLeaving)
+                }
+            }
+        }
+        // The kernel advertises an address of its own from that address. `nft` 1.0.6 cannot load a lookup of
+        // the target field.
+        filter(LeaseTables.ipv6) { rule in
+            rule.isProtocol(.v6)
+            rule.isNeighbourAdvertisement()
+            rule.loadNetwork(offset: 8, length: 16)
+        }
+    }
+
+    /// Drops packets of a virtual address that is not held, and those of a held one unless the lease is valid.
+    private mutating func filter(
+        _ sets: LeaseTables.AddressSets,
+        loadAddress: (inout FilterExpressions) -> Void,
+        provided condition: (inout FilterExpressions) -> Void = { _ in }
+    ) {
+        rule { rule in
+            loadAddress(&rule)
+            rule.lookUp(sets.virtual)
+            rule.lookUp(sets.held, inverted: true)
+            condition(&rule)
+            rule.drop()
+        }
+        rule { rule in
+            loadAddress(&rule)
+            rule.lookUp(sets.held)
+            condition(&rule)
+            rule.jump(to: "leased")
+        }
+    }
+
+    private mutating func chain(_ name: String, hook: (number: UInt32, priority: Int32)? = nil) {
+        chains.append(Chain(name: name, hook: hook))
+    }
+
+    /// Appends a rule to the latest chain.
+    private mutating func rule(_ fill: (inout FilterExpressions) -> Void) {
+        var expressions: FilterExpressions = FilterExpressions()
+        fill(&expressions)
+        chains[chains.count - 1].rules.append(expressions)
+    }
+}
