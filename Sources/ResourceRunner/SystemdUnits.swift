@@ -12,6 +12,8 @@ final class SystemdUnits {
     private let loop: EventLoop
     private let program: String
     private let directory: String
+    private var isReloading: Bool = false
+    private var needsReload: Bool = false
 
     init(loop: EventLoop, settings: RunnerSettings) {
         self.loop = loop
@@ -34,23 +36,29 @@ final class SystemdUnits {
             return nil
         }
         let call = SystemdCall(loop, program, operation, unit) { finish($0, nil) }
+        let dropIn: SystemdDropIn = SystemdDropIn(unit: unit, directory: directory)
         switch operation.kind {
-        case .probe, .monitor, .notify, .reload: call.begin([])
+        case .probe, .notify, .reload: call.begin([])
+        // A unit that was found running has had no start.
+        case .monitor: call.begin([]) { [self] in order(dropIn, properties: $0) }
         case .start:
             let changed: Bool
             do throws(SystemError) {
-                changed = try takeOver(unit)
+                changed = try dropIn.write(isOrdered: false)
             } catch {
                 finish(.failed("start failed: \(error)"), nil)
                 return nil
             }
-            call.begin((changed ? [Self.reload] : []) + [["start", unit.name]])
-        case .stop, .kill:
-            let kill = ["kill", "--signal=SIGKILL", unit.name]
-            // Down, it is systemd's alone again.
-            call.begin((operation.kind == .kill ? [kill] : []) + [["stop", unit.name]]) { [self] in
-                giveBack(unit) ? Self.reload : nil
+            call.begin((changed ? [Self.reload] : []) + [["start", unit.name]]) { [self] in
+                order(dropIn, properties: $0)
             }
+        case .stop, .kill:
+            // While systemd stops the agent, the ordering would queue this stop behind the agent's own. The reload
+            // is unconditional, because an earlier attempt may have removed the file and got no further.
+            dropIn.remove()
+            // The queued stop job keeps systemd from restarting what is killed.
+            let kill: [[String]] = [["stop", "--no-block", unit.name], ["kill", "--signal=SIGKILL", unit.name]]
+            call.begin([Self.reload] + (operation.kind == .kill ? kill : []) + [["stop", unit.name]])
         }
         return { call.cancel() }
     }
@@ -78,32 +86,24 @@ final class SystemdUnits {
 
     private static let reload = ["daemon-reload"]
 
-    /// Leaves restarts to the cluster while it has the unit, and has it stopped after the agent when the machine goes
-    /// down, so that the agent can do it in its order.
+    /// Orders an active unit before the agent, so that a shutdown leaves its stop to the agent.
     ///
-    /// - Returns: Whether systemd has to read its files again.
-    private func takeOver(_ unit: SystemdUnit) throws(SystemError) -> Bool {
-        let (folder, path) = settingsPath(of: unit)
-        var text = "[Unit]\nBefore=havend.service\nStartLimitIntervalSec=0\n"
-        if unit.isService { text += "[Service]\nRestart=no\n" }
-        if readFile(path, limit: text.utf8.count + 1) == Array(text.utf8) { return false }
-        try Directories.make(folder, mode: 0o755)
-        let file = try Descriptor.open(path, O_WRONLY | O_CREAT | O_TRUNC, mode: 0o644)
-        try file.writeAll(Array(text.utf8))
-        return true
+    /// This waits until the unit is active, because the restart of a crashed agent would queue behind its start job.
+    private func order(_ dropIn: SystemdDropIn, properties: [Substring]) {
+        // The next monitor tries again after a failure.
+        if (try? dropIn.write(isOrdered: SystemdDropIn.canBeOrdered(properties))) == true { reloadInBackground() }
     }
 
-    private func giveBack(_ unit: SystemdUnit) -> Bool {
-        let (folder, path) = settingsPath(of: unit)
-        guard unlink(path) == 0 else { return false }
-        // Another's settings may be there too.
-        _ = rmdir(folder)
-        return true
-    }
-
-    private func settingsPath(of unit: SystemdUnit) -> (folder: String, file: String) {
-        let folder = "\(directory)/\(unit.name).d"
-        return (folder, "\(folder)/50-haven.conf")
+    /// One reload at a time, which serves all units that changed meanwhile.
+    private func reloadInBackground() {
+        needsReload = isReloading
+        if isReloading { return }
+        isReloading = true
+        let limit: Instant = Clock.monotonic() + RunnerLimits.reloadTime
+        ProgramRun.start(SystemdCall.invocation(program, Self.reload), on: loop, deadline: limit) { [self] _ in
+            isReloading = false
+            if needsReload { reloadInBackground() }
+        }
     }
 
     /// A machine without it has nothing of it running.
@@ -117,7 +117,7 @@ final class SystemdUnits {
 }
 
 /// One operation on a unit: calls of systemctl, one after the other, and then looks at the unit until nothing changes.
-private final class SystemdCall {
+final class SystemdCall {
     private let loop: EventLoop
     private let program: String
     private let operation: Operation
@@ -126,7 +126,8 @@ private final class SystemdCall {
     private var finish: ((OperationOutcome) -> Void)?
     private var run: ProgramRun?
     private var timer: EventLoop.Token?
-    private var whenDown: () -> [String]? = { nil }
+    private var stopJob: SystemdStopJob?
+    private var whenActive: ([Substring]) -> Void = { _ in }
 
     init(
         _ loop: EventLoop,
@@ -143,9 +144,12 @@ private final class SystemdCall {
         deadline = Clock.monotonic() + operation.timeout
     }
 
-    /// Starts with these calls; `whenDown` may name one more, which is made once the unit is down.
-    func begin(_ calls: [[String]], whenDown: @escaping () -> [String]? = { nil }) {
-        self.whenDown = whenDown
+    /// Starts with these calls; `whenActive` gets the unit's properties if it is active afterwards.
+    func begin(_ calls: [[String]], whenActive: @escaping ([Substring]) -> Void = { _ in }) {
+        self.whenActive = whenActive
+        if operation.kind == .stop || operation.kind == .kill {
+            stopJob = SystemdStopJob(loop: loop, program: program, unit: unit, timeout: operation.timeout)
+        }
         next(calls[...])
     }
 
@@ -167,12 +171,18 @@ private final class SystemdCall {
     }
 
     private func look() {
-        call(["show", "--property=\(SystemdUnitState.properties)", unit.name]) { [self] exit, output, errors in
+        call(["show", "--property=\(SystemdUnitState.properties),After", unit.name]) { [self] exit, output, errors in
             guard exit.isSuccess, let state = SystemdUnitState(parsing: output.bytes) else {
                 let reason = errors.text.split(separator: "\n").first ?? "it does not say how \(unit) stands"
                 return end(.failed("systemctl: \(reason)"))
             }
-            guard let outcome = judge(state.condition) else {
+            let properties: [Substring] = output.text.split(separator: "\n")
+            // At shutdown an active unit has a stop job that waits for the agent. That is no failure.
+            let isObserved: Bool = operation.kind == .monitor || operation.kind == .probe
+            let condition: SystemdUnitState.Condition =
+                isObserved && properties.contains("ActiveState=active") ? .active : state.condition
+            if condition == .active { whenActive(properties) }
+            guard let outcome = judge(condition) else {
                 timer = loop.schedule(at: Clock.monotonic() + RunnerLimits.unitInterval) { [self] in look() }
                 return
             }
@@ -221,9 +231,7 @@ private final class SystemdCall {
         guard let finish else { return }
         self.finish = nil
         loop.remove(timer)
-        guard outcome == .succeeded, let words = whenDown() else { return finish(outcome) }
-        // It is down, whatever comes of this.
-        let limit = Clock.monotonic() + RunnerLimits.reloadTime
-        ProgramRun.start(Self.invocation(program, words), on: loop, deadline: limit) { _ in finish(outcome) }
+        stopJob?.cancel()
+        finish(outcome)
     }
 }
