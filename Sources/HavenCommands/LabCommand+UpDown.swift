@@ -19,11 +19,15 @@ struct LabUp: ParsableCommand {
     @Option(help: "A directory with own fence agents, for all hosts (default: the fence-agents of these sources).")
     var fenceAgents: String?
 
+    @Flag(help: "Run systemd as PID 1 of every host, with the agent's unit.")
+    var systemd: Bool = false
+
     func run() throws {
-        let specification = try options.specification(
+        var specification = try options.specification(
             hosts: hosts.split(separator: ",", omittingEmptySubsequences: false).map(String.init),
             fenceAgents: fenceAgents
         )
+        if systemd { specification.systemdUnit = try LabSpecification.systemdUnit(above: specification.executable) }
         let signals = try SignalInput([2, 15, 1])
         try Lab.up(specification, isInterrupted: { signals.next() != nil }, progress: LabUp.tell)
     }

@@ -30,8 +30,16 @@ public enum HostInit {
         let specification = try Lab.readSpecification(paths)
         // /proc still is the one of the process space outside.
         let outerPid = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self")
-        let signals = try SignalInput([SIGCHLD])
         let disk = HostDisk(specification: specification, paths: paths, machine: machine)
+        let systemd: HostSystemd = HostSystemd(specification: specification, paths: paths, machine: machine)
+        if systemd.isWanted {
+            try systemd.enterGroup(outerPid: outerPid)
+            try LabTool.run("sh", ["-s"], input: disk.mountScript)
+            try systemd.installUnits()
+            try Descriptor(owning: dup(STDOUT_FILENO)).writeAll(Array("\(readyWord) \(outerPid)\n".utf8))
+            return try systemd.execute()
+        }
+        let signals = try SignalInput([SIGCHLD])
         try LabTool.run("sh", ["-s"], input: disk.mountScript)
         startBootPrograms(specification)
         // This also closes the output: whoever started the host stops reading now.

@@ -28,6 +28,7 @@ struct HostPower {
         guard firstProcess == nil else { return }
         // Also what a crashed “power on” left behind.
         try network.disconnect(machine)
+        try HostSystemd.removeGroup(of: machine, paths: paths)
         try LabFiles.makeDirectory(paths.machine(machine))
         try HostDisk(specification: specification, paths: paths, machine: machine).create(secrets: secrets)
         do throws(LabError) {
@@ -48,6 +49,7 @@ struct HostPower {
         }
         LabFiles.remove(paths.processFile(machine))
         try network.disconnect(machine)
+        try HostSystemd.removeGroup(of: machine, paths: paths)
     }
 
     private func start() throws(LabError) {
@@ -74,6 +76,8 @@ struct HostPower {
         }
         child.detach()
         try LabFiles.write(paths.processFile(machine), "\(first.pid) \(first.startTicks)\n")
+        let systemd: HostSystemd = HostSystemd(specification: specification, paths: paths, machine: machine)
+        if systemd.isWanted { try systemd.waitForBoot(of: first) }
     }
 
     private static func readyProcess(_ line: String) -> ProcessIdentity? {

@@ -10,6 +10,8 @@ public struct LabSpecification: Codable, Hashable, Sendable {
     public let executable: String
     /// A directory with fence agents of ours that every host finds in /usr/sbin; nil for none.
     public let fenceAgents: String?
+    /// The agent's unit file, if the hosts run systemd as PID 1; nil for hosts without systemd.
+    public var systemdUnit: String?
 
     /// The host outside of the cluster, from which services are used.
     public static let client = "client"
@@ -158,6 +160,17 @@ extension LabSpecification {
 }
 
 extension LabSpecification {
+    /// The agent's unit file: that of the sources which a program was built from, else the installed one.
+    public static func systemdUnit(above executable: String) throws(LabError) -> String {
+        let sources: [String] = executable.indices.reversed().filter { executable[$0] == "/" }
+            .map { "\(executable[..<$0])/cluster-configs/systemd" }
+        let installed: [String] = ["/usr/local/lib", "/usr/lib", "/lib"].map { "\($0)/systemd/system" }
+        guard let path = (sources + installed).map({ "\($0)/havend.service" }).first(where: LabFiles.exists) else {
+            throw .failed("havend.service is neither in the sources of \(executable) nor installed")
+        }
+        return path
+    }
+
     /// The directory `fence-agents` of the sources that a program was built from; nil for an installed program.
     public static func fenceAgentsDirectory(above executable: String) -> String? {
         var path = executable[...]
