@@ -32,15 +32,34 @@ public struct AgentOptions: Sendable {
 public enum Agent {
     /// How long the end waits until operators have their answers.
     private static let deliveryPatience = Duration.milliseconds(500)
+    /// How long a failed start delays its exit under systemd, which retries at once and without a limit.
+    private static let retryDelay: Duration = .seconds(2)
 
     /// Runs it on the calling thread, which becomes its core thread.
     ///
     /// - Throws: what keeps it from starting, or makes it stop; each says what to do.
     public static func run(_ options: AgentOptions, log: Logger) throws {
+        let notifier: ServiceNotifier = ServiceNotifier.takeFromEnvironment()
+        var isReady: Bool = false
+        do {
+            try run(options, notifier: notifier, isReady: &isReady, log: log)
+        } catch {
+            notifier.failed("\(error)")
+            if notifier.isConnected, !isReady, !(error is AgentRefusal) { Pause.until(Clock.monotonic() + retryDelay) }
+            throw error
+        }
+    }
+
+    private static func run(
+        _ options: AgentOptions,
+        notifier: ServiceNotifier,
+        isReady: inout Bool,
+        log: Logger
+    ) throws {
         // Blocked before any thread starts, so that these signals come to the loop alone.
         let signals = try SignalInput([SIGTERM, SIGINT])
         _ = signals.descriptor.number
-        let loop = try AgentLoop(try AgentParts(options: options, log: log))
+        let loop = try AgentLoop(try AgentParts(options: options, log: log), notifier: notifier)
         let server = try AdminServer(path: options.paths.socket) { [inbox = loop.inbox] request, uid in
             await withCheckedContinuation { continuation in
                 let answered = Answered(continuation)
@@ -55,6 +74,8 @@ public enum Agent {
                 log.error("the socket for operators is not served any more: \(error)")
             }
         }
+        notifier.ready()
+        isReady = true
         let ending = try loop.run()
         // Who asked this agent to end is still to be told so.
         let deadline = Clock.monotonic() + Self.deliveryPatience

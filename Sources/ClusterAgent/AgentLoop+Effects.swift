@@ -46,9 +46,7 @@ extension AgentLoop {
             case .event(let event):
                 counters.note(event)
                 record(event)
-            case .left:
-                hasLeft = true
-                if rounds.isEmpty { ending = .left }
+            case .left: beginWindDown()
             case .beginAnew: ending = .anew("this node goes on alone: its agent starts anew")
             case .rejoin(let mark): rejoin(mark)
             case .mustStop(let reason): ending = .fault(reason)
@@ -113,7 +111,7 @@ extension AgentLoop {
             watchedVersion = core.state.version
             watch(.configuration(core.state.configuration))
         }
-        guarding.update(core.state, on: core.id, ordered: operations.ordered)
+        if !hasLeft { guarding.update(core.state, on: core.id, ordered: operations.ordered) }
     }
 
     /// Tells the proxy what to do, but nothing of the past: an agent begins with its last snapshot, or with no listeners at all,
@@ -207,6 +205,7 @@ extension AgentLoop {
                 "another history of this cluster goes on, that of \(name(of: mark.founder)): this node stops all"
             )
         case .stopsWithAll:
+            isAwaited = true
             isLeaving = true
             log.notice("leaving: all nodes are being stopped")
         case .stalled: break

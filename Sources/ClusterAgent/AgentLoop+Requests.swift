@@ -100,6 +100,7 @@ extension AgentLoop {
         case .stop:
             let taken = AdminResponse.done(version: core.state.version, notes: [])
             links.send(.answer(id, taken), to: peer, now: Clock.monotonic())
+            isAwaited = true
             if !isLeaving { beginLeaving() }
         case .loadBalancerStatus(let listener, _):
             links.send(.answer(id, loadBalancerStatus(listener)), to: peer, now: Clock.monotonic())

@@ -20,7 +20,7 @@ extension AgentLoop {
     /// When a round wants to go on.
     var roundsDeadline: Instant? { rounds.lazy.map { $0.round.nextDeadline }.min() }
 
-    /// Stops all nodes, this one too; answered once each other node has taken the order.
+    /// Stops all nodes, this one too; answered once each other node has ended.
     ///
     /// With a quorum that is written down first: then nobody is missed, and any majority can start the cluster again.
     func stopEveryNode(uid: UInt32, _ reply: @escaping @Sendable (AdminResponse) -> Void) {
@@ -31,34 +31,25 @@ extension AgentLoop {
         }
     }
 
-    /// Has another node's agent end its work.
+    /// Stops another node; answered once its agent has ended.
     func stop(_ name: NodeName, uid: UInt32, _ reply: @escaping @Sendable (AdminResponse) -> Void) {
         guard let node = core.state.configuration.node(named: name), node.id != core.id else {
             return reply(.failed(noOtherNode(name)))
         }
-        let version = core.state.version
-        if hasEnded(node.id) { return reply(.done(version: version, notes: [])) }
-        ask([node.id], .stop(everyNode: false), uid: uid, Self.stopPatience, reply) { round in
-            if round.silent.isEmpty { return reply(.done(version: version, notes: [])) }
-            reply(.failed(AdminFailure(.failed, "no answer from \(name)", remedy: "is its agent running?")))
-        }
+        stop([node.id], uid: uid, reply)
     }
 
     /// This node leaves at the same time as it asks the others, so that nothing moves to it only to be stopped again.
     func orderEveryNode(uid: UInt32, _ reply: @escaping @Sendable (AdminResponse) -> Void) {
-        let others = core.state.configuration.nodes.map(\.id).filter { $0 != core.id && !hasEnded($0) }
-        let version = core.state.version
-        ask(others, .stop(everyNode: false), uid: uid, Self.stopPatience, reply) { [unowned self] round in
-            let silent = names(of: round.silent)
-            if silent.isEmpty { return reply(.done(version: version, notes: [])) }
-            let failure = AdminFailure(
-                .failed,
-                "no answer from \(silent.joined(separator: ", ")); the other nodes stop",
-                remedy: "if the agent runs there, stop it there: haven cluster stop"
-            )
-            reply(.failed(failure))
-        }
+        stop(core.state.configuration.nodes.map(\.id).filter { $0 != core.id }, uid: uid, reply)
         if !isLeaving { beginLeaving() }
+    }
+
+    private func stop(_ nodes: [NodeID], uid: UInt32, _ reply: @escaping @Sendable (AdminResponse) -> Void) {
+        let running: [NodeID] = nodes.filter { !hasEnded($0) }
+        ask(running, .stop(everyNode: false), uid: uid, Self.stopPatience, reply) { [unowned self] round in
+            watchStop(of: nodes, unreachable: round.silent, reply)
+        }
     }
 
     /// What the proxies of all nodes see; lost nodes are not waited for.
@@ -90,7 +81,7 @@ extension AgentLoop {
         _ reply: (AdminResponse) -> Void,
         finish: @escaping (PeerRound) -> Void
     ) {
-        guard rounds.count < Self.mostRounds, let id = try? SystemRandom.random128() else {
+        guard rounds.count + stopWatches.count < Self.mostRounds, let id = try? SystemRandom.random128() else {
             return reply(.failed(AdminFailure(.refused, "too many requests are under way; try again")))
         }
         let now = Clock.monotonic()
@@ -117,7 +108,6 @@ extension AgentLoop {
         let over = rounds.filter { $0.round.isOver(now: now) }
         rounds.removeAll { $0.round.isOver(now: now) }
         for open in over { open.finish(open.round) }
-        if hasLeft, rounds.isEmpty, ending == nil { ending = .left }
     }
 
     func names(of nodes: some Sequence<NodeID>) -> [NodeName] {
@@ -125,5 +115,5 @@ extension AgentLoop {
     }
 
     /// Whether a node's agent said that it ends.
-    private func hasEnded(_ node: NodeID) -> Bool { core.consensus.peer(node)?.state == .left }
+    func hasEnded(_ node: NodeID) -> Bool { core.consensus.peer(node)?.state == .left }
 }

@@ -84,7 +84,14 @@ final class AgentLoop {
     var notices: [String]
     var ending: Ending?
     /// Whether the node was asked to leave.
-    var isLeaving = false
+    var isLeaving = false { didSet { if isLeaving, !oldValue { announceLeaving() } } }
+    /// Whether another node waits for the end of this one.
+    var isAwaited: Bool = false
+    /// The end of the proxy and the guard, once the node has left.
+    var windDown: WindDown?
+    /// Stops of other nodes that operators wait for.
+    var stopWatches: [OpenStopWatch] = []
+    let notifier: ServiceNotifier
     /// Whether the node has left; the loop ends when nobody waits for other nodes' answers any more.
     var hasLeft = false
     var needsRefresh = true
@@ -109,7 +116,9 @@ final class AgentLoop {
         case fault(String)
     }
 
-    init(_ parts: consuming AgentParts) throws {
+    init(_ parts: consuming AgentParts, notifier: ServiceNotifier) throws {
+        self.notifier = notifier
+        try DurableFile.remove(parts.paths.leaving)
         identity = parts.identity
         record = IdentityRecord(parts.identity, path: parts.paths.identity, log: parts.log)
         paths = parts.paths
@@ -175,7 +184,7 @@ final class AgentLoop {
         let next = Instant?.earliest(
             .earliest(core.nextDeadline, desk.nextDeadline, linksDue, joins.nextDeadline),
             .earliest(roundsDeadline, keysDeadline, watch.nextDeadline, arbiterWatch.nextDeadline),
-            .earliest(diskHealth.nextDeadline, nextStickLook, attributesDeadline, nil),
+            .earliest(diskHealth.nextDeadline, nextStickLook, attributesDeadline, stopDeadline(now: now)),
             now + Self.longestSleep
         )
         return next ?? now + Self.longestSleep
@@ -194,7 +203,11 @@ final class AgentLoop {
         case Token.joins: joins.receive(now: Clock.monotonic())
         case Token.arbiters..<Token.arbiters + UInt64(ConfigurationLimits.arbiterAddresses):
             for input in arbiters.receive(token: event.token) { askArbiters(input) }
-        case Token.signals: while signals.next() != nil { beginLeaving() }
+        case Token.signals:
+            while signals.next() != nil {
+                abandonStopWatches()
+                beginLeaving()
+            }
         default: for news in links.receive(token: event.token, now: Clock.monotonic()) { handle(news) }
         }
     }
@@ -263,10 +276,11 @@ final class AgentLoop {
         let now = Clock.monotonic()
         report(stall: stalls.look(now: now))
         leaseWord.lastPass = now
-        guarding.look(now: now)
+        if !hasLeft { guarding.look(now: now) }
         if guarding.lookAtWatchdog(now: now) { feed(.watchdog(guarding.watchdog)) }
         // What has become due since the wait began ends the next one at once.
         if let linksDue, linksDue <= now { for news in links.tick(now: now) { handle(news) } }
+        links.openMissing(in: &poller, now: now)
         joins.tick(now: now)
         advanceKeys(now: now)
         if let deadline = core.nextDeadline, deadline <= now { feed(.tick) }
@@ -277,6 +291,7 @@ final class AgentLoop {
         tickAttributes(now: now)
         advanceDesk()
         advanceRounds(now: now)
+        advanceStops(now: now)
     }
 
     /// Gives the core one input and carries out what it decides.

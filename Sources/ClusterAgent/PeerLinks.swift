@@ -32,6 +32,8 @@ final class PeerLinks {
     static let port: UInt16 = 5480
     /// Datagrams taken from one socket in one pass of the loop.
     static let budget = 64
+    /// How often a link is tried again whose socket could not be opened.
+    static let retryInterval: Duration = .milliseconds(250)
 
     private let own: NodeID
     private let ownAddresses: [IPAddress]
@@ -39,7 +41,7 @@ final class PeerLinks {
     private var transport: Transport
     /// The cluster's secret as it seals now.
     private(set) var sealingSecret: SecretBytes?
-    /// By peer, one a link; nil where this node or the peer has no such address.
+    /// By peer, one a link; nil while its address or route is missing.
     private var links: [NodeID: [Link?]] = [:]
     private var output = TransportOutput()
     private var buffer = [UInt8](repeating: 0, count: DatagramSocket.largest)
@@ -47,6 +49,8 @@ final class PeerLinks {
     /// Everybody whom this node talks to, and itself.
     private(set) var nodes: [Node] = []
     private var malformed: UInt64 = 0
+    /// When missing links are tried again; nil while none is missing.
+    private var nextRetry: Instant?
 
     /// A socket to one address of a peer; a class, because a dictionary cannot hold the socket itself.
     private final class Link {
@@ -144,13 +148,41 @@ final class PeerLinks {
             return nil
         }
         do throws(SystemError) {
-            let socket = try DatagramSocket(binding: from, port: Self.port, shared: true, isLink: true)
-            try socket.connect(to: to, port: Self.port)
-            return Link(socket)
+            return try Self.open(from: from, to: to)
         } catch {
-            log.error("no link from \(from) to \(name) at \(to): \(error)")
+            log.warning("no link from \(from) to \(name) at \(to) yet: \(error); it is retried until it exists")
+            nextRetry = Clock.monotonic() + Self.retryInterval
             return nil
         }
+    }
+
+    private static func open(from: IPAddress, to: IPAddress) throws(SystemError) -> Link {
+        let socket: DatagramSocket = try DatagramSocket(binding: from, port: Self.port, shared: true, isLink: true)
+        try socket.connect(to: to, port: Self.port)
+        return Link(socket)
+    }
+
+    /// Opens the links whose address or route has appeared since the last try.
+    ///
+    /// An open socket needs no such care: it works again when an address that was removed comes back.
+    func openMissing(in poller: inout Poller, now: Instant) {
+        guard let due = nextRetry, now >= due else { return }
+        nextRetry = nil
+        for node in nodes {
+            for (index, link) in (links[node.id] ?? []).enumerated() where link == nil {
+                let (from, to): (IPAddress, IPAddress) = (ownAddresses[index], node.addresses[index])
+                guard from.family == to.family else { continue }
+                do throws(SystemError) {
+                    let opened: Link = try Self.open(from: from, to: to)
+                    try poller.add(opened.socket.descriptor.number, .read, token: token(node.id, index))
+                    links[node.id]?[index] = opened
+                } catch { nextRetry = now + Self.retryInterval }
+            }
+        }
+    }
+
+    private func token(_ peer: NodeID, _ link: Int) -> UInt64 {
+        base + UInt64(peer.rawValue) * Self.tokensPerPeer + UInt64(link)
     }
 
     func register(in poller: inout Poller, base: UInt64) throws(SystemError) {
@@ -161,8 +193,7 @@ final class PeerLinks {
     private func register(_ peer: NodeID, in poller: inout Poller) throws(SystemError) {
         for (index, link) in (links[peer] ?? []).enumerated() {
             guard let link else { continue }
-            let token = base + UInt64(peer.rawValue) * Self.tokensPerPeer + UInt64(index)
-            try poller.add(link.socket.descriptor.number, .read, token: token)
+            try poller.add(link.socket.descriptor.number, .read, token: token(peer, index))
         }
     }
 
@@ -189,7 +220,7 @@ final class PeerLinks {
 
     private func name(of peer: NodeID) -> NodeName { nodes.first { $0.id == peer }?.name ?? peer.description }
 
-    var nextDeadline: Instant? { transport.nextDeadline }
+    var nextDeadline: Instant? { [transport.nextDeadline, nextRetry].compactMap(\.self).min() }
 
     /// Sends a message; what cannot be sent now is lost, as on any network, and whoever needs it sends it again.
     func send(_ envelope: PeerEnvelope, to peer: NodeID, now: Instant) {

@@ -26,6 +26,7 @@ final class ProxySupervisor: Sendable {
         var faults: [String] = []
         var isRunning = false
         var isClosed = false
+        var hasEnded: Bool = false
         var restarts = RestartPace()
         /// Why it was started again the last time.
         var lastFault = ""
@@ -102,6 +103,9 @@ final class ProxySupervisor: Sendable {
 
     var isRunning: Bool { shared.withLock { $0.isRunning } }
 
+    /// Whether the thread has ended after `shutDown`, having signalled every proxy.
+    var hasEnded: Bool { shared.withLock { $0.hasEnded } }
+
     /// Connections that earlier proxies still finish; nil for none.
     var finishing: Int? {
         let counts = shared.withLock { $0.handover.finishing }
@@ -132,6 +136,7 @@ final class ProxySupervisor: Sendable {
     }
 
     private func run() {
+        defer { shared.withLock { $0.hasEnded = true } }
         guard let program else { return }
         var child: ChildProcess?
         let handover = ProxyHandover(

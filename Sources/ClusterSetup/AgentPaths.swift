@@ -39,6 +39,8 @@ public struct AgentPaths: Sendable, Hashable {
     public var guardList: String { run + "/guard" }
     /// Held with flock while an agent runs.
     public var lock: String { run + "/agent.lock" }
+    /// Exists from the moment the running agent begins to leave.
+    public var leaving: String { run + "/leaving" }
     /// Tells this start of the machine from earlier ones.
     public var life: String { run + "/life" }
     /// The programs that resource agents call and that Pacemaker has elsewhere.

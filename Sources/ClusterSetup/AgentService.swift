@@ -24,18 +24,28 @@ public struct AgentService: Sendable {
 
     /// Whether an agent holds its lock.
     public var isRunning: Bool {
-        guard let file = try? Descriptor.open(paths.lock, O_RDWR) else { return false }
+        // Only root can open the lock.
+        guard let file = try? Descriptor.open(paths.lock, O_RDWR) else { return answers }
         return !FileLock.tryLock(file.number)
     }
 
-    /// Starts the agent now and at every boot, and waits until its socket is there.
+    private var answers: Bool { (try? StreamSocket.connectUnix(path: paths.socket).number) != nil }
+
+    /// Starts the agent and waits until its socket is there. An agent that is leaving finishes that first.
     public func start() throws(SetupError) {
+        try wait(Self.stopPatience, "is still leaving") {
+            !isRunning || !FileManager.default.fileExists(atPath: paths.leaving)
+        }
+        try wait(Self.startPatience, "runs but does not answer") { !isRunning || answers }
         if isRunning { return }
         do {
             if usesSystemd {
-                try systemctl(["enable", "--now", Self.unit])
+                do throws(SetupError) { try systemctl(["start", Self.unit]) } catch {
+                    let reason: String? = try? systemctl(["show", "--property=StatusText", "--value", Self.unit])
+                    guard let reason, !reason.isEmpty else { throw error }
+                    throw SetupError.failed("the agent does not start: \(reason)")
+                }
             } else {
-                try enableAtBoot()
                 let logged = Self.logLength
                 do throws(SetupError) {
                     try waitForSocket(of: try startDaemon())
@@ -53,26 +63,71 @@ public struct AgentService: Sendable {
     }
 
     /// How long an agent may take to hand its work over and end.
-    public static let stopPatience = Duration.seconds(120)
+    ///
+    /// It is below the time that a request on the agent's socket may take.
+    public static let stopPatience: Duration = .seconds(600)
+    /// How long the proxy, the guard and the supervisor may take to end after the agent has left.
+    public static let helperTimeout: Duration = .seconds(15)
+    /// How long systemctl may take; a start waits for the network to be online.
+    static let systemctlTimeout: Duration = .seconds(180)
 
-    /// Waits until the agent has ended.
+    /// Waits until an agent that was asked to leave has ended, and everything that it ran with it.
     public func waitForEnd() throws(SetupError) {
-        let deadline = Clock.monotonic() + Self.stopPatience
-        while isRunning {
+        try wait(Self.stopPatience, "still runs") { !isRunning }
+        try stopRemains()
+        try wait(Self.helperTimeout, "has left, but haven-guard or its supervisor still runs") {
+            AgentProcesses.find([.leaseGuard, .supervisor], of: paths).isEmpty
+        }
+    }
+
+    /// Ends what outlives an agent that crashed or is of an older version: a pending restart, and the proxy.
+    ///
+    /// The guard is left alone, since it may still have resources to end.
+    public func stopRemains() throws(SetupError) {
+        guard geteuid() == 0 else { return }
+        if usesSystemd { try systemctl(["stop", Self.unit], timeout: Self.stopPatience) }
+        if isRunning { return }
+        for proxy in AgentProcesses.find([.proxy], of: paths) where !proxy.kill(patience: Self.helperTimeout) {
+            throw .failed("haven-proxy (process \(proxy.pid)) cannot be killed")
+        }
+    }
+
+    private func wait(_ timeout: Duration, _ problem: String, until isDone: () -> Bool) throws(SetupError) {
+        let deadline: Instant = Clock.monotonic() + timeout
+        while !isDone() {
             guard Clock.monotonic() < deadline else {
-                throw .failed("the agent still runs after \(Self.stopPatience.components.seconds) s; see haven status")
+                throw .failed("the agent \(problem) after \(timeout.components.seconds) s; see haven status")
             }
             pause()
         }
     }
 
-    /// Ends what keeps the agent running; the agent itself was asked to leave before.
+    /// Whether this node has a way to start the agent at boot.
+    public var canStartAtBoot: Bool { usesSystemd || FileManager.default.fileExists(atPath: Self.bootDirectory) }
+
+    /// Whether the next boot starts the agent.
+    public var isEnabled: Bool {
+        if usesSystemd { return (try? systemctl(["is-enabled", Self.unit])) == "enabled" }
+        return FileManager.default.isExecutableFile(atPath: Self.bootDirectory + "/havend")
+    }
+
+    /// Has every boot start the agent; does not start it now.
+    public func enable() throws(SetupError) {
+        guard canStartAtBoot else {
+            throw .failed("there is neither a systemd with \(Self.unit) nor \(Self.bootDirectory); install the package")
+        }
+        if usesSystemd {
+            try systemctl(["enable", Self.unit])
+            return
+        }
+        do { try enableAtBoot() } catch { throw .failed("the agent could not be enabled: \(error)") }
+    }
+
+    /// Keeps the next boot from starting the agent; does not stop it now.
     public func disable() throws(SetupError) {
+        if usesSystemd { try systemctl(["disable", Self.unit]) }
         do {
-            if usesSystemd { try systemctl(["disable", "--now", Self.unit]) }
             try DurableFile.remove(Self.bootDirectory + "/havend")
-        } catch let error as SetupError {
-            throw error
         } catch {
             throw .failed("the agent could not be disabled: \(error)")
         }
@@ -96,17 +151,25 @@ public struct AgentService: Sendable {
 
     private var usesSystemd: Bool {
         FileManager.default.fileExists(atPath: "/run/systemd/system")
-            && ["/etc/systemd/system/", "/lib/systemd/system/"].contains {
-                FileManager.default.fileExists(atPath: $0 + Self.unit)
+            && ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].contains {
+                FileManager.default.fileExists(atPath: "\($0)/systemd/system/\(Self.unit)")
             }
     }
 
-    private func systemctl(_ words: [String]) throws {
-        guard let program = Invocation.find("systemctl") else { throw SetupError.failed("there is no systemctl") }
-        let result = try ChildProcess.run(Invocation(program, words), timeout: Self.startPatience)
+    /// Returns the first line of its output.
+    @discardableResult
+    private func systemctl(_ words: [String], timeout: Duration = systemctlTimeout) throws(SetupError) -> String {
+        guard let program = Invocation.find("systemctl") else { throw .failed("there is no systemctl") }
+        let result: RunResult
+        do throws(SystemError) {
+            result = try ChildProcess.run(Invocation(program, ["--no-ask-password"] + words), timeout: timeout)
+        } catch { throw .failed("\(error)") }
         guard result.isSuccess else {
-            throw SetupError.failed("systemctl \(words.joined(separator: " ")): \(result.errors.text)")
+            let errors: String = result.errors.text.split(separator: "\n").joined(separator: " ")
+            let reason: String = result.timedOut ? "no end after \(timeout); see systemctl list-jobs" : errors
+            throw .failed("systemctl \(words.joined(separator: " ")): \(reason)")
         }
+        return String(result.output.text.prefix { !$0.isNewline })
     }
 
     /// The agent's program: beside this one, else where the system keeps programs.
@@ -163,7 +226,8 @@ public struct AgentService: Sendable {
 
     /// Where the machine runs a directory of programs at boot, the agent is one of them.
     private func enableAtBoot() throws {
-        guard FileManager.default.fileExists(atPath: Self.bootDirectory) else { return }
+        // The script appends to the log, and a node may boot before its agent has ever run.
+        try FileManager.default.createDirectory(atPath: "/var/log/haven", withIntermediateDirectories: true)
         let script = "#!/bin/sh\nexec >>\(Self.log) 2>&1\n" + (try startScript())
         try DurableFile.replace(Self.bootDirectory + "/havend", content: Array(script.utf8), mode: 0o755)
     }
@@ -172,7 +236,7 @@ public struct AgentService: Sendable {
     private func waitForSocket(of daemon: ChildProcess?) throws(SetupError) {
         let deadline = Clock.monotonic() + Self.startPatience
         while Clock.monotonic() < deadline {
-            if (try? StreamSocket.connectUnix(path: paths.socket).number) != nil {
+            if answers {
                 daemon?.detach()
                 return
             }

@@ -33,7 +33,8 @@ public final class JoinDesk {
         }
         self.identity = identity
         endpoint = Endpoint(address: address, port: Self.port)
-        socket = try DatagramSocket(binding: address, port: Self.port, shared: shared)
+        // An agent starts before its addresses exist, so it binds as its links do.
+        socket = try DatagramSocket(binding: address, port: Self.port, shared: shared, isLink: shared)
     }
 
     /// For registering with a poller.

@@ -72,8 +72,10 @@ public enum Joining {
                 for datagram in client.tick(now: Clock.monotonic()) {
                     socket.send(datagram.bytes, to: SocketAddress(datagram.endpoint))
                 }
+                // There is no deadline once the tick has timed the join out.
+                guard let deadline = client.nextDeadline else { break }
                 events.removeAll()
-                try poller.wait(until: client.nextDeadline, now: Clock.monotonic(), into: &events)
+                try poller.wait(until: deadline, now: Clock.monotonic(), into: &events)
                 while let received = socket.receive(into: &buffer) {
                     guard let peer = received.from.endpoint else { continue }
                     let from = Endpoint(address: peer.address, port: peer.port)
@@ -97,8 +99,8 @@ public enum Joining {
         case .timedOut(answered: false), .waiting:
             let places = token.endpoints.map(\.description).joined(separator: ", ")
             throw .failed(
-                "no answer from \(places) within \(patience.components.seconds) s: the token may be used or too old, "
-                    + "or UDP port \(JoinDesk.port) is closed by a firewall"
+                "no answer from \(places) within \(patience.components.seconds) s: open UDP port \(JoinDesk.port) "
+                    + "in the firewall of every node; if it is open, the token may be used or too old"
             )
         }
     }

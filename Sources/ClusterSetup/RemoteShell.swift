@@ -35,20 +35,52 @@ public struct RemoteShell: Sendable, Hashable {
         step: String,
         input: [UInt8] = []
     ) throws(SetupError) -> String {
+        let result: RunResult = try call(command, on: node, step: step, input: input, timeout: Self.timeout)
+        if result.isSuccess { return result.output.text }
+        throw .step(node: node.name, step: step, reason: Self.reason(result, timeout: Self.timeout))
+    }
+
+    /// Has a node join with a token, and start its agent if `starts` is set.
+    public func join(_ node: Node, token: String, starts: Bool) throws(SetupError) {
+        let command: [String] = ["haven", "cluster", "join"] + (starts ? ["--start"] : [])
+        let timeout: Duration = Self.timeout + (starts ? AgentService.systemctlTimeout : .zero)
+        let result: RunResult = try call(
+            command,
+            on: node,
+            step: "join",
+            input: Array((token + "\n").utf8),
+            timeout: timeout
+        )
+        if result.isSuccess { return }
+        // The first release waits forever for an answer that a firewall drops.
+        let hint: String = result.timedOut ? "; is UDP port \(JoinDesk.port) open in the firewall of every node?" : ""
+        throw .step(node: node.name, step: "join", reason: Self.reason(result, timeout: timeout) + hint)
+    }
+
+    /// Runs a command on a node, and throws only if the remote shell cannot be started.
+    func call(
+        _ command: [String],
+        on node: Node,
+        step: String,
+        input: [UInt8] = [],
+        timeout: Duration
+    ) throws(SetupError) -> RunResult {
         guard let first = words.first, let program = first.contains("/") ? first : Invocation.find(first) else {
             throw .step(node: node.name, step: step, reason: "there is no program \"\(words.first ?? "")\"")
         }
         var invocation = Invocation(program, Array(words.dropFirst()) + [node.name] + command)
         invocation.input = input.isEmpty ? .nothing : .bytes(input)
-        let result: RunResult
         do {
-            result = try ChildProcess.run(invocation, timeout: Self.timeout)
+            return try ChildProcess.run(invocation, timeout: timeout)
         } catch {
             throw .step(node: node.name, step: step, reason: error.description)
         }
-        if result.isSuccess { return result.output.text }
-        let said = result.errors.text.split(separator: "\n").suffix(3).joined(separator: "; ")
-        let reason = result.timedOut ? "no end after \(Self.timeout)" : result.exit.description
-        throw .step(node: node.name, step: step, reason: said.isEmpty ? reason : "\(said) (\(reason))")
+    }
+
+    /// Why a command failed, with the end of its error output.
+    static func reason(_ result: RunResult, timeout: Duration) -> String {
+        let said: String = result.errors.text.split(separator: "\n").suffix(3).joined(separator: "; ")
+        let reason: String = result.timedOut ? "no end after \(timeout)" : result.exit.description
+        return said.isEmpty ? reason : "\(said) (\(reason))"
     }
 }

@@ -50,6 +50,8 @@ public struct Setup: Sendable {
         try Joining.refuseMember(paths)
         let identity = try makeIdentity()
         try joinAll(identity)
+        let service: AgentService = AgentService(paths: paths)
+        if service.canStartAtBoot { try service.enable() }
         if starts { try start(identity.node) }
     }
 
@@ -156,12 +158,7 @@ private final class RemoteJoin: Sendable {
     func begin() {
         Thread { [self] in
             let result = Result { () throws(SetupError) -> Void in
-                try shell.run(
-                    ["haven", "cluster", "join"],
-                    on: node,
-                    step: "join",
-                    input: Array((token + "\n").utf8)
-                )
+                try shell.join(node, token: token, starts: false)
             }
             outcome.withLock { $0 = result }
         }.start()

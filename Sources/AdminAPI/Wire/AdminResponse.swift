@@ -72,6 +72,8 @@ public struct AdminFailure: Hashable, Codable, Sendable {
     public var message: String
     /// What to do about it; empty where `message` says it already.
     public var remedy: String
+    /// What did succeed, for a request that concerns several nodes.
+    public var notes: [String]?
 
     /// States a failure.
     public init(_ kind: Kind, _ message: String, remedy: String = "") {

@@ -1,13 +1,16 @@
 import AdminAPI
 import ArgumentParser
 import ClusterModel
+import ClusterSetup
 
 /// `cluster`.
 struct ClusterCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
         abstract: "Set-up of clusters, and their agents.",
-        subcommands: [Setup.self, Token.self, Join.self, Start.self, Stop.self, Destroy.self]
+        subcommands: [
+            Setup.self, Token.self, Join.self, Start.self, Stop.self, Enable.self, Disable.self, Destroy.self,
+        ]
     )
 
     /// `cluster setup`.
@@ -104,31 +107,76 @@ struct ClusterCommand: ParsableCommand {
 
     /// `cluster start`.
     struct Start: AgentCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Starts the agent of this node, or of all."
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Starts the agent on nodes, and waits until each answers.",
+            discussion: """
+                Other nodes are reached over the remote shell. To start at boot, see haven cluster enable.
+                """
         )
 
-        @Flag(help: "On all nodes.")
-        var all = false
+        @OptionGroup var nodes: Nodes
 
-        @Option(parsing: .remaining, help: "The remote shell with its options; stands last.")
-        var rsh: [String] = []
-
-        func run(_ session: Session) throws(CommandFailure) {
-            try ClusterMembership.start(everyNode: all, remoteShell: rsh, session)
-        }
+        func run(_ session: Session) throws(CommandFailure) { try nodes.run(.start, session) }
     }
 
     /// `cluster stop`.
     struct Stop: AgentCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Moves everything off this node and stops its agent, or stops all in order."
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Moves everything off nodes, stops their agents, and waits until they have ended.",
+            discussion: """
+                Other nodes are reached through this node's agent, or over the remote shell if it does not run.
+                A stopped node starts again at its next boot, unless haven cluster disable was run.
+                """
         )
 
-        @Flag(help: "On all nodes.")
-        var all = false
+        @OptionGroup var nodes: Nodes
 
-        func run(_ session: Session) throws(CommandFailure) { try ClusterMembership.stop(everyNode: all, session) }
+        func run(_ session: Session) throws(CommandFailure) { try nodes.run(.stop, session) }
+    }
+
+    /// `cluster enable`.
+    struct Enable: AgentCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Has nodes start their agent at boot.",
+            discussion: """
+                It does not start an agent now. Other nodes are reached over the remote shell.
+                """
+        )
+
+        @OptionGroup var nodes: Nodes
+
+        func run(_ session: Session) throws(CommandFailure) { try nodes.run(.enable, session) }
+    }
+
+    /// `cluster disable`.
+    struct Disable: AgentCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Keeps nodes from starting their agent at boot.",
+            discussion: """
+                It does not stop an agent now. Other nodes are reached over the remote shell.
+                """
+        )
+
+        @OptionGroup var nodes: Nodes
+
+        func run(_ session: Session) throws(CommandFailure) { try nodes.run(.disable, session) }
+    }
+
+    /// The nodes to start, stop, enable or disable.
+    struct Nodes: ParsableArguments {
+        @Argument(help: ArgumentHelp("The nodes; this one if none is named.", valueName: "node"))
+        var names: [NodeName] = []
+
+        @Flag(help: "On all nodes.")
+        var all: Bool = false
+
+        @Option(parsing: .remaining, help: "The remote shell with its options; stands last.")
+        var rsh: [String] = []
+
+        func run(_ action: AgentAction, _ session: Session) throws(CommandFailure) {
+            var control: AgentControl = try AgentControl(names: names, everyNode: all, remoteShell: rsh, session)
+            try control.run(action)
+        }
     }
 
     /// `cluster destroy`.

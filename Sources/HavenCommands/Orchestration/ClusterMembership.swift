@@ -2,7 +2,7 @@ import AdminAPI
 import ClusterModel
 import ClusterSetup
 
-/// What `haven cluster` does on machines: set-up, joining, starting, stopping, forgetting.
+/// What `haven cluster` does on machines: set-up, joining, forgetting.
 enum ClusterMembership {
     /// Makes a cluster of machines, from one of them.
     static func setUp(
@@ -34,39 +34,12 @@ enum ClusterMembership {
             let identity = try Joining.join(token: token, paths: .standard)
             let own = identity.own?.name ?? ""
             session.print("this machine is \(own) of the cluster \"\(identity.clusterName)\" now")
-            if start { try AgentService(paths: .standard).start() }
-        }
-    }
-
-    /// Starts the agent of this node, or of all.
-    static func start(everyNode: Bool, remoteShell: [String], _ session: Session) throws(CommandFailure) {
-        try reporting { () throws(SetupError) in
-            let identity = try ownIdentity()
-            try AgentService(paths: .standard).start()
-            if everyNode { try onOthers(identity, remoteShell, "start", session) }
-        }
-    }
-
-    /// Stops the agent of this node after its work was moved, or all agents.
-    static func stop(everyNode: Bool, _ session: Session) throws(CommandFailure) {
-        let incomplete = try order(.stop(everyNode: everyNode), session)
-        try reporting { () throws(SetupError) in
-            let service = AgentService(paths: .standard)
-            try service.waitForEnd()
-            try service.disable()
-        }
-        if let incomplete { throw incomplete }
-    }
-
-    /// Has all nodes stopped; a failure of a part of them does not keep this one from ending.
-    private static func order(_ stop: AdminRequest, _ session: Session) throws(CommandFailure) -> CommandFailure? {
-        let response: AdminResponse
-        do throws(AdminClientError) { response = try session.send(stop) } catch { throw CommandFailure(error) }
-        switch response {
-        case .done: return nil
-        case .failed(let failure) where failure.kind == .failed: return CommandFailure(failure)
-        case .failed(let failure): throw CommandFailure(failure)
-        default: throw Session.unexpected
+            let service: AgentService = AgentService(paths: .standard)
+            do throws(SetupError) { if service.canStartAtBoot { try service.enable() } } catch {
+                // The node has joined, so failing here would make the other side undo half of it.
+                session.printError("\(error); to start the agent at boot: haven cluster enable")
+            }
+            if start { try service.start() }
         }
     }
 
@@ -76,8 +49,16 @@ enum ClusterMembership {
         if everyNode {
             try reporting { () throws(SetupError) in try onOthers(try ownIdentity(), remoteShell, "destroy", session) }
         }
-        if service.isRunning { try stop(everyNode: false, session) }
+        if service.isRunning {
+            do throws(AdminClientError) { _ = try session.send(.stop(everyNode: false)) } catch {
+                // An agent that is just ending gives no answer.
+                let failure: CommandFailure = CommandFailure(error)
+                guard failure.code == .unreachable else { throw failure }
+            }
+            try reporting { () throws(SetupError) in try service.waitForEnd() }
+        }
         try reporting { () throws(SetupError) in
+            try service.stopRemains()
             // Also an agent that does not run now must not be started by the next boot.
             try service.disable()
             try service.destroy()

@@ -19,7 +19,7 @@ struct NodeMembership {
     /// How long this node's agent may take to learn what the leader has committed.
     private static let newsPatience = Duration.seconds(10)
     /// How long a node may take to hand its work over and end.
-    private static let leavePatience = Duration.seconds(120)
+    private static let leavePatience: Duration = AgentService.stopPatience
     private static let lookInterval = Duration.milliseconds(200)
 
     /// Adds a machine to the configuration, and has it join; where that fails it is taken out again.
@@ -33,9 +33,8 @@ struct NodeMembership {
         do throws(CommandFailure) {
             let token = try token(for: node.name)
             guard case .join(let starts) = arrival else { return session.print(token) }
-            let command = ["haven", "cluster", "join"] + (starts ? ["--start"] : [])
             do throws(SetupError) {
-                try shell.run(command, on: node, step: "join", input: Array((token + "\n").utf8))
+                try shell.join(node, token: token, starts: starts)
             } catch { throw CommandFailure(.failed, error.description) }
             session.print("\(node.name): joined\(starts ? " and started" : "")")
             if !starts { session.print("start its agent there with: haven cluster start") }
@@ -70,8 +69,8 @@ struct NodeMembership {
         }
         let isHeard = node.state == .online || node.state == .suspect
         if isHeard {
-            try session.carryOut(.stopNode(name))
             session.print("\(name): stopping")
+            _ = try session.ask(.stopNode(name))
             try waitForEnd(of: name)
         }
         try session.edit(.removeNode(name))
@@ -88,7 +87,8 @@ struct NodeMembership {
         }
     }
 
-    private func waitForEnd(of name: NodeName) throws(CommandFailure) {
+    /// Waits until a node is no longer online; an agent of the first release answers a stop before that.
+    func waitForEnd(of name: NodeName) throws(CommandFailure) {
         let deadline = Clock.monotonic() + Self.leavePatience
         while try session.status().nodes.contains(where: { $0.name == name && $0.state == .online }) {
             guard Clock.monotonic() < deadline else {
