@@ -4,7 +4,7 @@ CONFIGURATION ?= release
 SOURCES := Sources Tests Package.swift
 
 .PHONY: build lab test asan tsan chaos fuzz simulate planted-bugs partitions soak bench bench-lb bench-instructions bench-changes bench-heartbeat bench-detection bench-placement
-.PHONY: oracle format lint clean toolchain build-dependencies ground test-long upgrade-test vm-lab
+.PHONY: oracle format lint lint-new clean toolchain build-dependencies ground test-long upgrade-test vm-lab
 .DEFAULT_GOAL := build
 
 # Not simply `swift`: on OpenStack nodes that is the object storage client.
@@ -30,24 +30,22 @@ build: build-dependencies
 include packaging/package.mk
 
 # Upgrades a three-node lab cluster from the last release to the working tree, node by node under client load. Needs root.
-upgrade-test: ground
-	Tests/Upgrade/run
-
-# Installs the package on three QEMU guests with Debian's kernel and systemd, and runs the main job there. Needs root.
-vm-lab: package
-	@.ci/system-packages vm
-	Tests/VMLab/run
-
-# The guided tour: three controllers on this machine, what can happen to them, and what clients see of it. Needs root.
-# KEEP=1 leaves the lab running, RUNS=n does everything n times, PROFILE=fast|lan|wan chooses the cluster's times.
-# Figures go to lab-report.json.
-lab: ground build
-	@"$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
-	  $(if $(KEEP),--keep) --report lab-report.json
-
+upgrade-# All tests, side by side; FILTER=regex runs a part, JOBS=n limits the suites at a time. See docs/testing.md.
 test: ground
 	$(SWIFT) build --build-tests
-	HAVEN_SUSHY_EMULATOR="$$(.ci/sushy-emulator)" .ci/tests
+	@cd .ci && /usr/bin/python3 -B -m unittest --quiet testrunner.selftest
+	HAVEN_SUSHY_EMULATOR="$$(.ci/sushy-emulator)" .ci/tests $(if $(FILTER),--filter '$(FILTER)') $(if $(JOBS),--jobs $(JOBS))
+
+# The random runs at full length, of which `make test` has a short share. SEED=n selects other faults.
+test-long: export HAVEN_LONG_TESTS = 1
+test-long: export HAVEN_FAULT_SECONDS = 300
+test-long: export HAVEN_FAULT_PLANS = 2000
+test-long: export HAVEN_FAULT_CONVERSATIONS = 1000
+test-long: export HAVEN_FAULT_SEED = $(or $(SEED),1)
+test-long: ground
+	$(SWIFT) build --build-tests
+	.ci/tests --timeout 3600 \
+	  --filter '\b(Oracle|Trial|Detection|RegisterFault|ConfigurationFault|Chaos|Conversation)Tests/'
 
 # The tests of the data plane with AddressSanitizer, or with ThreadSanitizer, in builds of their own; FILTER=ChaosTests runs a part.
 asan tsan: export HAVEN_TESTS = haven-proxy ProxyTests BalancingTests HTTP1Tests ProxyProtocolTests FuzzingTests
@@ -70,7 +68,7 @@ chaos: export HAVEN_FAULT_CONVERSATIONS = $(or $(CONVERSATIONS),1000)
 chaos: export HAVEN_FAULT_SEED = $(or $(SEED),1)
 chaos: ground
 	$(SWIFT) build --build-tests
-	.ci/tests --filter 'ChaosTests|ConversationTests'
+	.ci/tests --timeout 7200 --filter 'ChaosTests|ConversationTests'
 
 # Feeds a parser of strangers' bytes with ever stranger ones, for SECONDS (60): make fuzz PARSER=request-head. Bytes that break
 # a promise are left in .build-fuzz/broken, and what told something new in .build-fuzz/corpus; `make test` replays those that
@@ -167,6 +165,10 @@ format: toolchain
 
 lint: toolchain
 	$(SWIFT) format lint --strict --recursive --parallel $(SOURCES)
+
+# What CI lints: the Swift files added since the first release.
+lint-new: toolchain
+	@.ci/lint-new
 
 clean:
 	rm -rf .build .build-* dist lab-report.json bench-results

@@ -1,0 +1,64 @@
+"""Divides the tests into jobs, one process each, and decides which may run at the same time."""
+
+import enum
+import re
+from dataclasses import dataclass
+
+
+class Kind(enum.Enum):
+    # Virtual time only. Runs at the lowest priority and fills the processors while the others wait.
+    COMPUTE = enum.auto()
+    # Real processes and deadlines; mostly waits.
+    WAIT = enum.auto()
+
+
+# Modules that need no more than a processor.
+COMPUTE_MODULES: frozenset[str] = frozenset(
+    """AgentAPITests ArbiterTests BalancingTests BytesTests ClusterConfigTests ClusterModelTests ConsensusTests
+    CryptographyTests FuzzingTests HTTP1Tests PacemakerCIBTests PlacementTests ProxyProtocolTests RecoveryTests
+    SimulationTests TidyTests TransportCoreTests""".split()
+)
+
+# Modules that take too long for one process: each suite is a job.
+SPLIT_MODULES: frozenset[str] = frozenset(
+    """ClusterAgentTests FenceRunnerTests IntegrationTests LabTests ProxyTests ResourceRunnerTests
+    SimulationTests""".split()
+)
+
+# The lab suites are nested in this one.
+LAB_SUITE: str = "IntegrationTests.IntegrationTests"
+
+
+@dataclass(frozen=True)
+class Job:
+    """The tests whose identifiers begin with `prefix`."""
+
+    prefix: str
+    kind: Kind
+    tests: tuple[str, ...]
+
+    @property
+    def name(self) -> str:
+        return self.prefix.rstrip("./").replace(LAB_SUITE + "/", "IntegrationTests.")
+
+
+def job_prefix(test: str) -> str:
+    """The prefix of the job that runs a test, given as `Module.Suite/Nested/function()`."""
+    module: str = test.split(".", 1)[0]
+    if module not in SPLIT_MODULES:
+        return module + "."
+    suite: re.Match[str] | None = re.match(rf"{re.escape(LAB_SUITE)}/\w+/|\w+\.\w+/", test)
+    return suite.group() if suite else test
+
+
+def plan(tests: list[str], slow_first: list[str]) -> list[Job]:
+    """The jobs in starting order: long ones first, so that none of them is left running alone at the end."""
+    groups: dict[str, list[str]] = {}
+    for test in tests:
+        groups.setdefault(job_prefix(test), []).append(test)
+    jobs: list[Job] = [
+        Job(prefix, Kind.COMPUTE if prefix.split(".")[0] in COMPUTE_MODULES else Kind.WAIT, tuple(members))
+        for prefix, members in groups.items()
+    ]
+    rank: dict[str, int] = {name: index for index, name in enumerate(slow_first)}
+    return sorted(jobs, key=lambda job: (rank.get(job.name, len(rank)), not job.prefix.startswith(LAB_SUITE), job.name))

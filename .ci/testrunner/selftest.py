@@ -1,0 +1,52 @@
+"""Checks that the runner cannot report a broken run as passed: python3 -m unittest testrunner.selftest, in .ci."""
+
+import json
+import unittest
+
+from .plan import Job, Kind, plan
+from .results import read_events
+from .summary import summarize
+
+FIRST, SECOND = "M.S/`first`()", "M.S/`second`()"
+JOB = Job("M.", Kind.WAIT, (FIRST, SECOND))
+
+
+def event(kind, test, text="", **more):
+    payload = {"kind": kind, "testID": test + "/S.swift:1:1", "messages": [{"text": text}], **more}
+    return json.dumps({"kind": "event", "payload": payload})
+
+
+def closing(lines, abnormal_end=None, is_root=True):
+    report, passed = summarize([read_events(JOB, lines, abnormal_end)], is_root)
+    return report[-1], passed
+
+
+class RunnerTests(unittest.TestCase):
+    def test_tests_that_end_pass(self):
+        lines = [event("testEnded", FIRST), event("testEnded", SECOND)]
+        self.assertEqual(closing(lines), ("2 passed, 0 failed, 0 skipped", True))
+        self.assertEqual(closing(lines, "exit code 1"), ("2 passed, 1 failed, 0 skipped", False))
+
+    def test_an_issue_fails_its_test(self):
+        issue = event("issueRecorded", FIRST, issue={"isKnown": False})
+        lines = [issue, event("testEnded", FIRST), event("testEnded", SECOND)]
+        self.assertEqual(closing(lines), ("1 passed, 1 failed, 0 skipped", False))
+
+    def test_a_crash_fails_the_unfinished_tests(self):
+        lines = [event("testEnded", FIRST), '{"kind":"ev']
+        self.assertEqual(closing(lines, "ended by SIGILL"), ("1 passed, 1 failed, 0 skipped", False))
+
+    def test_root_may_skip_only_for_listed_reasons(self):
+        def skip(reason):
+            return [event("testEnded", FIRST), event("testSkipped", SECOND, f'Test "second" skipped: "{reason}"')]
+
+        self.assertEqual(closing(skip("needs nginx")), ("1 passed, 1 failed, 0 skipped", False))
+        self.assertEqual(closing(skip("needs nginx"), is_root=False), ("1 passed, 0 failed, 1 skipped", True))
+        self.assertEqual(closing(skip("needs ../shared/data")), ("1 passed, 0 failed, 1 skipped", True))
+
+    def test_every_test_is_in_one_job_and_slow_jobs_start_first(self):
+        lab = "IntegrationTests.IntegrationTests/"
+        tests = ["BytesTests.A/`x`()", "BytesTests.B/`y`()", lab + "A/`x`()", lab + "B/`x`()", "ProxyTests.`free`()"]
+        jobs = plan(tests, ["IntegrationTests.B"])
+        self.assertEqual(sorted(test for job in jobs for test in job.tests), sorted(tests))
+        self.assertEqual([job.name for job in jobs][:3], ["IntegrationTests.B", "IntegrationTests.A", "BytesTests"])
