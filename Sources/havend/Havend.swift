@@ -34,6 +34,7 @@ struct Havend: ParsableCommand {
         log.logLevel = .info
         if let problem: String = SystemCheck.problem() {
             log.critical("\(problem)")
+            ServiceNotifier.takeFromEnvironment().failed(problem)
             throw ExitCode(AgentRefusal.exitCode)
         }
         if supervise {
