@@ -59,7 +59,7 @@ let package = Package(
 
         // What --version prints; the plugin writes version and commit before every build.
         .target(name: "BuildVersion", swiftSettings: shared, plugins: ["StampVersion"]),
-        .plugin(name: "StampVersion", capability: .buildTool()),
+        .plugin(name: "StampVersion", capability: .buildTool(), path: "packaging/StampVersion"),
         // The oldest system that Haven works on.
         pure("Prerequisites"),
 
