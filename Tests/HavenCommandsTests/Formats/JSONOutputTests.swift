@@ -1,0 +1,102 @@
+import AdminAPI
+import ArgumentParser
+import Foundation
+import Lab
+import Testing
+
+@testable import HavenCommands
+
+/// Every key path that a `--json` output had in aee1648 is still there, with the same type.
+///
+/// The commands get the stored responses of an aee1648 agent, in which every optional field is filled.
+@Suite
+struct JSONOutputTests {
+    struct Output: CustomTestStringConvertible {
+        let command: String
+        let arguments: String
+        /// The cases of `AdminResponse` from which the output is made.
+        let response: String
+        var testDescription: String { arguments.isEmpty ? command : "\(command) \(arguments)" }
+        var file: String { "output/\(testDescription.split { !$0.isLetter }.joined(separator: "-")).jsonl" }
+
+        init(_ command: String, _ arguments: String = "", from response: String) {
+            (self.command, self.arguments, self.response) = (command, arguments, response)
+        }
+    }
+
+    static let outputs = [
+        Output("status", from: "status"),
+        Output("why", "App", from: "placement"),
+        Output("quorum status", from: "quorum"),
+        Output("link status", from: "links"),
+        Output("key status", from: "keys"),
+        Output("property show", from: "configuration"),
+        Output("property show", "--derived", from: "timing"),
+        Output("node attribute", from: "facts"),
+        Output("node utilization", from: "facts"),
+        Output("resource config", from: "configuration"),
+        Output("resource group list", from: "configuration"),
+        Output("resource utilization", from: "configuration"),
+        Output("resource failcount show", from: "status"),
+        Output("constraint location config", from: "configuration"),
+        Output("constraint colocation config", from: "configuration"),
+        Output("constraint order config", from: "configuration"),
+        Output("stonith config", from: "configuration"),
+        Output("stonith history", from: #"fencing":{"_0":{"history"#),
+        Output("stonith check", from: #"fencing":{"_0":{"checks"#),
+        Output("lb status", from: "loadBalancer"),
+        Output("lb listener config", from: "configuration"),
+        Output("lb why", from: "exchanges"),
+        Output("lb stick", "galera", from: "stickTable"),
+        Output("plan", "--lost controller1", from: "forecast"),
+        Output("history list", from: "history"),
+    ]
+
+    /// What the command prints for each stored response of its kind, without the indentation.
+    private func printed(_ output: Output) throws -> [String] {
+        let responses = try Fixture.lines("values/response.jsonl").filter { $0.hasPrefix("{\"\(output.response)\"") }
+        return try responses.map { line in
+            let response = try AdminCodec.decodeResponse(Data(line.utf8))
+            let harness = CommandLineHarness()
+            // A command may fetch the configuration before it asks for what it prints.
+            harness.answer = { $0 == .configuration && output.response != "configuration" ? nil : response }
+            let result = harness.run("\(output.testDescription) --json")
+            #expect(!result.output.isEmpty, "\(result.errors)")
+            return result.output.split(separator: "\n").map { $0.drop { $0 == " " } }.joined()
+        }
+    }
+
+    @Test(arguments: outputs)
+    func `No key is gone or has another type`(output: Output) throws {
+        let current = try printed(output)
+        try Fixture.record(output.file) { current }
+        let stored = try Fixture.lines(output.file)
+        try #require(!stored.isEmpty && stored.count == current.count)
+        for (old, new) in zip(stored, current) {
+            #expect(try JSONValue(old).shape().subtracting(JSONValue(new).shape()) == [])
+        }
+    }
+
+    @Test
+    func `The status of a lab keeps its keys`() throws {
+        let stored = try Fixture.text("output/lab-status.json")
+        let status = try JSONDecoder().decode(LabStatus.self, from: Data(stored.utf8))
+        #expect(try JSONValue(stored).losses(in: JSONValue(AdminCodec.text(status))) == [])
+    }
+
+    @Test
+    func `Every command that had --json still has it, and is checked here`() throws {
+        func commands(below parent: any ParsableCommand.Type, path: [String]) -> [String] {
+            parent.configuration.subcommands.flatMap { command in
+                let words = path + [command._commandName]
+                let hasJSON = Mirror(reflecting: command.init()).children.contains { $0.label == "_json" }
+                return (hasJSON ? [words.joined(separator: " ")] : []) + commands(below: command, path: words)
+            }
+        }
+        let current = commands(below: HavenCommand.self, path: [])
+        try Fixture.record("output/commands.txt") { current }
+        let stored = Set(try Fixture.lines("output/commands.txt"))
+        #expect(stored.subtracting(current) == [])
+        #expect(stored == Set(Self.outputs.map(\.command) + ["lab status"]))
+    }
+}

@@ -1,0 +1,75 @@
+import Bytes
+import ClusterModel
+import Cryptography
+import Testing
+import TransportCore
+
+@testable import SealedTransport
+
+/// Datagrams that aee1648 sealed are opened today, so framing and key derivation are unchanged.
+@Suite
+struct SealedFormatTests {
+    private static func token() throws -> JoinToken {
+        let endpoints = ["192.0.2.7:5480", "[2001:db8::7]:5480"].compactMap { Endpoint($0) }
+        return try #require(JoinToken(secret: Array(1...32), endpoints: endpoints, clusterName: "openstack"))
+    }
+
+    private static func datagram(_ file: String) throws -> [UInt8] {
+        let line = try #require(Fixture.lines(file).first)
+        return try #require(Hex.decode(line))
+    }
+
+    @Test
+    func `A hello is answered`() throws {
+        try Fixture.record("hello.txt") {
+            let fleet = Fleet()
+            try fleet.start(1, peers: [2])
+            fleet.run(for: .milliseconds(200))
+            return fleet.recorded.prefix(1).map { Hex.encode($0.bytes) }
+        }
+        let fleet = Fleet()
+        try fleet.start(2, peers: [1])
+        let hello = try Self.datagram("hello.txt")
+        fleet.deliver(Travelling(bytes: hello, from: try Fleet.endpoint(1), to: try Fleet.endpoint(2)))
+        #expect(fleet.recorded.first?.bytes[1] == DatagramKind.answer.rawValue)
+    }
+
+    @Test
+    func `A join token is read and written as before`() throws {
+        let token = try Self.token()
+        try Fixture.record("join-token.txt") { [token.text] }
+        #expect(try JoinToken(text: Fixture.text("join-token.txt")) == token)
+        #expect(try [token.text] == Fixture.lines("join-token.txt"))
+    }
+
+    @Test
+    func `A join request is opened`() throws {
+        let token = try Self.token()
+        try Fixture.record("join-request.txt") {
+            var client = try JoinClient(token, payload: LevelOffer().joining, now: .zero, deadline: .zero + .seconds(1))
+            return client.tick(now: .zero).prefix(1).map { Hex.encode($0.bytes) }
+        }
+        var bytes = try Self.datagram("join-request.txt")
+        let header = try JoinHeader(parsing: bytes.span.bytes)
+        #expect(try header.token == JoinKeys.name(of: SecretBytes(token.secret)))
+        let keys = try JoinKeys(secret: SecretBytes(token.secret), attempt: header.attempt)
+        let range = try keys.requests.opened(header, &bytes, count: bytes.count)
+        let content = try JoinRequestContent(parsing: bytes.span.bytes.extracting(range))
+        #expect(content == JoinRequestContent(part: 0, payload: [1, 2]))
+    }
+
+    @Test
+    func `A join response is sealed as before`() throws {
+        let attempt = Random128(high: 3, low: 4)
+        let name = Random128(high: 1, low: 2)
+        let header = JoinHeader(kind: .joinResponse, token: name, attempt: attempt, counter: 5, salt: 6)
+        let keys = try JoinKeys(secret: SecretBytes(Self.token().secret), attempt: attempt)
+        let content = try #require(JoinResponseContent(document: Array("identity".utf8), part: 0))
+        let sealed = try keys.responses.sealed(header) { content.encode(into: &$0) }
+        try Fixture.record("join-response.txt") { [Hex.encode(sealed)] }
+        var bytes = try Self.datagram("join-response.txt")
+        #expect(bytes == sealed)
+        let range = try keys.responses.opened(header, &bytes, count: bytes.count)
+        #expect(try JoinResponseContent(parsing: bytes.span.bytes.extracting(range)) == content)
+    }
+}
