@@ -1,4 +1,5 @@
 import AdminAPI
+import Bytes
 import ClusterModel
 import ClusterSetup
 import Consensus
@@ -39,7 +40,7 @@ struct AgentParts {
         self.log = log
         try Self.takeLock(paths)
         var identity = try Self.identity(of: paths)
-        try BranchRecord.carryOut(paths, log: log)
+        try Self.finishRejoin(paths, log: log)
         identity = try Self.identity(of: paths)
         let inbox = try Inbox<AgentNews>(capacity: AgentLoop.inboxCapacity)
         self.inbox = inbox
@@ -63,7 +64,7 @@ struct AgentParts {
                 seed: session.low,
                 now: Clock.monotonic()
             )
-        else { throw AgentFailure("\(paths.database) was written by another version of Haven") }
+        else { throw AgentRefusal(newer: paths.database, "this version cannot read its snapshot") }
         self.core = core
         (notices, isRealtime) = Self.takeRealtimeRights(options, log)
         leaseWord = try LeaseWord.create(path: paths.lease)
@@ -114,6 +115,18 @@ struct AgentParts {
         }
     }
 
+    /// Moves the node to another branch if its last agent left a request for that.
+    private static func finishRejoin(_ paths: AgentPaths, log: Logger) throws {
+        do {
+            try BranchRecord.carryOut(paths, log: log)
+        } catch is DecodingError {
+            throw AgentRefusal(
+                "\(paths.rejoin) cannot be read. If a newer version of Haven ran on this node, install it again; "
+                    + "otherwise remove the file"
+            )
+        }
+    }
+
     /// Takes the lock for as long as this process lives: its descriptor is given away and never closed.
     private static func takeLock(_ paths: AgentPaths) throws {
         try FileManager.default.createDirectory(
@@ -139,10 +152,14 @@ struct AgentParts {
             let recovered = try store.recover()
             let seal = try StoreSeal.load(from: directory, for: recovered)
             guard var durable = DurableState(recovered, seal) else {
-                throw AgentFailure(
-                    "\(paths.database) was written by another version of Haven, or does not belong to "
-                        + directory.path(of: .key)
-                )
+                guard seal.opensAll(of: recovered) else {
+                    throw AgentRefusal(
+                        "\(paths.database) was not encrypted with \(directory.path(of: .key)); "
+                            + "restore both files from the same backup"
+                    )
+                }
+                // Checksums and key are right, so the content is as some version of Haven wrote it.
+                throw AgentRefusal(newer: paths.database, "it has records of a kind that this version does not know")
             }
             if let violation = durable.violation() {
                 throw StoreError.damaged(path: paths.database, detail: violation)
@@ -189,6 +206,11 @@ struct AgentParts {
 
     private static func branchJoined(_ identity: Identity, _ paths: AgentPaths) throws -> DurableBranch? {
         guard let text = identity.branch else { return nil }
+        if let version: UInt8 = Hex.decode(text)?.first, let known: UInt8 = VoterFacts.bytes({ _ in }).first,
+            version > known
+        {
+            throw AgentRefusal(newer: paths.identity, "its branch has format \(version)")
+        }
         guard let mark = BranchRecord.mark(text) else { throw AgentRefusal("\(IdentityError.damaged(paths.identity))") }
         return DurableBranch(mark: mark)
     }
@@ -234,4 +256,7 @@ public struct AgentRefusal: Error, CustomStringConvertible, Sendable {
     public static let exitCode: Int32 = 78
 
     init(_ description: String) { self.description = description }
+
+    /// Refuses a file that a newer version of Haven wrote.
+    init(newer path: String, _ detail: String) { self.init(StoreError.newer(path: path, detail: detail).description) }
 }

@@ -92,7 +92,7 @@ final class DiskWorker: Sendable {
 }
 
 extension DurableBatch {
-    private enum EntryKind {
+    enum EntryKind {
         static let noop: UInt8 = 0
         static let command: UInt8 = 1
         static let voters: UInt8 = 2

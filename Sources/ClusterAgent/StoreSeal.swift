@@ -57,6 +57,12 @@ final class StoreSeal: Sendable {
         return Array(buffer[body])
     }
 
+    /// Whether this is the key that the store's snapshot and commands were sealed with.
+    func opensAll(of recovered: RecoveredState) -> Bool {
+        let commands: [StoredEntry] = recovered.entries.filter { $0.kind == DurableBatch.EntryKind.command }
+        return (commands.map(\.payload) + [recovered.snapshot?.payload ?? []]).allSatisfy { open($0) != nil }
+    }
+
     private static func nonce(_ bytes: ArraySlice<UInt8>) -> AESGCM.Nonce {
         let counter = bytes.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
         let salt = bytes.dropFirst(8).reduce(UInt32(0)) { $0 << 8 | UInt32($1) }

@@ -2,6 +2,7 @@ import Bytes
 public import ClusterModel
 import Foundation
 import LinuxIO
+import Store
 
 /// Who a node is: written once when it joins, read at every start of its agent.
 public struct Identity: Codable, Sendable {
@@ -28,6 +29,13 @@ public struct Identity: Codable, Sendable {
     /// The newest incarnation that an earlier life of this node is known to have had: a machine that joins again with an
     /// empty store starts above it, so that nobody takes it for an old copy of its former self; nil for a first life.
     public var formerIncarnation: Incarnation?
+
+    /// The newest format that this version reads; a file without the key `format` has format 1.
+    private static let newestFormat: Int = 1
+
+    private struct Header: Decodable {
+        let format: Int?
+    }
 
     /// States an identity.
     public init(cluster: ClusterID, clusterName: String, secret: Secret, node: NodeID, nodes: [Node]) {
@@ -82,6 +90,9 @@ public struct Identity: Codable, Sendable {
 
     /// Reads what `encoded` wrote and checks it.
     public init(parsing bytes: [UInt8], source: String) throws(IdentityError) {
+        if let format: Int = (try? WireJSON.decode(Header.self, from: bytes))?.format, format > Self.newestFormat {
+            throw .newer(source, detail: "format \(format); this version reads up to format \(Self.newestFormat)")
+        }
         do {
             self = try WireJSON.decode(Identity.self, from: bytes)
         } catch {
@@ -117,6 +128,8 @@ public enum IdentityError: Error, CustomStringConvertible, Sendable {
     case unreadable(String)
     /// It is not what an agent writes.
     case damaged(String)
+    /// A newer version of Haven wrote it.
+    case newer(String, detail: String)
 
     /// A sentence that names the file and the way out.
     public var description: String {
@@ -128,6 +141,7 @@ public enum IdentityError: Error, CustomStringConvertible, Sendable {
         case .damaged(let path):
             "\(path) is damaged; run haven cluster destroy on this node, then let it join again with a new token "
                 + "(haven cluster token on another node)"
+        case .newer(let path, let detail): StoreError.newer(path: path, detail: detail).description
         }
     }
 }

@@ -4,7 +4,6 @@ internal import GRDB
 /// Reading back: every value is checked, because a wrong one could elect two leaders.
 extension Database {
     func recoverState(path: String) throws -> RecoveredState {
-        try checkFormat(path: path)
         var state = RecoveredState()
         state.vote = try storedVote(path: path)
         state.incarnation = try storedIncarnation(path: path)

@@ -17,27 +17,12 @@ func checksum(_ numbers: [UInt64], _ payload: [UInt8] = []) -> Int64 {
 }
 
 extension Database {
-    /// The layout's version; a store with another one is not read.
-    private static let format = 1
-
-    func executeSchema() throws -> TransactionCompletion {
-        try execute(
-            sql: """
-                CREATE TABLE vote (id INTEGER PRIMARY KEY CHECK (id = 1), term INTEGER NOT NULL, voted_for INTEGER,
-                    checksum INTEGER NOT NULL) STRICT;
-                CREATE TABLE incarnation (id INTEGER PRIMARY KEY CHECK (id = 1), value INTEGER NOT NULL,
-                    checksum INTEGER NOT NULL) STRICT;
-                CREATE TABLE snapshot (id INTEGER PRIMARY KEY CHECK (id = 1), log_index INTEGER NOT NULL,
-                    term INTEGER NOT NULL, payload BLOB NOT NULL, checksum INTEGER NOT NULL) STRICT;
-                CREATE TABLE entry (log_index INTEGER PRIMARY KEY, term INTEGER NOT NULL, kind INTEGER NOT NULL,
-                    payload BLOB NOT NULL, checksum INTEGER NOT NULL) STRICT;
-                CREATE TABLE fact (name TEXT PRIMARY KEY, payload BLOB NOT NULL, checksum INTEGER NOT NULL) STRICT;
-                PRAGMA user_version = \(Self.format);
-                """
-        )
+    /// Makes an empty store of format 1.
+    func executeSchema() throws {
+        for table in StoreFormat.firstTables { try execute(sql: table.definition) }
+        try execute(sql: "PRAGMA user_version = 1")
         try execute(sql: "INSERT INTO incarnation VALUES (1, 0, ?)", arguments: [checksum([0])])
         try replaceVote(StoredVote(term: 0, votedFor: nil))
-        return .commit
     }
 
     func replaceVote(_ vote: StoredVote) throws {
@@ -104,12 +89,5 @@ extension Database {
         )
         let count = try Int.fetchOne(self, sql: "SELECT count(*) FROM fact") ?? 0
         guard count <= StoreLimit.facts else { throw StoreError.invalid(detail: "more than \(StoreLimit.facts) facts") }
-    }
-
-    func checkFormat(path: String) throws {
-        let format = try Int.fetchOne(self, sql: "PRAGMA user_version") ?? 0
-        guard format == Self.format else {
-            throw StoreError.damaged(path: path, detail: "format \(format), expected \(Self.format)")
-        }
     }
 }

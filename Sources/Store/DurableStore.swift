@@ -21,25 +21,40 @@ public final class DurableStore: Sendable {
 
     /// Makes a fresh store; for set-up and joining only, because a store that is lost holds a vote that is forgotten.
     public static func create(in directory: StateDirectory) throws(StoreError) -> DurableStore {
-        let path = directory.path(of: .state)
-        try directory.makeEmptyFile(.state)
-        let queue = try StateDatabase.open(path)
-        try StateDatabase.translating(path) {
-            try queue.inDatabase { database in
-                try database.inTransaction(.immediate) { try database.executeSchema() }
-            }
-        }
-        try directory.sync()
-        return DurableStore(path: path, queue: queue)
+        try create(in: directory, format: .current)
     }
 
-    /// Opens the store of an earlier start.
+    static func create(in directory: StateDirectory, format: StoreFormat) throws(StoreError) -> DurableStore {
+        let path = directory.path(of: .state)
+        try StateDatabase.translating(path) { try SQLiteVersion.loaded().requireSupported() }
+        try directory.makeEmptyFile(.state)
+        let store: DurableStore = DurableStore(path: path, queue: try StateDatabase.open(path, format: format))
+        try store.transaction { database in
+            try database.executeSchema()
+            try format.migrate(database, path: path)
+        }
+        try directory.sync()
+        return store
+    }
+
+    /// Opens the store of an earlier start, and migrates it if it has an older format.
     public static func open(in directory: StateDirectory) throws(StoreError) -> DurableStore {
+        try open(in: directory, format: .current)
+    }
+
+    static func open(in directory: StateDirectory, format: StoreFormat) throws(StoreError) -> DurableStore {
         let path = directory.path(of: .state)
         guard try directory.contains(.state) else { throw .missing(path: path) }
-        let queue = try StateDatabase.open(path)
+        try StateDatabase.translating(path) {
+            let library: SQLiteVersion = try SQLiteVersion.loaded()
+            try library.requireSupported()
+            if library < .strictTables { try StrictTables.replace(at: path) }
+        }
+        let queue: DatabaseQueue = try StateDatabase.open(path, format: format)
         try StateDatabase.check(queue, path: path)
-        return DurableStore(path: path, queue: queue)
+        let store: DurableStore = DurableStore(path: path, queue: queue)
+        try store.transaction { try format.migrate($0, path: path) }
+        return store
     }
 
     /// Reads and checks everything.
@@ -95,7 +110,7 @@ public final class DurableStore: Sendable {
         } catch {
             switch error {
             case .failed, .damaged: broken.withLock { $0 = error }
-            case .diskFull, .invalid, .inUse, .missing, .exposed: break
+            case .diskFull, .invalid, .inUse, .missing, .exposed, .newer, .notMigrated, .oldSQLite: break
             }
             throw error
         }

@@ -5,13 +5,15 @@ enum StateDatabase {
     /// Bytes that the write-ahead log keeps once it was copied into the file.
     private static let walLimit = 8 << 20
 
-    static func open(_ path: String) throws(StoreError) -> DatabaseQueue {
+    static func open(_ path: String, format: StoreFormat) throws(StoreError) -> DatabaseQueue {
         var configuration = Configuration()
         configuration.busyMode = .immediateError
         configuration.label = path
         configuration.prepareDatabase { database in
             // Exclusive: no second agent, and no shared-memory file, whose pages would raise SIGBUS on a full disk.
             try database.execute(sql: "PRAGMA locking_mode = EXCLUSIVE")
+            // Before anything that writes, or that parses tables which a newer version may define in newer SQL.
+            try format.refuseNewer(database, path: path)
             try database.execute(sql: "PRAGMA journal_mode = WAL")
             try database.execute(sql: "PRAGMA synchronous = FULL")
             try database.execute(sql: "PRAGMA cell_size_check = ON")

@@ -14,11 +14,17 @@ public enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     case exposed(path: String)
     /// The caller asked for what no consensus core may ask for (a gap in the log, a number above 2^63).
     case invalid(detail: String)
+    /// A newer version of Haven wrote the file.
+    case newer(path: String, detail: String)
+    /// A step of a migration failed, and all of it was rolled back.
+    case notMigrated(path: String, from: Int, to: Int, detail: String)
+    /// The host's SQLite library is older than the oldest supported one.
+    case oldSQLite(found: String, needed: String)
 
     /// Whether it stays as it is until an operator does something.
     public var isLasting: Bool {
         switch self {
-        case .damaged, .missing, .exposed: true
+        case .damaged, .missing, .exposed, .newer, .notMigrated, .oldSQLite: true
         case .inUse, .diskFull, .failed, .invalid: false
         }
     }
@@ -35,6 +41,14 @@ public enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
         case .failed(let path, let detail): "\(path) could not be read or written: \(detail)"
         case .exposed(let path): "\(path) holds secrets and must be readable by its owner only: chmod 600 \(path)"
         case .invalid(let detail): "invalid use of the store: \(detail)"
+        case .newer(let path, let detail):
+            "\(path) was written by a newer version of Haven (\(detail)). Keep the file, and install the newer "
+                + "version on this node again"
+        case .notMigrated(let path, let from, let to, let detail):
+            "\(path) could not be migrated from format \(from) to format \(to) (\(detail)). The file is unchanged: "
+                + "install the previous version of Haven on this node again"
+        case .oldSQLite(let found, let needed):
+            "SQLite \(found) is too old: Haven needs SQLite \(needed) or newer. Upgrade this host's libsqlite3"
         }
     }
 

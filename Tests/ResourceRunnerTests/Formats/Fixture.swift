@@ -1,0 +1,1 @@
+../../ClusterAgentTests/Formats/Fixture.swift
