@@ -15,18 +15,21 @@ struct LabScope: SuiteTrait, TestScoping {
     let hosts: [String]
     /// Whether the hosts are made a cluster before the first test.
     let isSetUp: Bool
+    /// Whether the hosts run systemd as PID 1.
+    var hasSystemd = false
 
     func provideScope(
         for test: Test,
         testCase: Test.Case?,
         performing function: @concurrent @Sendable () async throws -> Void
     ) async throws {
-        let specification = try LabSpecification(
+        var specification = try LabSpecification(
             name: name,
             hosts: hosts,
             executable: Self.haven,
             fenceAgents: LabSpecification.fenceAgentsDirectory(above: Self.haven)
         )
+        if hasSystemd { specification.systemdUnit = try LabSpecification.systemdUnit(above: Self.haven) }
         // A run that was killed in the middle may have left one.
         try Lab.down(name)
         let cluster = TestCluster(lab: try Lab.up(specification))
@@ -62,5 +65,10 @@ extension Trait where Self == LabScope {
     /// A lab with hosts `ctl1`, `ctl2` and so on; where `isSetUp`, the first three are the cluster `openstack`.
     static func lab(_ name: String, hosts: Int = 3, isSetUp: Bool = true) -> LabScope {
         LabScope(name: name, hosts: (1...hosts).map { "ctl\($0)" }, isSetUp: isSetUp)
+    }
+
+    /// The cluster `openstack` on three hosts that run systemd.
+    static func systemdLab(_ name: String) -> LabScope {
+        LabScope(name: name, hosts: LabSpecification.defaultHosts, isSetUp: true, hasSystemd: true)
     }
 }

@@ -19,6 +19,10 @@ struct SystemdTests {
         let units = [
             "web.service": "ExecStart=/bin/sleep 1000\nRestart=always",
             "broken.service": "ExecStart=/bin/false\nType=oneshot\nRemainAfterExit=yes",
+            // Stands in for an agent that takes long to leave.
+            "havend.service": "ExecStart=/bin/sleep 1000\nExecStop=/bin/sleep 1000\nTimeoutStopSec=600",
+            "early.service": "ExecStart=/bin/sleep 1000\n[Unit]\nBefore=havend.service",
+            "late.service": "ExecStart=/bin/sleep 1000\n[Unit]\nAfter=havend.service",
             "boot.service": "ExecStart=/bin/sleep 1000\n[Install]\nWantedBy=test.target",
             "once.service": "ExecStart=/bin/true\nType=oneshot",
             "slow.service": "ExecStartPre=/bin/sleep 1000\nExecStart=/bin/sleep 1000",
@@ -52,6 +56,46 @@ struct SystemdTests {
         }
     }
 
+    private func isOrdered(_ name: String) -> Bool {
+        systemd.run("show", "--property=Before", name).contains("havend.service")
+    }
+
+    @Test(arguments: ["web", "early"])
+    func `A unit whose stop job waits for the agent counts as running, and can be stopped`(name: String) async throws {
+        systemd.run("start", "havend")
+        #expect(try await stand.run(.start, unit(name)) == .succeeded)
+        try #require(try await eventually { isOrdered(name) })
+        // The jobs of a shutdown.
+        systemd.run("stop", "--no-block", "havend", name)
+        try #require(systemd.run("list-jobs").contains("waiting"))
+        #expect(try await stand.run(.monitor, unit(name)) == .succeeded)
+        #expect(try await stand.run(.stop, unit(name)) == .succeeded)
+        #expect(systemd.run("is-active", "havend") == "deactivating\n")
+    }
+
+    @Test
+    func `A drop-in of the first release is removed before the stop`() async throws {
+        try Directories.make("\(systemd.directory)/web.service.d", mode: 0o755)
+        let text = "[Unit]\nBefore=havend.service\nStartLimitIntervalSec=0\n[Service]\nRestart=no\n"
+        try scratch.write("run/systemd/system/web.service.d/50-haven.conf", text)
+        systemd.run("daemon-reload")
+        systemd.run("start", "web", "havend")
+        try #require(isOrdered("web"))
+        systemd.run("stop", "--no-block", "havend")
+        #expect(try await stand.run(.stop, unit("web")) == .succeeded)
+        #expect(!isOrdered("web"))
+    }
+
+    @Test
+    func `A unit that was found running is ordered before the agent, unless that makes a cycle`() async throws {
+        systemd.run("start", "web", "late")
+        for name in ["web", "late"] {
+            #expect(try await stand.run(.monitor, unit(name)) == .succeeded)
+            #expect(try await eventually { systemd.run("show", "--property=DropInPaths", name).contains("haven") })
+        }
+        #expect(isOrdered("web") && !isOrdered("late"))
+    }
+
     @Test
     func `A service that dies stays down, and the next monitor says so`() async throws {
         let web = unit("web")
@@ -77,6 +121,10 @@ struct SystemdTests {
     @Test
     func `A start that takes too long is ended by a stop, and a stop that does by a kill`() async throws {
         #expect(try await stand.run(.start, unit("slow"), within: .milliseconds(500)) == .timedOut)
+        // On a busy machine the time may be over before the job is queued.
+        systemd.run("start", "--no-block", "slow")
+        // An agent that restarts now must not queue behind it.
+        #expect(!isOrdered("slow"))
         // Its job goes on: nobody may take the unit for stopped.
         #expect(try await stand.run(.probe, unit("slow"), within: .milliseconds(500)) == .timedOut)
         #expect(try await stand.run(.stop, unit("slow")) == .succeeded)
