@@ -30,7 +30,22 @@ build: build-dependencies
 include packaging/package.mk
 
 # Upgrades a three-node lab cluster from the last release to the working tree, node by node under client load. Needs root.
-upgrade-# All tests, side by side; FILTER=regex runs a part, JOBS=n limits the suites at a time. See docs/testing.md.
+upgrade-test: ground
+	Tests/Upgrade/run
+
+# Installs the package on three QEMU guests with Debian's kernel and systemd, and runs the main job there. Needs root.
+vm-lab: package
+	@.ci/system-packages vm
+	Tests/VMLab/run
+
+# The guided tour: three controllers on this machine, what can happen to them, and what clients see of it. Needs root.
+# KEEP=1 leaves the lab running, RUNS=n does everything n times, PROFILE=fast|lan|wan chooses the cluster's times.
+# Figures go to lab-report.json.
+lab: ground build
+	@"$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
+	  $(if $(KEEP),--keep) --report lab-report.json
+
+# All tests, side by side; FILTER=regex runs a part, JOBS=n limits the suites at a time. See docs/testing.md.
 test: ground
 	$(SWIFT) build --build-tests
 	@cd .ci && /usr/bin/python3 -B -m unittest --quiet testrunner.selftest
