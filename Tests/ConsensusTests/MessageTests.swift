@@ -114,7 +114,8 @@ struct MessageTests {
 
     @Test
     func `At level 1 a heartbeat ends before the branches that gave way, and each level refuses the other's`() throws {
-        guard case .heartbeat(var heartbeat) = Self.golden[0].0 else { return }
+        let first: Heartbeat? = if case .heartbeat(let heartbeat) = Self.golden[0].0 { heartbeat } else { nil }
+        var heartbeat = try #require(first, "the first golden message must be a heartbeat")
         let newest = Self.golden[0].1.filter { $0 != " " }
         let oldest = String(newest.dropLast(2 + 2 * 16)).replacing("2b020202", with: "0b020202")
         #expect(oldest.hasSuffix("0000000000000005" + "0000000000000006"))

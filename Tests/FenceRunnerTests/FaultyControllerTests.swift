@@ -9,7 +9,9 @@ import Testing
 /// A controller written by others, in Python, that is broken in the way that it is told.
 private final class FaultyController {
     /// A program that takes `--port`, `--suites`, `--user NAME:PASSWORD:admin` and `--fault`.
-    static let program = Invocation.currentEnvironment()["HAVEN_MINIBMC"].flatMap { access($0, R_OK) == 0 ? $0 : nil }
+    static let program = Invocation.currentEnvironment()["HAVEN_MINIBMC"] ?? (access(shared, F_OK) == 0 ? shared : nil)
+    private static let shared =
+        "/" + #filePath.split(separator: "/").dropLast(4).map { $0 + "/" }.joined() + "shared/data/ipmi/minibmc.py"
 
     let port: UInt16
     private let process: ChildProcess
@@ -19,7 +21,8 @@ private final class FaultyController {
         let words = ["--port", "\(port)", "--suites", suite, "--user", "fence:s3cret:admin"]
         let program = try #require(Self.program)
         let faults = fault.split(separator: " ").flatMap { ["--fault", String($0)] }
-        var call = Invocation("/usr/bin/env", ["python3", program] + words + faults)
+        // The distribution's interpreter, which is the one that finds python3-cryptography.
+        var call = Invocation("/usr/bin/python3", [program] + words + faults)
         call.leftovers = .kill
         process = try ChildProcess(call)
     }
@@ -30,7 +33,7 @@ private final class FaultyController {
 @Suite(
     .enabled(
         if: FaultyController.program != nil,
-        "HAVEN_MINIBMC names no minibmc.py, a controller with faults to choose"
+        "needs ../shared/data/ipmi/minibmc.py, or HAVEN_MINIBMC set to a copy of it"
     ),
     .timeLimit(.minutes(3))
 )

@@ -123,10 +123,18 @@ struct NativeAgentTests {
         }
     }
 
-    @Test(arguments: [
-        (NativeAgent.ipmi, "/usr/sbin/fence_ipmilan", ["password_file", "guid"]),
-        (.redfish, "/usr/sbin/fence_redfish", ["password_file", "uuid", "ssl_fingerprint", "ssl_ca_file"]),
-    ])
+    private static let schema = "/usr/share/cluster/relaxng/metadata.rng"
+
+    @Test(
+        .enabled(
+            if: access(schema, R_OK) == 0 && Invocation.find("xmllint") != nil,
+            "needs the packages fence-agents and libxml2-utils"
+        ),
+        arguments: [
+            (NativeAgent.ipmi, "/usr/sbin/fence_ipmilan", ["password_file", "guid"]),
+            (.redfish, "/usr/sbin/fence_redfish", ["password_file", "uuid", "ssl_fingerprint", "ssl_ca_file"]),
+        ]
+    )
     func `Metadata is valid, with the names of the distribution's agent`(
         agent: NativeAgent,
         peer: String,
@@ -136,12 +144,9 @@ struct NativeAgentTests {
         let own = try AgentMetadata(parsing: Array(text.utf8))
         #expect(own.name == agent.rawValue)
         #expect(own.parameter("action")?.defaultValue == "reboot")
-        let schema = "/usr/share/cluster/relaxng/metadata.rng"
-        if access(schema, R_OK) == 0, let xmllint = Invocation.find("xmllint") {
-            let check = try AgentProgram.run(xmllint, [text], words: ["--noout", "--relaxng", schema, "-"])
-            #expect(check.isSuccess, "\(check.errors.text)")
-        }
-        guard access(peer, X_OK) == 0 else { return }
+        let xmllint = try #require(Invocation.find("xmllint"))
+        let check = try AgentProgram.run(xmllint, [text], words: ["--noout", "--relaxng", Self.schema, "-"])
+        #expect(check.isSuccess, "\(check.errors.text)")
         let other = try AgentMetadata(parsing: AgentProgram.run(peer, ["action=metadata"]).output.bytes)
         let names = Set(other.parameters.map(\.name))
         #expect(own.parameters.map(\.name).filter { !names.contains($0) && $0 != "option" } == more)

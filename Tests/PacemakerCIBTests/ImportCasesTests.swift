@@ -43,7 +43,7 @@ struct ImportCasesTests {
         return "totem {\ncluster_name: x\n}\nnodelist {\n\(nodes.joined(separator: "\n"))\n}\n"
     }
 
-    @Test(.enabled(if: SchedulerCasesTests.exists, "there are no cases"))
+    @Test(.enabled(if: SchedulerCasesTests.exists, SchedulerCasesTests.condition))
     func `Each CIB gives a file that can be read back, or the list says what is wrong with it`() throws {
         let documents = try Self.documents()
         #expect(documents.count == 219)
@@ -94,7 +94,7 @@ struct ImportCasesTests {
         "<meta_attributes", "<instance_attributes", "target-role\" value=\"Promoted\"",
     ]
 
-    @Test(.enabled(if: SchedulerCasesTests.exists, "there are no cases"))
+    @Test(.enabled(if: SchedulerCasesTests.exists, SchedulerCasesTests.condition))
     func `Each element is carried over or listed: without it something would be different`() throws {
         var seen: Set<String> = []
         var silent: [String] = []

@@ -13,6 +13,7 @@ struct SchedulerCasesTests {
         ProcessInfo.processInfo.environment["SCHEDULER_CASES"].map { URL(filePath: $0) }
         ?? URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../shared/data/scheduler")
     static let exists = FileManager.default.fileExists(atPath: folder.appending(path: "index.json").path)
+    static let condition: Comment = "needs ../shared/data/scheduler, or SCHEDULER_CASES set to a copy of it"
 
     /// What is decided differently, and by which rule.
     static let differences = [
@@ -55,7 +56,7 @@ struct SchedulerCasesTests {
         }
     }
 
-    @Test(.enabled(if: exists, "there are no cases in \(folder.path)"))
+    @Test(.enabled(if: exists, condition))
     func `What runs where, and what is powered off, is what Pacemaker's users expect`() throws {
         let index = try Data(contentsOf: Self.folder.appending(path: "index.json"))
         let only = ProcessInfo.processInfo.environment["SCHEDULER_CASE"]

@@ -50,7 +50,7 @@ struct WhyAnswersTests {
         return result
     }
 
-    @Test(.enabled(if: SchedulerCasesTests.exists, "there are no cases"))
+    @Test(.enabled(if: SchedulerCasesTests.exists, SchedulerCasesTests.condition))
     func `Who does what why says, again and again, gets every resource to run`() throws {
         let folder = SchedulerCasesTests.folder.appending(path: "xml")
         let only = ProcessInfo.processInfo.environment["SCHEDULER_CASE"]

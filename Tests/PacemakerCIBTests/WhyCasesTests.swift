@@ -40,7 +40,7 @@ struct WhyCasesTests {
         "use-after-free-merge": "it is disabled, and so is the member before it in its group",
     ]
 
-    @Test(.enabled(if: SchedulerCasesTests.exists, "there are no cases"))
+    @Test(.enabled(if: SchedulerCasesTests.exists, SchedulerCasesTests.condition))
     func `Who does away with what is named as the cause gets each resource to run`() throws {
         let folder = SchedulerCasesTests.folder.appending(path: "xml")
         let only = ProcessInfo.processInfo.environment["SCHEDULER_CASE"]

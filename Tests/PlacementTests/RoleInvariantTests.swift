@@ -7,13 +7,20 @@ import Testing
 struct RoleInvariantTests {
     private static let clone: ResourceName = "db"
 
-    @Test(arguments: 0..<UInt64(600), 1...2)
-    func `Random plans keep the mandatory constraints on roles, and stay once carried out`(seed: UInt64, promoted: Int)
-    {
+    private static let seeds: UInt64 = 600
+
+    @Test(arguments: 1...2)
+    func `Random plans keep the mandatory constraints on roles, and stay once carried out`(promoted: Int) {
+        let checked = (0..<Self.seeds).count { Self.check(seed: $0, promoted: promoted) }
+        #expect(checked > Self.seeds * 99 / 100, "validation refused too many of the random configurations")
+    }
+
+    /// Returns false for a seed whose constraints validation refuses, so that there is no plan to check.
+    private static func check(seed: UInt64, promoted: Int) -> Bool {
         var random = SeededGenerator(seed: seed)
         let situation = Self.randomSituation(&random).changed { $0.configuration.clones?[0].promoted = promoted }
         let problems = situation.input.configuration.validate()
-        if problems.contains(where: { "\($0)".contains("colocation") }) { return }
+        if problems.contains(where: { "\($0)".contains("colocation") }) { return false }
         let plan = situation.plan
         for constraint in situation.input.configuration.colocations {
             for parts in situation.input.configuration.parts(of: constraint) {
@@ -28,6 +35,7 @@ struct RoleInvariantTests {
         // What failed, or was preferred, may have one thing follow another.
         for _ in 0..<3 { last = Self.carriedOut(last) }
         #expect(Self.carriedOut(last).places == last.places, "seed \(seed): a plan that was carried out changes")
+        return true
     }
 
     private static func carriedOut(_ situation: Situation) -> Situation {

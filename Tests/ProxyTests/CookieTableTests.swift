@@ -66,20 +66,13 @@ struct CookieTableTests {
     /// What needs conditions on requests, which this version does not have.
     private static let refused: Set<String> = ["force-persist", "ignore-persist"]
 
-    static let rows: [Row] = {
-        let here = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
-        for place in ["/\(here)/../shared", "/\(here)/../../shared"] {
-            let path = "\(place)/data/haproxy/cookie-table.txt"
-            guard let text = try? String(contentsOfFile: path, encoding: .utf8) else { continue }
-            return text.split(separator: "\n").compactMap(Row.init).filter { !refused.contains($0.listener) }
-        }
-        return []
-    }()
-
-    @Test(.enabled(if: !CookieTableRows.isMissing, "the measured table is not on this machine"))
+    @Test
     func `Cookies are worth and do what HAProxy was measured to do`() throws {
-        #expect(Self.rows.count >= 169)
-        for row in Self.rows { try check(row) }
+        let table = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../Measured/cookie-table.txt")
+        let lines = try String(contentsOf: table, encoding: .utf8).split(separator: "\n")
+        let rows = lines.compactMap(Row.init).filter { !Self.refused.contains($0.listener) }
+        #expect(rows.count >= 169)
+        for row in rows { try check(row) }
     }
 
     private func check(_ row: Row) throws {
@@ -195,11 +188,6 @@ struct CookieTableTests {
         }
         return PlannedListener(listener, nodes: nodes)
     }
-}
-
-/// Apart, because an attribute of the suite cannot look into it.
-enum CookieTableRows {
-    static var isMissing: Bool { CookieTableTests.rows.isEmpty }
 }
 
 /// The cookie that a row's client sends, and how its listener is configured.

@@ -25,7 +25,7 @@ struct MemoryTests {
     @Test(arguments: ["", "\r\n\r\n"])
     func `Who holds memory for long is reset when it runs short, and others are served`(end: String) throws {
         let needed = try dataBytes(of: TestProxy(programWith: 8192, threads: 1))
-        if needed > Self.shadowBytes { return }
+        if needed > Self.shadowBytes { try Test.cancel("memory limits have no meaning under a sanitizer") }
         let proxy = try TestProxy(programWith: 8192, threads: 1, dataBytes: needed + Self.room)
         let (hole, origin) = (try BlackHole(), try Origin("s1"))
         let (busy, good) = (try TestNet.freeEndpoint(), try TestNet.freeEndpoint())

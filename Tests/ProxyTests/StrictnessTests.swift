@@ -47,7 +47,7 @@ struct StrictnessTests {
         }
     }
 
-    @Test(.enabled(if: StrictnessTests.cases != nil, "the collection of raw requests is not on this machine"))
+    @Test(.enabled(if: access(collection, F_OK) == 0, "needs ../shared/data/http/requests.json"))
     func `Every raw request is answered as a strict server does`() throws {
         let origin = try Origin("s1")
         let endpoint = try TestNet.freeEndpoint()
@@ -61,7 +61,7 @@ struct StrictnessTests {
                 }
             )
         ])
-        let cases = try #require(Self.cases)
+        let cases = try JSONDecoder().decode([Case].self, from: Data(contentsOf: URL(filePath: Self.collection)))
         #expect(cases.count > 50)
         var differences: Set<String> = []
         for test in cases {
@@ -135,15 +135,8 @@ struct StrictnessTests {
         }
     }
 
-    static let cases: [Case]? = {
-        let here = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
-        for path in ["/\(here)/../shared/data/http/requests.json", "/\(here)/../../shared/data/http/requests.json"] {
-            if let data = try? Data(contentsOf: URL(filePath: path)) {
-                return try? JSONDecoder().decode([Case].self, from: data)
-            }
-        }
-        return nil
-    }()
+    private static let collection =
+        "/" + #filePath.split(separator: "/").dropLast(4).map { $0 + "/" }.joined() + "shared/data/http/requests.json"
 
     private static func replace(_ bytes: [UInt8], _ mark: String, _ text: String) -> [UInt8] {
         let mark = Array(mark.utf8)
