@@ -9,22 +9,40 @@ import Testing
 struct OracleTests {
     static let file = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Oracle/outcomes.txt")
 
-    @Test
+    private static let isLongRun = ProcessInfo.processInfo.environment["HAVEN_LONG_TESTS"] != nil
+    private static let shortRunChains = 250
+
+    @Test(.enabled(if: isLongRun, "runs in make test-long"))
     func `Random clusters and what happens to them are decided as Pacemaker decides`() throws {
+        let stored = try Self.stored()
+        let digest = Self.replay(stored.chains.count, of: stored)
+        #expect(digest == stored.digest, "the clusters are others than those that were stored: make oracle SAVE=1")
+    }
+
+    @Test
+    func `The first random clusters are decided as Pacemaker decides`() throws {
+        _ = Self.replay(Self.shortRunChains, of: try Self.stored())
+    }
+
+    private static func stored() throws -> StoredOutcomes {
         let text = try String(contentsOf: Self.file, encoding: .utf8)
         let stored = try #require(StoredOutcomes(text: text))
-        #expect(stored.chains.count >= 1000)
+        try #require(stored.chains.count >= 1000)
+        return stored
+    }
+
+    /// Records an issue for each difference in the first `count` chains, and returns the digest of their clusters.
+    private static func replay(_ count: Int, of stored: StoredOutcomes) -> UInt64 {
         let digests = Mutex<UInt64>(0)
         let problems = Mutex<[String]>([])
-        DispatchQueue.concurrentPerform(iterations: stored.chains.count) { chain in
+        DispatchQueue.concurrentPerform(iterations: count) { chain in
             let seed = stored.firstSeed + UInt64(chain)
             let (digest, found) = Self.compare(seed, stored.chains[chain])
             digests.withLock { $0 ^= digest }
             problems.withLock { $0 += found }
         }
         for problem in problems.withLock({ $0 }) { Issue.record("\(problem)") }
-        let digest = digests.withLock { $0 }
-        #expect(digest == stored.digest, "the clusters are others than those that were stored: make oracle SAVE=1")
+        return digests.withLock { $0 }
     }
 
     /// The differences in a chain that no rule explains, and the digest of its clusters.

@@ -15,8 +15,8 @@ struct DetectionTests {
     @Test(
         arguments: [
             Size(nodes: 3, profile: .lan), Size(nodes: 3, profile: .fast), Size(nodes: 32, profile: .lan),
-            Size(nodes: 32, profile: .fast), Size(nodes: 100, profile: .lan), Size(nodes: 100, profile: .fast),
-        ]
+            Size(nodes: 32, profile: .fast),
+        ] + (RunLength.isLong ? [Size(nodes: 100, profile: .lan), Size(nodes: 100, profile: .fast)] : [])
     )
     func `A dead node is lost to everybody within the time of the profile`(size: Size) throws {
         let timing = ConsensusTiming(size.profile)

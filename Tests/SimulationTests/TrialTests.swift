@@ -34,7 +34,7 @@ struct TrialTests {
 
     /// What else was found in runs in which operators change what the cluster is made of.
     @Test(
-        arguments: [
+        arguments: RunLength.share(of: [
             // A node that knows nobody who came later did not understand the leader, who was one of them.
             80, 1203,
             // A leader that could commit nothing without a node of another history waited for that before it would meet it.
@@ -70,7 +70,7 @@ struct TrialTests {
             910_578,
             // The death of a node was known to the leader a moment earlier than to others, and it handed over to one of them.
             323_958,
-        ] as [UInt64]
+        ])
     )
     func `What changes of membership broke once holds`(seed: UInt64) {
         expectSound(Trial(seed: seed, isMixed: false))
@@ -89,7 +89,7 @@ struct TrialTests {
     }
 
     @Test(
-        arguments: [
+        arguments: RunLength.share(of: [
             // Half of the voters powered a node off that an operator had confirmed to be off a moment before.
             1_100_665,
             // A voter needed the vote of one that was none any more, until it knew that this was committed.
@@ -178,7 +178,7 @@ struct TrialTests {
             2_809_844,
             // A node that had not reported, and that nothing could prove off, was given a promoted role for an old copy.
             70_026_253,
-        ] as [UInt64]
+        ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }
 
