@@ -1,7 +1,7 @@
 import Processes
 import Testing
 
-/// `make install` with the debug programs. A release build takes too long for a test.
+/// Installs the debug programs, because a release build takes too long for a test.
 @Suite
 struct InstallTests {
     private static let install = "make -s -C \"$root\" install PROGRAMS=\"$programs\" DESTDIR=\"$PWD/stage\""
