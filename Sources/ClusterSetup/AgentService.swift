@@ -75,8 +75,8 @@ public struct AgentService: Sendable {
     public func waitForEnd() throws(SetupError) {
         try wait(Self.stopPatience, "still runs") { !isRunning }
         try stopRemains()
-        try wait(Self.helperTimeout, "has left, but haven-guard or its supervisor still runs") {
-            AgentProcesses.find([.leaseGuard, .supervisor], of: paths).isEmpty
+        try wait(Self.helperTimeout, "has left, but haven-guard still runs") {
+            AgentProcesses.find([.leaseGuard], of: paths).isEmpty
         }
     }
 
@@ -86,6 +86,9 @@ public struct AgentService: Sendable {
     public func stopRemains() throws(SetupError) {
         guard geteuid() == 0 else { return }
         if usesSystemd { try systemctl(["stop", Self.unit], timeout: Self.stopPatience) }
+        let supervisors: [ProcessIdentity] = AgentProcesses.find([.supervisor], of: paths)
+        for supervisor in supervisors { _ = kill(supervisor.pid, SIGTERM) }
+        try wait(Self.stopPatience, "still runs") { !supervisors.contains(where: \.isRunning) }
         if isRunning { return }
         for proxy in AgentProcesses.find([.proxy], of: paths) where !proxy.kill(patience: Self.helperTimeout) {
             throw .failed("haven-proxy (process \(proxy.pid)) cannot be killed")

@@ -35,7 +35,7 @@ struct Supervisor {
         }
     }
 
-    /// Runs the agent until it ends; SIGTERM is passed on.
+    /// Runs the agent until it ends; SIGTERM is passed on, and then the result is nil so that no restart follows.
     private func runOnce(
         _ program: String,
         _ arguments: [String],
@@ -49,13 +49,17 @@ struct Supervisor {
         try child.register(in: &poller, token: 0)
         try poller.add(signals.descriptor.number, .read, token: 1)
         var events: [Poller.Event] = []
+        var isStopping: Bool = false
         while child.exit == nil {
             events.removeAll()
             try poller.wait(until: nil, now: Clock.monotonic(), into: &events)
-            while signals.next() != nil { child.signalGroup(SIGTERM) }
+            while signals.next() != nil {
+                isStopping = true
+                child.signalGroup(SIGTERM)
+            }
             child.progress()
         }
-        return child.exit
+        return isStopping ? nil : child.exit
     }
 
     /// Waits; true when a signal asks to end.

@@ -65,6 +65,26 @@ extension IntegrationTests {
             #expect(result.errors.text.contains("ctl2: start failed") && result.errors.text.contains("is a copy"))
         }
 
+        @Test(arguments: ["stop", "destroy"])
+        func `An agent that keeps failing is not started again after a stop`(verb: String) throws {
+            let cluster = try TestCluster.current()
+            // A directory in the place of the agent's lease file makes every start fail, and the supervisor retry.
+            try cluster.shell(
+                "ctl3",
+                """
+                haven cluster stop || true
+                rm -rf /run/haven/lease; mkdir -p /run/haven/lease; : >/var/log/haven/havend.log
+                setsid havend --supervise --state /var/lib/haven --run /run/haven >>/var/log/haven/havend.log 2>&1 </dev/null &
+                """
+            )
+            try cluster.wait("the supervisor waits to restart the agent") {
+                try cluster.run("ctl3", ["grep", "-q", "started again", "/var/log/haven/havend.log"]).isSuccess
+            }
+            let result = try cluster.run("ctl3", ["haven", "cluster", verb])
+            #expect(result.exit == .exited(code: verb == "stop" ? 3 : 0), "\(result.errors.text)")
+            #expect(try processes(on: "ctl3", cluster) == "")
+        }
+
         private func processes(on host: String, _ cluster: TestCluster) throws -> String {
             try cluster.shell(host, "ps -eo stat=,comm= | grep -E '^[^Z].* haven(d|-proxy|-guard)$' || true")
         }

@@ -51,9 +51,10 @@ enum ClusterMembership {
         }
         if service.isRunning {
             do throws(AdminClientError) { _ = try session.send(.stop(everyNode: false)) } catch {
-                // An agent that is just ending gives no answer.
+                // An agent that is just starting or ending gives no answer, and is stopped by a signal.
                 let failure: CommandFailure = CommandFailure(error)
                 guard failure.code == .unreachable else { throw failure }
+                try reporting { () throws(SetupError) in try service.stopRemains() }
             }
             try reporting { () throws(SetupError) in try service.waitForEnd() }
         }
