@@ -1,7 +1,7 @@
 # Commands for developers, and for operators who try Haven out. Needs Swift 6.3 (SWIFT=/path/to/swift selects one).
 # .ci/system-packages checks for everything else, and installs it when make runs as root.
 CONFIGURATION ?= release
-SOURCES := Sources Tests Package.swift
+SOURCES := Sources Tests packaging/StampVersion Package.swift
 
 .PHONY: build lab test asan tsan chaos fuzz simulate planted-bugs partitions soak bench bench-lb bench-instructions bench-changes bench-heartbeat bench-detection bench-placement
 .PHONY: oracle format lint lint-new clean toolchain build-dependencies ground test-long upgrade-test vm-lab

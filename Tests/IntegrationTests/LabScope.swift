@@ -5,7 +5,7 @@ import LinuxIO
 import Processes
 import Testing
 
-/// Everything here runs the product's programs on hosts of a lab, one lab at a time.
+/// Everything here runs the product's programs on hosts of a lab; `make test` gives each suite its own process.
 @Suite(.serialized, .enabled(if: LabScope.isPossible, LabScope.condition))
 struct IntegrationTests {}
 
