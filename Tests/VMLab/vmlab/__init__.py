@@ -1,0 +1,1 @@
+"""Haven's package on three QEMU guests; see docs/vm-lab.md."""
