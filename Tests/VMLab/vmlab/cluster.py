@@ -22,9 +22,10 @@ def status(guest: Guest) -> JSON:
     return json.loads(guest.run("haven status --json"))
 
 
-def fence_history(guest: Guest) -> list[JSON]:
-    """The newest first."""
-    return json.loads(guest.run("haven stonith history --json"))
+def fence_history(guest: Guest) -> set[tuple[str, int]]:
+    """The node and the time of every fence that was ordered, whatever its outcome."""
+    fences: list[JSON] = json.loads(guest.run("haven stonith history --json"))
+    return {(fence["node"], fence["record"]["orderedAt"]) for fence in fences}
 
 
 def vip_holder(guests: list[Guest]) -> Guest:
@@ -84,7 +85,7 @@ def observed(
     their BMC. With `lossless`, no request may fail.
     """
     before: dict[Guest, _Evidence] = {guest: _Evidence.of(guest) for guest in GUESTS}
-    earlier_fences: list[JSON] = fence_history(GUESTS[0])
+    earlier_fences: set[tuple[str, int]] = fence_history(GUESTS[0])
     with client.Load() as load:
         yield
         wait_until_healthy()
@@ -95,8 +96,8 @@ def observed(
         require(cycled if guest in power_cycled else not commands, f"the BMC of {guest} received {commands}")
         booted: bool = after.boot_id != before[guest].boot_id
         require(booted == (guest in rebooted), f"{guest} has {'' if booted else 'not '}booted again")
-    fences: list[JSON] = [fence for fence in fence_history(GUESTS[0]) if fence not in earlier_fences]
-    require({fence["node"] for fence in fences} == {guest.name for guest in fenced}, f"new fences: {fences}")
+    targets: set[str] = {node for node, _ in fence_history(GUESTS[0]) - earlier_fences}
+    require(targets == {guest.name for guest in fenced}, f"Haven ordered fences for {targets or 'no node'}")
     note(
         f"fenced: {', '.join(map(str, fenced)) or 'none'}; {len(load.failures)} of {load.request_count} requests failed;"
         f" longest time without an answer {load.longest_outage:.1f} s"

@@ -60,7 +60,7 @@ def _bootstrap(directory: Path, mirror: str | None) -> None:
     tree: Path = directory / "tree"
     # In namespaces of its own, so that neither a mount nor a process outlives an interrupted build.
     run(
-        "unshare", "--mount", "--pid", "--kill-child", "--mount-proc",
+        "setpriv", "--pdeathsig", "KILL", "unshare", "--mount", "--pid", "--kill-child", "--mount-proc",
         "mmdebstrap", "--variant=apt", "--architectures=amd64", f"--include={','.join(PACKAGES)}",
         SUITE, tree, *([mirror] if mirror else []),
         timeout=DOWNLOAD_TIMEOUT,

@@ -24,10 +24,8 @@ def claim() -> TextIO:
 
 def run_isolated(lock: TextIO, command: list[str]) -> int:
     # The two death signals take the lab down even when this process is killed.
-    with subprocess.Popen(
-        ["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--mount", "--pid", "--kill-child", "--mount-proc", *command],
-        stdin=subprocess.DEVNULL, start_new_session=True,
-    ) as child:
+    wrapper: list[str] = "setpriv --pdeathsig KILL unshare --kill-child --net --mount --pid --mount-proc".split()
+    with subprocess.Popen([*wrapper, *command], stdin=subprocess.DEVNULL, start_new_session=True) as child:
         print(child.pid, file=lock, flush=True)
         try:
             return child.wait()
@@ -43,9 +41,8 @@ def enter(command: list[str]) -> NoReturn:
     if not process:
         raise Failure("no lab is running: start one with `make vm-lab KEEP=1`")
     links: str = f"/proc/{process}/ns"
-    os.execvp(
-        "nsenter", ["nsenter", f"--net={links}/net", f"--mount={links}/mnt", f"--pid={links}/pid_for_children", *command]
-    )
+    options: list[str] = [f"--net={links}/net", f"--mount={links}/mnt", f"--pid={links}/pid_for_children"]
+    os.execvp("nsenter", ["nsenter", *options, *command])
 
 
 def _try_lock(lock: TextIO) -> bool:

@@ -12,10 +12,13 @@ from .shell import COMMAND_TIMEOUT, Failure, eventually, require, run
 QEMU: str = "qemu-system-x86_64"
 MEMORY: str = "768M"
 KVM_PROBE_TIMEOUT: float = 15
+KERNEL_OPTIONS: str = "root=/dev/vda rw console=ttyS0 quiet systemd.show_status=1 net.ifnames=0"
+# With fixed addresses QEMU can reuse a program's translated code the next time that it starts.
+EMULATION_SPEEDUPS: str = "norandmaps mitigations=off init_on_alloc=0"
 
 
 def kvm_works(image: Path) -> bool:
-    """Whether the kernel gets as far as missing its root disk. In some virtual machines /dev/kvm opens but is useless."""
+    """Whether the kernel gets as far as missing its root disk. On some hosts /dev/kvm opens, yet nothing boots."""
     try:
         console: str = run(
             QEMU, "-accel", "kvm", "-cpu", "host", "-nodefaults", "-display", "none", "-serial", "stdio", "-no-reboot",
@@ -34,7 +37,7 @@ def define(node: Node, image: Path, repository: Path, accelerator: str) -> None:
         QEMU, "-name", node.name, "-nodefaults", "-display", "none", "-daemonize", "-pidfile", str(_pid_file(node)),
         "-machine", "q35", "-accel", accelerator, "-cpu", "host" if accelerator == "kvm" else "qemu64", "-m", MEMORY,
         "-kernel", str(image / "vmlinuz"), "-initrd", str(image / "initrd.img"),
-        "-append", f"root=/dev/vda rw console=ttyS0 net.ifnames=0 mitigations=off systemd.hostname={node.name}",
+        "-append", f"{KERNEL_OPTIONS} {EMULATION_SPEEDUPS} systemd.hostname={node.name}",
         "-chardev", f"file,id=console,path={LOGS / node.name}.console,append=on", "-serial", "chardev:console",
         "-qmp", f"unix:{node.directory}/qmp,server=on,wait=off",
         "-device", "virtio-rng-pci",

@@ -30,7 +30,7 @@ def commands(heading: str) -> list[str]:
         elif code != line:
             found.setdefault(current, []).append(code)
     expected: list[str] = [INSTALL, SET_UP, FAILOVER]
-    require(list(found) == expected, f'README.md: "{SECTION}" has commands under {list(found)}; the lab types {expected}')
+    require(list(found) == expected, f"README.md has commands under {list(found)}, but the lab types {expected}")
     return found[heading]
 
 

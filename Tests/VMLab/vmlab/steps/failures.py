@@ -7,6 +7,7 @@ from ..shell import eventually, require
 
 # In seconds. Long enough for an emulated guest to regain its lease after a change of leader.
 WATCHDOG_TIMEOUT: int = 20
+WATCHDOG: str = "/sys/class/watchdog/watchdog0"
 
 
 def power_off() -> None:
@@ -52,7 +53,7 @@ def watchdog() -> None:
         bystander.run(f"haven property set stonith-watchdog-timeout={WATCHDOG_TIMEOUT}s self-fence=watchdog")
         bystander.run(f"haven stonith disable {devices}")
         _wait_for_watchdogs(GUESTS, "active")
-        timeout: str = victim.run("cat /sys/class/watchdog/watchdog0/timeout")
+        timeout: str = victim.run(f"cat {WATCHDOG}/timeout")
         require(timeout == str(WATCHDOG_TIMEOUT), f"the device's timeout is {timeout} s")
 
         bystander.run("systemctl stop havend")
@@ -62,28 +63,29 @@ def watchdog() -> None:
         require(cluster.wait_until_healthy() is victim, "the VIP has moved")
 
         victim.freeze_haven()
-        _wait_for_recovery(victim, "self-fence=watchdog")
+        successor: Guest = _wait_for_recovery(victim, "self-fence=watchdog")
         victim.wait_for_boot(boot)
-        _require_reset_before_recovery(victim)
+        _require_reset_before_recovery(victim, successor)
     bystander.run(f"haven stonith enable {devices} && haven property set self-fence=none")
     _wait_for_watchdogs(GUESTS, "inactive")
 
 
-def _wait_for_recovery(victim: Guest, means: str) -> None:
-    survivors: list[Guest] = others(victim)
+def _wait_for_recovery(victim: Guest, means: str) -> Guest:
+    """Returns the node that took the singleton over."""
 
-    def recovered() -> None:
-        require(len(found := cluster.running("singleton", survivors)) == 1, f"it runs on {found}")
+    def recovered() -> Guest:
+        require(len(found := cluster.running("singleton", others(victim))) == 1, f"it runs on {found}")
+        return found[0]
 
-    eventually("the singleton is recovered", recovered)
-    entry: str = survivors[0].run(f"haven stonith history {victim.name}").splitlines()[0]
+    successor: Guest = eventually("the singleton is recovered", recovered)
+    entry: str = successor.run(f"haven stonith history {victim.name}").splitlines()[0]
     require(means in entry, f"the fence was not by {means}: {entry}")
     note(entry.strip())
+    return successor
 
 
-def _require_reset_before_recovery(victim: Guest) -> None:
+def _require_reset_before_recovery(victim: Guest, successor: Guest) -> None:
     """All guests take their time from the host, so their clocks agree to a second or two."""
-    successor: Guest = cluster.vip_holder(others(victim))
     booted: int = int(victim.run("awk '/^btime/ { print $2 }' /proc/stat"))
     started: int = int(successor.run("systemctl show --timestamp unix --value -p ActiveEnterTimestamp singleton")[1:])
     require(booted < started, f"the singleton started on {successor} {booted - started} s before {victim} was reset")
@@ -92,6 +94,4 @@ def _require_reset_before_recovery(victim: Guest) -> None:
 
 def _wait_for_watchdogs(guests: list[Guest], state: str) -> None:
     for guest in guests:
-        eventually(
-            f"the watchdog of {guest} is {state}", lambda: guest.run(f"grep -x {state} /sys/class/watchdog/watchdog0/state")
-        )
+        eventually(f"the watchdog of {guest} is {state}", lambda: guest.run(f"grep -x {state} {WATCHDOG}/state"))

@@ -35,12 +35,14 @@ def reboot() -> None:
     """`reboot` of the active node, which then rejoins by itself"""
     active: Guest = cluster.wait_until_healthy()
     boot: str = active.boot_id()
+    invocation: str = active.unit_property("havend", "InvocationID")
     with cluster.observed(rebooted=[active]):
         # Detached, because the shutdown may end sshd before it reports the exit code.
         active.run("systemd-run --on-active=1 --timer-property=AccuracySec=100ms reboot")
-        note(f"the VIP moved from {active} to {eventually('the VIP moves', lambda: cluster.vip_holder(others(active)))}")
+        successor: Guest = eventually("the VIP moves", lambda: cluster.vip_holder(others(active)))
+        note(f"the VIP moved from {active} to {successor}")
         active.wait_for_boot(boot)
-    _require_clean_stop(active, "--boot -1")
+    _require_clean_stop(active, invocation)
 
 
 def upgrade() -> None:
@@ -82,12 +84,12 @@ def _restart_agent(guest: Guest) -> None:
     invocation: str = guest.unit_property("havend", "InvocationID")
     guest.run("systemctl restart havend")
     require(guest.unit_property("havend", "InvocationID") != invocation, f"the agent on {guest} has not restarted")
-    _require_clean_stop(guest, f"INVOCATION_ID={invocation}")
+    _require_clean_stop(guest, invocation)
 
 
-def _require_clean_stop(guest: Guest, selection: str) -> None:
-    """Reads what systemd itself logged about the agent's unit."""
-    log: str = guest.run(f"journalctl --sync && journalctl --output cat _PID=1 UNIT=havend.service {selection}")
+def _require_clean_stop(guest: Guest, invocation: str) -> None:
+    """Reads what systemd itself logged about one run of the agent."""
+    log: str = guest.run(f"journalctl --sync && journalctl --output cat _PID=1 INVOCATION_ID={invocation}")
     require("Stopped havend" in log and "Failed with result" not in log, f"no clean stop on {guest}:\n{log}")
 
 

@@ -49,12 +49,12 @@ def _require_declared_libraries(guest: Guest) -> None:
 def create_cluster() -> None:
     """the README's commands create a cluster with fence devices, a VIP, nginx and a listener"""
     first: Guest = GUESTS[0]
-    profile: str = os.environ.get("PROFILE") or DEFAULT_PROFILE
+    set_profile: str = f"haven property set profile={os.environ.get('PROFILE') or DEFAULT_PROFILE}"
     for command in readme.commands(readme.SET_UP):
         readme.type_command(first, command)
         if command.startswith("haven cluster setup"):
             # Before there are fence devices: an emulated guest is too slow for the default timers.
-            eventually("the profile is set", lambda: readme.type_command(first, f"haven property set profile={profile}"))
+            eventually("the profile is set", lambda: readme.type_command(first, set_profile))
     readme.type_command(first, "haven resource create Singleton systemd:singleton")
     readme.type_command(first, "haven constraint colocation add Singleton with VirtualIP score=INFINITY")
     note(f"the active node is {cluster.wait_until_healthy()}")
