@@ -99,7 +99,7 @@ def observed(
     targets: set[str] = {node for node, _ in fence_history(GUESTS[0]) - earlier_fences}
     require(targets == {guest.name for guest in fenced}, f"Haven ordered fences for {targets or 'no node'}")
     note(
-        f"fenced: {', '.join(map(str, fenced)) or 'none'}; {len(load.failures)} of {load.request_count} requests failed;"
+        f"fenced: {', '.join(targets) or 'none'}; {len(load.failures)} of {load.request_count} requests failed;"
         f" longest time without an answer {load.longest_outage:.1f} s"
     )
     require(load.longest_outage <= outage_limit, f"the outage is longer than {outage_limit:.0f} s")
