@@ -62,10 +62,13 @@ def systemd_resource() -> None:
 
 def operator() -> None:
     """a member of the group haven operates the cluster without root; another user cannot"""
-    guest: Guest = others(cluster.wait_until_healthy())[0]
+    active: Guest = cluster.wait_until_healthy()
+    # On a follower, so that a command which takes the leader for the local node shows.
+    leader: str = cluster.status(active)["quorum"]["leader"]
+    guest: Guest = next(other for other in others(active) if other.name != leader)
 
-    def is_standby() -> bool:
-        return any(node["standby"] for node in cluster.status(guest)["nodes"] if node["name"] == guest.name)
+    def in_standby() -> list[str]:
+        return [node["name"] for node in cluster.status(guest)["nodes"] if node["standby"]]
 
     with cluster.observed():
         # A login shell, for the PATH of an ordinary user.
@@ -73,8 +76,9 @@ def operator() -> None:
         require("VirtualIP" in shown, f"alice sees: {shown}")
         for command in ("haven status", "haven node standby"):
             refusal: subprocess.CompletedProcess[str] = guest.attempt(f"su - bob -c '{command}'")
-            require(refusal.returncode != 0 and not is_standby(), f"bob is not in the group, but may run `{command}`")
+            require(refusal.returncode != 0 and not in_standby(), f"bob is not in the group, but may run `{command}`")
             require("group" in refusal.stderr, f"the refusal does not name the group: {refusal.stderr}")
         guest.run("su - alice -c 'haven node standby'")
-        eventually("nginx stops", lambda: require(is_standby() and not guest.runs("nginx"), "the node is not idle"))
+        require((found := in_standby()) == [guest.name], f"`haven node standby` on {guest} put {found} in standby")
+        eventually(f"nginx stops on {guest}", lambda: require(not guest.runs("nginx"), "it still runs"))
         guest.run("su - alice -c 'haven node unstandby'")
