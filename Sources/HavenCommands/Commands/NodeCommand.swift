@@ -142,7 +142,7 @@ struct NodeCommand: ParsableCommand {
             if all, !names.isEmpty { throw CommandFailure(.usage, "give names or --all, not both") }
             if !all, !names.isEmpty { return names }
             let view = try session.status()
-            return all ? view.nodes.map(\.name) : [view.answeredBy]
+            return all ? view.nodes.map(\.name) : [view.localNode]
         }
     }
 }

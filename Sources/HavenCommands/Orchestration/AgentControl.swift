@@ -64,7 +64,7 @@ struct AgentControl {
         } catch {
             // Members of the group haven cannot read the identity, but they can ask the agent.
             guard let view = try? session.status() else { throw CommandFailure(.failed, error.description) }
-            let own: NodeName = view.agent?.node ?? view.answeredBy
+            let own: NodeName = view.localNode
             return (own, view.nodes.map { Node(id: $0.id, name: $0.name, addresses: $0.addresses) })
         }
     }

@@ -75,7 +75,7 @@ enum StatusText {
         guard links.contains(where: { $0.link > 0 || $0.lossInPerMille > 0 || $0.lossOutPerMille > 0 }) else {
             return []
         }
-        return ["Links of \(view.agent?.node ?? view.answeredBy):"] + links.map { "  \(LinkText.line($0))" }
+        return ["Links of \(view.localNode):"] + links.map { "  \(LinkText.line($0))" }
     }
 
     private static func resources(_ resources: [ResourceView]) -> [String] {
