@@ -39,7 +39,7 @@ extension IntegrationTests {
                     && cluster.owners(of: Self.address) == [active]
             }
             for host in ["ctl1", "ctl2", "ctl3"] {
-                try cluster.shell(host, "nft list ruleset >/tmp/saved.nft && nft -f /tmp/saved.nft")
+                try cluster.shell(host, "nft list ruleset >/run/saved.nft && nft -f /run/saved.nft")
                 try cluster.wait("\(host) restores its tables") {
                     try cluster.shell(host, "cat /var/log/haven/havend.log").contains("they were restored")
                 }
@@ -49,7 +49,7 @@ extension IntegrationTests {
             var active = ""
             try cluster.wait("the holder is frozen after its lease was saved") {
                 active = try holder(cluster)
-                let saved = try cluster.shell(active, "nft list ruleset | tee /tmp/saved.nft")
+                let saved = try cluster.shell(active, "nft list ruleset | tee /run/saved.nft")
                 try cluster.shell(active, "kill -STOP $(pidof havend haven-guard)")
                 if saved.contains("2s240ms expires"), try cluster.owners(of: Self.address).contains(active) {
                     return true
@@ -58,9 +58,9 @@ extension IntegrationTests {
                 return false
             }
             // The saved lease is made to last, so that its expiry cannot explain the silence.
-            try cluster.shell(active, "sed -i -E 's/2s240ms expires [0-9a-z]+/1h expires 1h/' /tmp/saved.nft")
+            try cluster.shell(active, "sed -i -E 's/2s240ms expires [0-9a-z]+/1h expires 1h/' /run/saved.nft")
             for first in ["", "flush ruleset"] {
-                try cluster.shell(active, "{ echo '\(first)'; cat /tmp/saved.nft; } | nft -f -")
+                try cluster.shell(active, "{ echo '\(first)'; cat /run/saved.nft; } | nft -f -")
                 #expect(try !cluster.lab.host(active).run(["ping", "-c", "1", "-W", "1", Self.address]).isSuccess)
             }
             try cluster.shell(active, "kill -CONT $(pidof havend haven-guard)")
