@@ -1,5 +1,6 @@
 """What the cluster reports, checked against what the guests and the client see."""
 
+import itertools
 import json
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
@@ -92,7 +93,8 @@ def observed(
     for guest in GUESTS:
         after: _Evidence = _Evidence.of(guest)
         commands: list[str] = after.power_commands[len(before[guest].power_commands):]
-        cycled: bool = commands[-1:] == ["on"] and set(commands[:-1]) == {"off"}
+        # IPMI runs over UDP: a command is sent again while the BMC is still busy with it.
+        cycled: bool = [command for command, _ in itertools.groupby(commands)] == ["off", "on"]
         require(cycled if guest in power_cycled else not commands, f"the BMC of {guest} received {commands}")
         booted: bool = after.boot_id != before[guest].boot_id
         require(booted == (guest in rebooted), f"{guest} has {'' if booted else 'not '}booted again")
