@@ -249,6 +249,7 @@ struct Itinerary {
             }
             try clients.waitUntilAnswered(clients.serving, after: moment)
         }
+        try stage.waitForRedisReplicas()
         return view
     }
 

@@ -1,6 +1,7 @@
 internal import AdminAPI
 internal import ClusterModel
 internal import Lab
+internal import Processes
 
 extension Stage {
     /// The certificate of the tour's own authority, on the client.
@@ -37,6 +38,16 @@ extension Stage {
         try type(["haven", "resource", "create", Self.redisResource, "ocf:heartbeat:redis"] + words, on: first)
         try listener(.redis, ["mode=tcp", "redis-check=master"], on: first) { _ in
             ["check", "inter", "300ms", "rise", "1", "fall", "1", "on-marked-down", "shutdown-sessions"]
+        }
+    }
+
+    /// Waits until the replicas follow the promoted Redis.
+    ///
+    /// Their agent waits for that in its `notify` action. If the master is lost meanwhile, the action runs into its
+    /// timeout, and the next promotion has to wait for it.
+    func waitForRedisReplicas() throws {
+        try wait(for: "the Redis replicas follow the master", patience: .seconds(60)) {
+            try hosts.allSatisfy { try !lab.host($0).run(["pgrep", "-f", "heartbeat/redis notify"]).isSuccess }
         }
     }
 
