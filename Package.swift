@@ -152,8 +152,8 @@ let package = Package(
         shell(
             "HavenCommands",
             [
-                "AdminAPI", "ClusterConfig", "ClusterModel", "ClusterSetup", "Lab", "LinuxIO", "PacemakerCIB",
-                "Placement", "Processes", "Tour", "BuildVersion", argumentParser,
+                "AdminAPI", "Balancing", "CLinux", "CTLS", "ClusterConfig", "ClusterModel", "ClusterSetup", "Lab",
+                "LinuxIO", "PacemakerCIB", "Placement", "Processes", "Tour", "BuildVersion", argumentParser,
             ]
         ),
 
