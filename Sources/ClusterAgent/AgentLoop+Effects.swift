@@ -25,7 +25,8 @@ extension AgentLoop {
                 operations.renewLease(until: end)
                 if end != nil { guarding.leaseBegan() }
             case .contacts(let nodes): meet(nodes)
-            case .dropAllVirtualIPs: operations.dropAllVirtualIPs(of: core.state.configuration)
+            case .dropAllVirtualIPs, .suspendVirtualIPs: operations.dropAllVirtualIPs(of: core.state.configuration)
+            case .retain: break
             case .keepAnnouncing(let keeps): operations.keepAnnouncing(keeps)
             case .run(let operation): run(operation)
             case .cancel(let operation): operations.cancel(operation)
@@ -254,7 +255,14 @@ extension AgentLoop {
                 }
             log.notice("\(resource) is banned from \(name(of: node))\(text)")
         case .clear(let resource, _): log.info("orders about the place of \(resource) have ended")
-        case .announce, .cleanup, .move, .moveEnded, .attributes, .installKey, .useKey, .retireKeys: break
+        case .drain(let resource, _, let scope):
+            log.info("\(resource): \(scope == nil ? "the drain is cancelled" : "draining its servers before the stop")")
+        case .restart(let resource, _): log.notice("an operator restarts \(resource)")
+        case .adopt(let node, _, _, let units):
+            log.notice(
+                "the restarted agent of \(name(of: node)) keeps \(units.map(\.resource).joined(separator: ", "))"
+            )
+        case .announce, .cleanup, .move, .moveEnded, .attributes, .installKey, .useKey, .retireKeys, .addresses: break
         }
     }
 

@@ -310,10 +310,10 @@ final class AgentLoop {
         switch verdict {
         case .stepsAside:
             log.error("\(diskHealth.trouble ?? ""): this node takes no part until it can write again")
-            feed(.storage(working: false))
+            feed(.storage(fault: diskHealth.trouble))
         case .takesPart:
             log.notice("the disk takes writes again: this node takes part")
-            feed(.storage(working: true))
+            feed(.storage(fault: nil))
         case nil: break
         }
     }

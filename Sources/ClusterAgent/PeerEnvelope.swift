@@ -72,8 +72,8 @@ enum PeerEnvelope {
         case .core(.consensus(let message)):
             writer.write(Kind.consensus.rawValue)
             message.encode(into: &writer, level: level)
-        case .core(.sheet(let sheet)): try Self.write(.sheet, sheet, into: &writer)
-        case .core(.report(let report)): try Self.write(.report, report, into: &writer)
+        case .core(.sheet(let sheet)): try Self.write(.sheet, sheet.limited(to: level), into: &writer)
+        case .core(.report(let report)): try Self.write(.report, report.limited(to: level), into: &writer)
         case .core(.contacts(let list)): try Self.write(.contacts, list, into: &writer)
         case .request(let id, let request, let uid):
             writer.write(Kind.request.rawValue)

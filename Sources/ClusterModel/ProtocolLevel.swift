@@ -12,11 +12,16 @@
 /// which a node that was away learns who is part of the cluster by now (`PeerMessage.contacts`), groups, clones, what
 /// failures lead to (``FailureResponse``), orders of operators that hold for a while (``StandingOrder``), and settings of
 /// listeners and resources (`ClusterConfiguration.level`).
+///
+/// Level 3 added the entries ``Change/addresses(node:_:)``, ``Change/drain(resource:epoch:scope:)``,
+/// ``Change/restart(resource:node:)`` and ``Change/adopt(node:incarnation:version:_:)``, the clearing of failures by a changed
+/// definition, the fields of reports and sheets that `limited(to:)` removes, the list of connections for tickle ACKs, and more
+/// settings.
 public enum ProtocolLevel {
-    /// The oldest level that this build speaks: the one before the newest, so that neighbouring versions work together.
+    /// The oldest level that this build speaks.
     public static let oldest: UInt8 = 1
     /// The newest level that this build speaks.
-    public static let newest: UInt8 = 2
+    public static let newest: UInt8 = 3
     /// The level of a cluster whose log says nothing of it.
     public static let first: UInt8 = 1
 }
@@ -98,6 +103,7 @@ extension Change {
     /// The lowest level of a cluster in whose log this entry may stand.
     public var level: UInt8 {
         switch self {
+        case .addresses, .drain, .restart, .adopt: 3
         case .historyGaveWay, .amend, .watchdog, .attributes: 2
         case .configure(_, let configuration): configuration.level
         case .failure(_, _, _, _, _, _, _?), .move(_, _, _?), .ban, .clear: 2

@@ -37,6 +37,8 @@ public struct NodeCore: Sendable {
     /// Mistakes for the simulation to find.
     package var faults = RecoveryFaults() { didSet { executor.faults = faults } }
 
+    /// Whether the kernel silences virtual IPs without a lease, so that they may stay configured; set before `start`.
+    public var retainsAddresses: Bool = true
     var executor: NodeExecutor
     var recovery: RecoveryCore?
     /// What the two want and have not got yet.
@@ -233,7 +235,8 @@ public struct NodeCore: Sendable {
         case .clusterLevel(let cluster): hear(clusterLevel: cluster, into: &effects)
         case .persisted(let receipt): step(.persisted(receipt), now: now, into: &effects)
         case .snapshot(let index, let data): step(.snapshot(upTo: index, data: data), now: now, into: &effects)
-        case .storage(let working): step(.storage(working: working), now: now, into: &effects)
+        case .storage(let fault): step(.storage(working: fault == nil), now: now, into: &effects)
+        case .obstacles, .check, .addresses, .drained, .skipDrain, .confirmedOff: break
         case .stalled(let duration):
             effects.append(.event(.stalled(duration)))
             step(.stalled(duration), now: now, into: &effects)

@@ -18,8 +18,20 @@ public enum NodeInput: Sendable {
     case persisted(PersistReceipt)
     /// The state of `NodeEffect.snapshot` as bytes.
     case snapshot(upTo: LogIndex, data: [UInt8])
-    /// Whether the disk takes writes.
-    case storage(working: Bool)
+    /// Why the disk takes no writes; nil once it does again.
+    case storage(fault: String?)
+    /// Why this node cannot run these resources at present; replaces the earlier list.
+    case obstacles([ResourceName: String])
+    /// Something happened to a resource that its monitor should see now.
+    case check(ResourceName)
+    /// This node's own addresses.
+    case addresses([IPAddress])
+    /// This node's proxy has finished all drains up to this id.
+    case drained(through: UInt64)
+    /// The next planned stops of the target are made without a drain. Only the leader takes it.
+    case skipDrain(DrainTarget)
+    /// An operator confirms that a node is off which this node must see fenced to regain quorum.
+    case confirmedOff(NodeID, RequestOrigin)
     /// This process itself did not run for so long.
     case stalled(Duration)
     /// An operation of the runner ended.
@@ -101,6 +113,10 @@ public enum NodeEffect: Sendable {
     indirect case contacts([Node])
     /// Take every virtual IP of the cluster from this node's interfaces now.
     case dropAllVirtualIPs
+    /// Stop answering for every virtual IP, but leave it configured: a start with `resumes` or a drop follows.
+    case suspendVirtualIPs
+    /// Until then virtual IPs stay configured and their connections open, even if the lease is over.
+    case retain(until: Instant)
     /// Repeat the announcements of addresses that are here, or do not any more: a node that is being powered off may
     /// still answer for them.
     case keepAnnouncing(Bool)

@@ -100,7 +100,7 @@ extension NodeExecutor {
         case .succeeded:
             cell.wasFound = true
             cell.phase = Self.phase(ofFound: cell)
-        case .failed(let reason):
+        case .failed(let reason), .obstructed(let reason):
             cell.reason = String(reason.prefix(RecoveryLimits.longestReason))
             cell.phase = .stopping(.rest)
         case .timedOut, .cancelled: cell.phase = .stopping(.rest)
@@ -117,7 +117,7 @@ extension NodeExecutor {
             cell.nextMonitorAt = interval > .zero ? now + interval : nil
         case .cancelled:
             cell.phase = .stopping(.rest)
-        case .notRunning, .failed, .timedOut:
+        case .notRunning, .failed, .obstructed, .timedOut:
             let isFatal = configuration?.properties.startFailureIsFatal == true
             cell.fail("start: \(outcome.sentence)", isFatal ? .fatalStart : nil)
             cell.phase = .stopping(.fail)
@@ -140,7 +140,7 @@ extension NodeExecutor {
         case .succeeded, .cancelled:
             if outcome == .succeeded { cell.isReviewed = false }
             cell.nextMonitorAt = now + cell.resource.operations.monitorInterval.duration
-        case .notRunning, .failed, .timedOut: failRunning(&cell, "monitor: \(outcome.sentence)", now: now)
+        case .notRunning, .failed, .obstructed, .timedOut: failRunning(&cell, "monitor: \(outcome.sentence)", now: now)
         }
     }
 
@@ -152,7 +152,7 @@ extension NodeExecutor {
     private mutating func demotes(_ cell: inout ResourceCell, _ outcome: OperationOutcome, now: Instant) -> Bool {
         switch outcome {
         case .failed, .timedOut: break
-        case .succeeded, .notRunning, .cancelled: return false
+        case .succeeded, .notRunning, .obstructed, .cancelled: return false
         }
         guard let copy = cell.resource.copy, !copy.isPromotion, configuration?.onFail(of: cell.resource) == .demote,
             let name = UnitName.promotions(of: copy.resource, copy.promoted).first(where: {
@@ -212,7 +212,7 @@ extension NodeExecutor {
     ) {
         switch outcome {
         case .succeeded, .notRunning: finishStop(&cell, after, now: now)
-        case .failed, .timedOut, .cancelled:
+        case .failed, .obstructed, .timedOut, .cancelled:
             cell.reason = "stop: \(outcome.sentence)"
             cell.phase = .killing(after)
         }
@@ -273,7 +273,7 @@ extension OperationOutcome {
         switch self {
         case .succeeded: "done"
         case .notRunning: "not running"
-        case .failed(let reason): reason
+        case .failed(let reason), .obstructed(let reason): reason
         case .timedOut: "timed out"
         case .cancelled: "cancelled"
         }

@@ -18,6 +18,14 @@ public struct Operation: Hashable, Sendable {
     public var mayLead = true
     /// The parameters that are others than when it was started; of a reload alone.
     public var changed: Set<String> = []
+    /// Whether a start reactivates a virtual IP that this node kept through a lapse of its lease or a restart of its agent.
+    public var resumes: Bool = false
+    /// How long requests in flight may delay the planned stop of a virtual IP; nil for no drain.
+    ///
+    /// Cancelling the operation ends the drain, not the stop.
+    public var drainTimeout: Duration?
+    /// Whether the leader asked for this start or stop; false for what the node decides itself, such as a restart.
+    public var isRequested: Bool = false
 
     /// States what every operation has.
     public init(id: UInt64, kind: OperationKind, resource: Resource, timeout: Duration) {
@@ -57,6 +65,8 @@ public enum OperationOutcome: Hashable, Sendable {
     case notRunning
     /// It did not work, and why.
     case failed(String)
+    /// The node's circumstances, such as a missing carrier, prevent it; the resource is not at fault.
+    case obstructed(String)
     /// It took too long and was killed.
     case timedOut
     /// It was cancelled.

@@ -188,6 +188,13 @@ public struct ClusterProperties: Hashable, Codable, Sendable {
     /// `arbiter`: addresses of which one must answer a node before it goes on alone; 1 to 4, nil for none, and without
     /// effect unless `ClusterConfiguration.isPairWithoutFencing`.
     public var arbiter: [IPAddress]?
+    /// `drain-timeout`: the longest wait for requests in flight before a planned stop; 0 for none, nil: the default.
+    public var drainTimeout: Milliseconds?
+
+    /// See `drainTimeout`.
+    public static let defaultDrainTimeout: Milliseconds = 30_000
+    /// `drain-timeout` as it is used.
+    public var effectiveDrainTimeout: Milliseconds { drainTimeout ?? Self.defaultDrainTimeout }
 
     /// See `migrationThreshold`.
     public static let defaultMigrationThreshold = 3
@@ -239,6 +246,7 @@ public struct ClusterProperties: Hashable, Codable, Sendable {
         symmetricCluster = try container.decodeIfPresent(Bool.self, forKey: .symmetricCluster)
         nodeHealth = try container.decodeIfPresent(NodeHealthPolicy.self, forKey: .nodeHealth)
         withoutQuorum = try container.decodeIfPresent(WithoutQuorum.self, forKey: .withoutQuorum)
+        drainTimeout = try container.decodeIfPresent(Milliseconds.self, forKey: .drainTimeout)
     }
 }
 

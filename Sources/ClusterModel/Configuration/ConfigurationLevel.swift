@@ -3,6 +3,7 @@
 extension ClusterConfiguration {
     /// The lowest level of a cluster that may have this configuration.
     public var level: UInt8 {
+        if needsThirdLevel { return 3 }
         let needsSecondLevel =
             fencingLevels != nil || groups != nil || orders != nil || orderSets != nil || colocationSets != nil
             || clones != nil || locationRules != nil || locations.contains { $0.discovery != nil }
@@ -12,6 +13,11 @@ extension ClusterConfiguration {
             || fenceDevices.contains(where: \.needsSecondLevel) || listeners.contains(where: \.needsSecondLevel)
             || nodes.contains { $0.watchdogFailed != nil || $0.attributes != nil || $0.utilization != nil }
         return needsSecondLevel ? 2 : ProtocolLevel.first
+    }
+
+    private var needsThirdLevel: Bool {
+        properties.drainTimeout != nil || resources.contains(where: \.needsThirdLevel)
+            || listeners.contains { $0.servers.contains { $0.node != nil } }
     }
 }
 
@@ -24,6 +30,11 @@ extension ClusterProperties {
 }
 
 extension Resource {
+    fileprivate var needsThirdLevel: Bool {
+        if case .virtualIP(let address) = kind, address.options != nil { return true }
+        return operations.promotedMonitor != nil || operations.failurePolicies != nil
+    }
+
     fileprivate var needsSecondLevel: Bool {
         if case .systemd = kind { return true }
         return priority != nil || migrationThreshold != nil || failureTimeout != nil || operations.onFail != nil

@@ -239,6 +239,8 @@ public struct Server: Hashable, Codable, Sendable {
     public var track: TrackedServer?
     /// The resource that is its service: where that is not to run the server serves nobody, whatever checks say; nil: none.
     public var resource: ResourceName?
+    /// The node that it runs on; nil: the node that has its name or its address.
+    public var node: NodeName?
     /// How connections to it are encrypted; nil for not at all.
     public var tls: ServerTLS?
     /// How long its share grows to its weight after it came up again; nil: at once.

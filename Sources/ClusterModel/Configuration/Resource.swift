@@ -144,6 +144,10 @@ public struct OperationSettings: Hashable, Codable, Sendable {
     public var latePatience: LatePatience?
     /// `OCF_CHECK_LEVEL`: how thoroughly an agent's monitor looks, as its metadata says; nil: 0.
     public var checkLevel: Int?
+    /// The monitor of a promoted instance; nil: the ordinary one.
+    public var promotedMonitor: RoleMonitor?
+    /// `on-fail` of the other operations; nil: their defaults.
+    public var failurePolicies: ActionFailurePolicies?
 
     /// States the times.
     public init(start: Milliseconds, stop: Milliseconds, monitor: Milliseconds, interval: Milliseconds) {
@@ -179,10 +183,12 @@ public enum Requirement: String, Codable, Sendable, Comparable {
 public struct VirtualIP: Hashable, Codable, Sendable {
     /// The address.
     public var address: IPAddress
-    /// 1 to 32 or 1 to 128.
+    /// 1 to 32 or 1 to 128; see `prefix` for whether it applies.
     public var prefixLength: Int
     /// The interface; nil finds the one that already has an address in the same subnet.
     public var interface: String?
+    /// Further IPaddr2 parameters; nil for none.
+    public var options: VirtualIPOptions?
 
     /// Describes an address.
     public init(address: IPAddress, prefixLength: Int, interface: String? = nil) {

@@ -140,6 +140,7 @@ extension ClusterConfiguration {
             unit.name = UnitName.promotions(of: resource.name, clone.promoted)[number]
             // The copy needs its room, whatever its role.
             unit.utilization = nil
+            unit.operations = resource.operations.whilePromoted
             unit.operations.startTimeout = resource.operations.promoteTimeout ?? resource.operations.startTimeout
             unit.operations.stopTimeout = resource.operations.demoteTimeout ?? resource.operations.stopTimeout
             return unit

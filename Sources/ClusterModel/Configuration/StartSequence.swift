@@ -83,6 +83,7 @@ public struct StartSequence: Sendable {
         let holding = Dictionary(grouping: held.map { orders[$0] }, by: \.then)
         constraints = sequence.flatMap { holding[$0] ?? [] }
         addUnitOrders(orderedClones, configuration)
+        addExclusiveInstances(orderedClones, configuration)
         addSerialized(orders.filter { positions[$0.first] != nil && positions[$0.then] != nil }, configuration)
     }
 
@@ -94,6 +95,14 @@ public struct StartSequence: Sendable {
         for order in constraints.flatMap(configuration.unitOrders) + turns {
             for first in order.firsts { after[first, default: []].append(order) }
             before[order.then, default: []].append(order)
+        }
+    }
+
+    /// An order alone would let an earlier instance begin while a later one is still starting, as when its node joins.
+    private mutating func addExclusiveInstances(_ clones: [ResourceClone], _ configuration: ClusterConfiguration) {
+        for member in clones.flatMap(configuration.copiedResources) {
+            let units: [ResourceName] = configuration.unitNames(of: member)
+            for unit in units { apart[unit, default: []] += units.filter { $0 != unit } }
         }
     }
 

@@ -79,6 +79,10 @@ extension ClusterState {
         case .moveEnded(let resource): endMove(of: resource)
         case .ban(let resource, let node, let end): return ban(resource, from: node, for: end, at: command.proposedAt)
         case .clear(let resource, let node): return clear(resource, node)
+        case .addresses(let node, let own): setAddresses(own, of: node)
+        case .drain(let resource, let epoch, let scope): setDrain(scope, of: resource, epoch: epoch)
+        case .restart(let resource, let node): return requestRestart(of: resource, on: node)
+        case .adopt(let node, let incarnation, let decided, let units): adopt(units, by: node, incarnation, at: decided)
         case .installKey, .useKey, .retireKeys: return changeKeys(command.change) ?? .applied(version)
         }
         return .applied(version)
@@ -121,7 +125,9 @@ extension ClusterState {
             formerProfile = configuration.properties.profile
         }
         let isWatchdogChanged = configuration.properties.watchdog != wanted.properties.watchdog
+        let former = configuration
         configuration = wanted
+        noteRedefinitions(since: former)
         configuration.beginDrains(at: time)
         version += 1
         if isWatchdogChanged { forgetWatchdogs() }
@@ -143,6 +149,7 @@ extension ClusterState {
         moves = moves.filter { resources.contains($0.key) && nodes.contains($0.value) }
         forgetOrders(except: resources, nodes)
         watchdogs = watchdogs?.filter { nodes.contains($0.key) }
+        addresses = addresses?.filter { nodes.contains($0.key) }
         forgetAttributes(except: nodes)
         // A node that could be taken out is proven dead otherwise, and nobody looks after its fence any more.
         fences = fences.filter { nodes.contains($0.key) || $0.value.isOver }

@@ -61,6 +61,10 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var watchdogVersion: ConfigurationVersion?
     /// What resource agents have written down of nodes; nil for nothing ever.
     public var recorded: RecordedAttributes?
+    /// The nodes' own addresses as they last reported them; nil before the first report.
+    public var addresses: [NodeID: [IPAddress]]?
+    /// The id of the newest drain; nil before the first.
+    public var lastDrain: UInt64?
 
     /// How many answers are remembered.
     public static let answersKept = 128
@@ -113,6 +117,14 @@ public struct Assignment: Hashable, Codable, Sendable {
     public var incarnation: Incarnation
     /// The epoch; higher than every earlier one.
     public var epoch: Epoch
+    /// The drain that precedes its planned stop; nil for none.
+    public var drain: AssignmentDrain?
+    /// Whether an operator asked for a restart; nil for no.
+    public var restart: Bool?
+    /// Whether the resource's parameters changed after it was assigned; nil for no.
+    public var redefined: Bool?
+    /// Whether an earlier incarnation started it and this one takes it over; nil for no.
+    public var adopted: Bool?
 
     /// States all three.
     public init(node: NodeID, incarnation: Incarnation, epoch: Epoch) {

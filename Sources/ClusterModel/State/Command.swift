@@ -95,6 +95,15 @@ public enum Change: Hashable, Codable, Sendable {
     case useKey(generation: UInt32)
     /// Ends every generation before the one in use.
     case retireKeys
+    /// Records a node's own addresses.
+    case addresses(node: NodeID, [IPAddress])
+    /// Begins the drain before a planned stop, or (nil) cancels it.
+    case drain(resource: ResourceName, epoch: Epoch, scope: AssignmentDrain.Scope?)
+    /// Restarts a resource, or its instances, on one node or wherever it runs.
+    case restart(resource: ResourceName, node: NodeID?)
+    /// Passes resources that a restarted agent found running on to its incarnation, if the configuration still has that
+    /// version.
+    case adopt(node: NodeID, incarnation: Incarnation, version: ConfigurationVersion, [RunOrder])
 }
 
 /// One resource for one node.

@@ -25,6 +25,10 @@ public struct OrderSheet: Hashable, Codable, Sendable {
     ///
     /// What agents elsewhere have noted until now is in the log up to there.
     public var after: LogIndex?
+    /// The resources in `run` that are taken over without a restart if they were found running; nil for none.
+    public var adopt: [ResourceName]?
+    /// The withdrawn resources that are stopped without a drain (`--now`); nil for none.
+    public var undrained: [ResourceName]?
 
     /// Builds a sheet.
     public init(
@@ -85,6 +89,16 @@ public struct NodeReport: Hashable, Codable, Sendable {
     public var devices: DeviceChecks?
     /// The node's own watchdog while it is armed; nil otherwise.
     public var watchdog: ArmedWatchdog?
+    /// Why the node cannot run these resources at present, such as a missing carrier; nil for none.
+    public var obstacles: [ResourceName: String]?
+    /// Why the node cannot write its log; nil while it can.
+    public var storageFault: String?
+    /// The node's own addresses; nil until they are known.
+    public var addresses: [IPAddress]?
+    /// The node's proxy has finished all drains up to this id; nil before the first.
+    public var drainedThrough: UInt64?
+    /// The incarnations in which it hears nodes that are to be fenced; nil for none.
+    public var hears: [NodeID: Incarnation]?
 
     /// Builds a report.
     public init(
@@ -130,6 +144,8 @@ public struct ResourceReport: Hashable, Codable, Sendable {
     public var response: FailureResponse?
     /// More of a copy whose agent is told about others; nil for anything else.
     public var copy: CopyReport?
+    /// Whether it runs with outdated parameters and waits for the leader to restart it; nil for no.
+    public var needsRestart: Bool?
 
     /// Builds a report.
     public init(resource: ResourceName, epoch: Epoch, state: ResourceRunState, failures: Int = 0, reason: String = "") {

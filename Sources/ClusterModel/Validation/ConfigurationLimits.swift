@@ -2,6 +2,8 @@
 ///
 /// Everything that walks a configuration is bounded by these.
 public enum ConfigurationLimits {
+    /// The most addresses that are recorded as a node's own.
+    public static let nodeAddresses: Int = 64
     /// Nodes in a cluster.
     public static let nodes = 32
     /// Addresses (links) of a node.

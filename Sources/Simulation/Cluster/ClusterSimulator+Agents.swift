@@ -157,7 +157,8 @@ extension ClusterSimulator {
                 note(index, "hears of \(nodes.map(\.name).joined(separator: " "))")
                 let host = hosts[index]
                 host.contacts = Set((host.contacts.isEmpty ? voters : host.contacts) + nodes.map(\.id)).sorted()
-            case .dropAllVirtualIPs: dropAddresses(index)
+            case .dropAllVirtualIPs, .suspendVirtualIPs: dropAddresses(index)
+            case .retain: break
             case .run(let operation): begin(operation, index)
             case .cancel(let operation): cancel(operation, index)
             case .fence(let node, let incarnation, _): fence(index, node, incarnation)

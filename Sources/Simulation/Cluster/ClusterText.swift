@@ -66,6 +66,11 @@ enum ClusterText {
         case .installKey(let generation, _, _): "secret \(generation) for everybody"
         case .useKey(let generation): "secret \(generation) in use"
         case .retireKeys: "earlier secrets retired"
+        case .addresses(let node, _): "addresses of n\(node.rawValue)"
+        case .drain(let resource, _, let scope): "drain of \(resource): \(scope?.rawValue ?? "cancelled")"
+        case .restart(let resource, _): "restart of \(resource)"
+        case .adopt(let node, _, _, let units):
+            "n\(node.rawValue) adopts \(units.map(\.resource).joined(separator: ", "))"
         }
     }
 

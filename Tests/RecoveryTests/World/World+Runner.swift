@@ -173,6 +173,10 @@ extension World {
         case .configure, .amend: "configuration"
         case .attributes: "attributes"
         case .installKey, .useKey, .retireKeys: "the cluster's secret"
+        case .addresses(let node, _): "addresses of node \(node.rawValue)"
+        case .drain(let resource, _, let scope): "drain \(resource): \(scope?.rawValue ?? "cancelled")"
+        case .restart(let resource, _): "restart \(resource)"
+        case .adopt(let node, _, _, let units): "node \(node.rawValue) adopts \(units.map(\.resource))"
         }
     }
 }

@@ -1,0 +1,21 @@
+extension NodeReport {
+    /// The report as it is sent in a session of that protocol level.
+    public func limited(to level: UInt8) -> NodeReport {
+        guard level < 3 else { return self }
+        var report: NodeReport = self
+        (report.obstacles, report.storageFault, report.addresses, report.drainedThrough) = (nil, nil, nil, nil)
+        report.hears = nil
+        for index in report.resources.indices { report.resources[index].needsRestart = nil }
+        return report
+    }
+}
+
+extension OrderSheet {
+    /// The sheet as it is sent in a session of that protocol level.
+    public func limited(to level: UInt8) -> OrderSheet {
+        guard level < 3 else { return self }
+        var sheet: OrderSheet = self
+        (sheet.adopt, sheet.undrained) = (nil, nil)
+        return sheet
+    }
+}
