@@ -21,19 +21,20 @@ struct FailoverCheck {
             return .failed(AdminFailure(.refused, text, remedy: "create one first: haven resource create"))
         }
         let plan = ForecastAnswer(core: core).plan(configuration, without: [node.id])
-        // Copies of clones stay where they are; others run already.
-        let moving = core.state.assignments.filter { name, assignment in
-            assignment.node == node.id && configuration.resource(named: name)?.copy?.node == nil
-        }
-        let moves = moving.keys.sorted().map { resource in
+        let outlook: FailoverOutlook = FailoverOutlook(
+            plan.input,
+            node: node.id,
+            recorded: core.state.recorded ?? RecordedAttributes()
+        )
+        let moves: [FailoverView.Move] = outlook.moves.map { resource, target in
             var address: IPAddress?
             if case .virtualIP(let specification)? = configuration.resource(named: resource)?.kind {
                 address = specification.address
             }
-            let target = plan.node(of: resource).flatMap { configuration.node($0)?.name }
-            return FailoverView.Move(resource: resource, to: target, address: address)
+            let name: NodeName? = target.flatMap { configuration.node($0)?.name }
+            return FailoverView.Move(resource: resource, to: name, address: address)
         }
-        return .failover(FailoverView(node: node.name, moves: moves, objections: objections(moves)))
+        return .failover(FailoverView(node: node.name, moves: moves, objections: objections(moves, node)))
     }
 
     private func busiest(_ configuration: ClusterConfiguration) -> Node? {
@@ -49,7 +50,7 @@ struct FailoverCheck {
         return false
     }
 
-    private func objections(_ moves: [FailoverView.Move]) -> [String] {
+    private func objections(_ moves: [FailoverView.Move], _ node: Node) -> [String] {
         let status = StatusBuilder(core: core, now: now)
         var objections: [String] = []
         if !status.isQuorate { objections.append("there is no quorum") }
@@ -58,10 +59,12 @@ struct FailoverCheck {
                 "\(node.name) is not online: while it is missing, a fault during the test could stop the service"
             )
         }
-        for move in moves {
-            let place = core.state.assignments[move.resource]?.node
-            if core.state.configuration.isManaged(move.resource, on: place) { continue }
-            objections.append("\(move.resource) is left to the operator: it is unmanaged or in maintenance")
+        if node.standby { objections.append("\(node.name) is in standby already") }
+        let configuration: ClusterConfiguration = core.state.configuration
+        for resource in core.state.assignments.filter({ $0.value.node == node.id }).keys.sorted() {
+            let isInstance: Bool = configuration.resource(named: resource)?.copy?.node != nil
+            if isInstance || configuration.isManaged(resource, on: node.id) { continue }
+            objections.append("\(resource) is left to the operator: it is unmanaged or in maintenance")
         }
         for move in moves where move.to == nil { objections.append("no other node could take \(move.resource)") }
         for (resource, nodes) in core.state.failures.sorted(by: { $0.key < $1.key }) where !nodes.isEmpty {

@@ -196,24 +196,3 @@ struct ClusterCommand: ParsableCommand {
         }
     }
 }
-
-/// `failover`.
-struct FailoverCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "failover",
-        abstract: "Failovers on purpose.",
-        subcommands: [Test.self]
-    )
-
-    /// `failover test`.
-    struct Test: AgentCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Checks that it is safe, moves the active node's work away and back, and prints the outage."
-        )
-
-        @Argument(help: "The node to empty; the active one where none is named.")
-        var node: NodeName?
-
-        func run(_ session: Session) throws(CommandFailure) { try FailoverTest.run(node: node, session) }
-    }
-}

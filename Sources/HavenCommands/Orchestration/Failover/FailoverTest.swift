@@ -1,0 +1,215 @@
+import AdminAPI
+import ClusterModel
+import LinuxIO
+
+/// `haven failover test`: takes a node out and brings it back while requests go through every listener.
+struct FailoverTest {
+    /// How the node is taken out.
+    enum Fault: String, CaseIterable, Encodable {
+        case standby, fence
+
+        /// The default for each wait. A fenced server needs minutes to boot.
+        var timeout: Milliseconds { self == .standby ? 300_000 : 900_000 }
+    }
+
+    /// The command line.
+    struct Options {
+        var node: NodeName?
+        var fault: Fault
+        var isConfirmed: Bool
+        var timeout: Milliseconds
+        var json: Bool
+    }
+
+    private static let pollInterval: Duration = .milliseconds(100)
+    /// A phase ends once requests have succeeded for this long.
+    private static let steadyTime: Duration = .seconds(1)
+    /// The longest wait for that, and for servers to pass their checks. It exceeds the timeout of a request.
+    private static let settleTimeout: Duration = OutageProbe.requestTimeout + .seconds(5)
+
+    private let options: Options
+    private let session: Session
+    private let progress: FailoverProgress
+    private let probe: OutageProbe
+    /// The indices of the targets that answered before the fault.
+    private var measured: [Int] = []
+    private var report: FailoverReport
+
+    private var node: NodeName { progress.node }
+
+    /// Checks that it is safe, runs the test and prints the result.
+    static func run(_ options: Options, _ session: Session) throws(CommandFailure) {
+        guard case .failover(let view) = try session.ask(.failoverCheck(node: options.node)) else {
+            throw Session.unexpected
+        }
+        guard view.objections.isEmpty else {
+            throw CommandFailure(.failed, "not now: " + view.objections.joined(separator: "; "))
+        }
+        let configuration: ClusterConfiguration = try session.configuration().0
+        let status: StatusView = try session.status()
+        if options.fault == .fence { try checkFence(of: view.node, options, status, configuration) }
+        var test: FailoverTest = FailoverTest(options, session, view, status, configuration)
+        do throws(CommandFailure) {
+            try test.perform(configuration.fencingPlan(for: view.node))
+        } catch {
+            test.report.error = error.message
+            if options.json { try session.printJSON(test.report) }
+            throw error
+        }
+        if options.json { try session.printJSON(test.report) }
+    }
+
+    private init(
+        _ options: Options,
+        _ session: Session,
+        _ view: FailoverView,
+        _ status: StatusView,
+        _ configuration: ClusterConfiguration
+    ) {
+        self.options = options
+        self.session = session
+        progress = FailoverProgress(node: view.node, moves: view.moves, before: status)
+        probe = OutageProbe(ProbeTarget.all(in: configuration, moving: view.moves.compactMap(\.address)))
+        report = FailoverReport(node: view.node, fault: options.fault, moves: view.moves, stops: progress.stops)
+    }
+
+    private static func checkFence(
+        of node: NodeName,
+        _ options: Options,
+        _ status: StatusView,
+        _ configuration: ClusterConfiguration
+    ) throws(CommandFailure) {
+        let command: String = "haven failover test \(node) --fault fence --yes"
+        if configuration.fencingPlan(for: node).isEmpty, configuration.properties.watchdog == nil {
+            throw CommandFailure(.failed, "no fence device can power off \(node); add one: haven stonith create")
+        }
+        if status.localNode == node {
+            let reason: String = "fencing \(node) would end this command, which runs there"
+            throw CommandFailure(.failed, "\(reason); on another node, run: \(command)")
+        }
+        if !options.isConfirmed {
+            throw CommandFailure(.usage, "this cuts the power of \(node) without a shutdown; to confirm: \(command)")
+        }
+    }
+
+    private mutating func perform(_ plan: FencingPlan) throws(CommandFailure) {
+        for move in report.moves { print("\(move.resource): \(node) -> \(move.to ?? "nowhere")") }
+        for resource in report.stops { print("\(resource): has no other node, and stops until \(node) is back") }
+        probe.begin()
+        defer { probe.end() }
+        try measureBaseline()
+        switch options.fault {
+        case .standby:
+            try standby()
+        case .fence:
+            try session.carryOut(.fence(node: node), printing: print)
+            try measureAway()
+            guard plan.levels.isEmpty || plan.levels.indices.contains(where: plan.powersOn) else {
+                return print("\(node) stays off, as configured; power it on to bring it back")
+            }
+            try wait(for: "to rejoin; check its power") { [progress] in
+                progress.hasRejoined($0) ? [] : [progress.node]
+            }
+        }
+        try measureBack()
+    }
+
+    /// Leaves out the targets that fail before the fault, so that their failures are not blamed on it.
+    private mutating func measureBaseline() throws(CommandFailure) {
+        let start: Instant = Clock.monotonic()
+        var tallies: [RequestTally] = []
+        repeat {
+            Pause.until(Clock.monotonic() + (tallies.isEmpty ? Self.steadyTime : Self.pollInterval))
+            tallies = try probe.tallies()
+        } while tallies.contains { $0.requests == 0 } && Clock.monotonic() - start < Self.settleTimeout
+        for (index, target) in probe.targets.enumerated() {
+            if tallies[index].lastAnswer != nil {
+                measured.append(index)
+                continue
+            }
+            probe.exclude(index)
+            let reason: String = tallies[index].failures.max { $0.value < $1.value }?.key ?? "timeout"
+            report.unmeasured.append(.init(listener: target.listener, address: "\(target.socket)", reason: reason))
+        }
+        for entry in report.unmeasured { print(entry.line) }
+        _ = try probe.tallies(reset: true)
+    }
+
+    private mutating func standby() throws(CommandFailure) {
+        let end: AdminRequest = .edit(.setStandby(nodes: [node], standby: false), expected: nil)
+        do throws(CommandFailure) {
+            try session.carryOut(.edit(.setStandby(nodes: [node], standby: true), expected: nil), printing: print)
+            try measureAway()
+        } catch {
+            if (try? session.carryOut(end, printing: print)) == nil {
+                session.printError("\(node) may still be in standby; end that with: haven node unstandby \(node)")
+            }
+            throw error
+        }
+        try session.carryOut(end, printing: print)
+    }
+
+    private mutating func measureAway() throws(CommandFailure) {
+        try wait(for: "to leave \(node); see haven status", progress.pendingAway)
+        report.away = try conclude("away")
+    }
+
+    private mutating func measureBack() throws(CommandFailure) {
+        try wait(for: "to start again; see haven status", progress.pendingReturn)
+        for resource in progress.displaced(try session.status()) {
+            try session.carryOut(.move(resource: resource, to: node), printing: print)
+        }
+        try wait(for: "to return to \(node); see haven status", progress.displaced)
+        let deadline: Instant = Clock.monotonic() + Self.settleTimeout
+        while Clock.monotonic() < deadline, !progress.areServersBack(try session.status()) {
+            Pause.until(Clock.monotonic() + Self.pollInterval)
+        }
+        report.back = try conclude("back")
+    }
+
+    /// Waits until nothing is pending. The status may be unavailable meanwhile, during an election.
+    private func wait(for goal: String, _ pending: (StatusView) -> [String]) throws(CommandFailure) {
+        let deadline: Instant = Clock.monotonic() + options.timeout.duration
+        while true {
+            let isLate: Bool = Clock.monotonic() >= deadline
+            do throws(CommandFailure) {
+                let names: String = pending(try session.status()).joined(separator: ", ")
+                if names.isEmpty { return }
+                if isLate { throw CommandFailure(.failed, "waited \(options.timeout) for \(names) \(goal)") }
+            } catch {
+                if isLate { throw error }
+            }
+            Pause.until(Clock.monotonic() + Self.pollInterval)
+        }
+    }
+
+    /// Waits until requests succeed again, then prints and returns the figures of the phase.
+    ///
+    /// A listener whose only server is on the node does not recover; its gap counts up to the end of the wait.
+    private func conclude(_ phase: String) throws(CommandFailure) -> [FailoverReport.Measurement] {
+        let start: Instant = Clock.monotonic()
+        let window: Duration = Self.steadyTime + probe.interval
+        while Clock.monotonic() - start < Self.settleTimeout {
+            Pause.until(Clock.monotonic() + Self.pollInterval)
+            let tallies: [RequestTally] = try probe.tallies()
+            let since: Instant = Clock.monotonic() - window
+            if since >= start, measured.allSatisfy({ tallies[$0].isSteady(since: since) }) { break }
+        }
+        let tallies: [RequestTally] = try probe.tallies(reset: true)
+        let now: Instant = Clock.monotonic()
+        let results: [FailoverReport.Measurement] = measured.map { .init(probe.targets[$0], tallies[$0], now: now) }
+        for line in results.flatMap({ $0.lines(phase: phase) }) { print(line) }
+        return results
+    }
+
+    /// With `--json`, standard output carries the report alone.
+    private func print(_ line: String) { (options.json ? session.printError : session.print)(line) }
+}
+
+extension Session {
+    /// Carries out a request, and passes the agent's notes to `output`.
+    fileprivate func carryOut(_ request: AdminRequest, printing output: (String) -> Void) throws(CommandFailure) {
+        guard case .done(_, let notes) = try ask(request) else { throw Self.unexpected }
+        for note in notes { output(note) }
+    }
+}

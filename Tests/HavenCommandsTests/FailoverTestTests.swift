@@ -1,0 +1,119 @@
+import AdminAPI
+import ClusterModel
+import Testing
+
+@testable import HavenCommands
+
+@Suite
+struct FailoverTestTests {
+    private func harness(victim: String, hasDevice: Bool = true) -> CommandLineHarness {
+        let harness = CommandLineHarness()
+        if hasDevice { harness.run("stonith create ipmi fence_ipmilan ip=192.0.2.1 pcmk_host_list=\(victim)") }
+        harness.requests = []
+        harness.answer = { request in
+            guard case .failoverCheck = request else { return nil }
+            return .failover(FailoverView(node: victim, moves: [], objections: []))
+        }
+        return harness
+    }
+
+    @Test(arguments: [
+        ("controller2", true, "", 2, "to confirm: haven failover test controller2 --fault fence --yes"),
+        ("controller1", true, "--yes", 1, "on another node, run: haven failover test controller1 --fault fence --yes"),
+        ("controller2", false, "--yes", 1, "no fence device can power off controller2"),
+        ("controller2", true, "--yes --timeout soon", 2, "--timeout cannot be \"soon\""),
+    ])
+    func `A fence test that is refused changes nothing`(
+        victim: String,
+        hasDevice: Bool,
+        options: String,
+        code: Int,
+        message: String
+    ) {
+        let harness = harness(victim: victim, hasDevice: hasDevice)
+        let result = harness.run("failover test --fault fence \(options)")
+        #expect(Int(result.code) == code && result.errors.contains(message), "\(result)")
+        #expect(harness.requests.allSatisfy { !$0.isChange })
+    }
+
+    @Test
+    func `Every listener is a target, with the request that its clients' port understands`() throws {
+        let harness = CommandLineHarness()
+        for line in [
+            "resource create VIP IPaddr2 ip=192.0.2.30 cidr_netmask=24",
+            "lb listener create api bind=0.0.0.0:5000 mode=http httpchk='GET /healthcheck' crt=/etc/a.pem",
+            "lb server add api a 192.0.2.1:5000 check",
+            "lb listener create galera bind=192.0.2.30:3306 mode=tcp httpchk='GET /'",
+            "lb server add galera a 192.0.2.1:3306 check port 9200",
+        ] { try #require(harness.run(line).code == 0, "\(line)") }
+        let moving = ["192.0.2.30", "192.0.2.31"].compactMap { IPAddress($0) }
+        let targets = ProbeTarget.all(in: harness.configuration, moving: moving)
+        #expect(targets.map { "\($0.socket)" } == ["192.0.2.30:5000", "192.0.2.30:3306", "192.0.2.31:1"])
+        let check = try #require(harness.configuration.listeners[0].httpCheck)
+        #expect(targets.map(\.request) == [.http(check), .greeting, .address])
+        #expect(targets.map(\.usesTLS) == [true, false, false])
+    }
+
+    @Test
+    func `An accepted connection is no answer, and neither is the proxy's 503`() {
+        var tcp = ProbeExchange(.greeting)
+        #expect(tcp.connected() == .wait)
+        #expect(tcp.closed() == .end(failure: "closed without an answer"))
+        var http = ProbeExchange(.http(HTTPCheck()))
+        _ = http.connected()
+        let answer = Array("HTTP/1.1 503 Service Unavailable\r\n\r\n".utf8)
+        #expect(http.received(answer[...]) == .end(failure: "status 503"))
+    }
+
+    @Test
+    func `MySQL gets a whole login, and its refusal is an answer`() {
+        func packet(_ number: UInt8, _ payload: [UInt8]) -> ArraySlice<UInt8> {
+            [UInt8(payload.count), 0, 0, number] + payload[...]
+        }
+        var exchange = ProbeExchange(.greeting)
+        let greeting = packet(0, [10] + Array("10.11".utf8) + [UInt8](repeating: 0, count: 24))
+        guard case .send(let login) = exchange.received(greeting) else {
+            Issue.record("no login")
+            return
+        }
+        #expect(login.contains(Array(ProbeExchange.mysqlUser.utf8)))
+        #expect(exchange.received(packet(2, [0xFF, 0x15, 0x04])) == .end(failure: nil))
+        var full = ProbeExchange(.greeting)
+        let refusal = packet(0, [0xFF, 0x10, 0x04] + Array("Too many connections".utf8))
+        #expect(full.received(refusal) == .end(failure: "1040 Too many connections"))
+    }
+
+    @Test
+    func `The gap lies between two answers, whatever fails in between`() {
+        func at(_ milliseconds: Int) -> Instant { Instant.zero + .milliseconds(milliseconds) }
+        var tally = RequestTally(start: at(0))
+        tally.noteAnswer(took: .milliseconds(2), now: at(50))
+        for time in [100, 3000] { tally.noteFailure("status 503", now: at(time)) }
+        #expect(tally.gap(now: at(3050)) == .seconds(3))
+        tally.noteAnswer(took: .seconds(1), now: at(3150))
+        #expect(tally.gap(now: at(3200)) == .milliseconds(3100) && tally.slowest == .seconds(1))
+        #expect(tally.requests == 4 && tally.failures == ["status 503": 2])
+        #expect(!tally.isSteady(since: at(2900)) && tally.isSteady(since: at(3100)))
+        tally.oldestInFlight = at(2000)
+        #expect(!tally.isSteady(since: at(3100)))
+    }
+
+    @Test
+    func `The way out lasts until the node's clone instances have stopped`() {
+        func status(address: String, instance: ResourceView.State) -> StatusView {
+            var view = exampleStatus()
+            view.resources = [
+                ResourceView(name: "VIP", agentName: "", enabled: true, state: .started, node: address),
+                ResourceView(name: "db:a", agentName: "", enabled: true, state: instance, node: "a"),
+            ]
+            view.resources[1].copy = .init(clone: "db-clone", resource: "db", home: "a")
+            return view
+        }
+        let before = status(address: "a", instance: .started)
+        let progress = FailoverProgress(node: "a", moves: [.init(resource: "VIP", to: "b")], before: before)
+        #expect(progress.pendingAway(status(address: "b", instance: .stopping)) == ["db:a"])
+        #expect(progress.pendingAway(status(address: "b", instance: .stopped)) == [])
+        #expect(progress.pendingReturn(status(address: "b", instance: .starting)) == ["db:a"])
+        #expect(progress.displaced(status(address: "b", instance: .started)) == ["VIP"])
+    }
+}
