@@ -82,6 +82,14 @@ public struct Lab: Sendable {
         try changeCables(of: host, in: up, isOn: power.firstProcess != nil)
     }
 
+    /// Takes or returns the carrier of the hosts' ports on one network, as their switch does; a power cycle returns it.
+    public func setCarrier(of hosts: [String], on network: LabNetwork, up: Bool) throws(LabError) {
+        let lock: LabLock = try lock()
+        defer { withExtendedLifetime(lock) {} }
+        for host in hosts where try powerSwitch(host).firstProcess == nil { throw .isOff(host: host) }
+        try self.network.setPorts(hosts.map(network.port), up: up)
+    }
+
     /// Splits the hosts into groups that cannot reach each other; replaces an earlier partition.
     ///
     /// The client and the BMCs reach everybody, and hosts that are in no group do, too.

@@ -86,10 +86,11 @@ struct LabSwitch {
 
     /// Plugs or pulls the service and heartbeat cables of a host; its management cable stays.
     func setCables(of host: String, in plugged: Bool) throws(LabError) {
-        try LabTool.ip(
-            in: namespace,
-            [LabNetwork.service, .heartbeat].map { "link set \($0.port(host)) \(plugged ? "up" : "down")" }
-        )
+        try setPorts([LabNetwork.service, .heartbeat].map { $0.port(host) }, up: plugged)
+    }
+
+    func setPorts(_ ports: [String], up: Bool) throws(LabError) {
+        try LabTool.ip(in: namespace, ports.map { "link set \($0) \(up ? "up" : "down")" })
     }
 
     /// Drops all frames between hosts of different groups, on every network; the client and the BMCs reach everybody.

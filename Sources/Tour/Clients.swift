@@ -13,6 +13,8 @@ final class Clients {
     /// What uses the tour's services, in their order.
     let services: [ProbeLog]
     let watch: OwnerWatch
+    /// Where the clients write their records.
+    let directory: String
     private let stage: Stage
 
     /// How many sessions are held.
@@ -25,6 +27,7 @@ final class Clients {
     /// Starts all of them; what they write goes into a directory.
     init(_ stage: Stage, directory: String) throws {
         self.stage = stage
+        self.directory = directory
         func probe(_ name: String, _ port: UInt16, _ words: [String] = []) throws -> ProbeLog {
             let endpoint = "\(Stage.address):\(port)"
             return try ProbeLog(name, stage.lab, ["haven", "lab", "probe", endpoint] + words, directory: directory)
@@ -77,9 +80,9 @@ final class Clients {
     ///   - start: When the step before ended: wrong answers and owners are counted from then on.
     ///   - fault: When something was done to the cluster.
     ///   - end: Until when.
-    ///   - victim: The host whose server was made unreachable; nil for none.
+    ///   - victims: The hosts whose servers were made unreachable.
     /// - Returns: All but the fence and what moved.
-    func result(_ step: StepName, start: Instant, fault: Instant, end: Instant, victim: String?) -> StepResult {
+    func result(_ step: StepName, start: Instant, fault: Instant, end: Instant, victims: [String]) -> StepResult {
         let (start, fault, end) = (start.nanoseconds, fault.nanoseconds, end.nanoseconds)
         var result = StepResult(step)
         func outage(_ probe: ProbeLog) -> Double {
@@ -100,12 +103,17 @@ final class Clients {
                 switch record.outcome {
                 case .wrong(let reason): result.wrong.append("\(probe.name) \(reason)")
                 case .moved(let from, _):
-                    if from == victim { result.movedSessions += 1 } else { result.lostSessions += 1 }
+                    if victims.contains(from) { result.movedSessions += 1 } else { result.lostSessions += 1 }
                 case .good, .none: break
                 }
             }
         }
         return result
+    }
+
+    /// When the HTTP listener first answered a request that began after a moment.
+    func firstAnswer(begunAfter moment: Instant) -> Int64? {
+        web.records.filter { $0.isGood && $0.began > moment.nanoseconds }.map(\.ended).min()
     }
 
     /// Whose servers gave the newest answers, about half a second long.

@@ -26,25 +26,15 @@ struct Itinerary {
         switch step {
         case .standby: try standby()
         case .processDeath: try processDeath()
+        case .carrierLoss: try carrierLoss()
+        case .switchReboot: try switchReboot()
+        case .idleLeaderLoss: try idleLeaderLoss()
         case .serverLoss: try serverLoss()
         case .powerOff: try powerOff()
         case .return: try nodeReturns()
         case .linkDown: try linkDown()
         case .hang: try hang()
         }
-    }
-
-    private mutating func standby() throws -> StepResult {
-        let active = try activeHost()
-        let before = try stage.waitUntilHealthy()
-        let other = stage.hosts.first { $0 != active } ?? active
-        let fault = Clock.monotonic()
-        try stage.type(["haven", "node", "standby", active], on: other)
-        try waitUntilAnswered(after: fault)
-        let after = try waitUntilMoved(from: active)
-        try stage.type(["haven", "node", "unstandby", active], on: other)
-        _ = try stage.waitUntilHealthy()
-        return try conclude(.standby, fault, before, after, victim: nil)
     }
 
     private mutating func processDeath() throws -> StepResult {
@@ -57,7 +47,7 @@ struct Itinerary {
         try waitUntilAnswered(after: fault)
         let after = try stage.waitUntilHealthy()
         try stage.type(["haven", "resource", "cleanup", Stage.soloResource], on: active)
-        return try conclude(.processDeath, fault, before, after, victim: nil)
+        return try conclude(.processDeath, fault, before, after, victims: [])
     }
 
     /// How long a node may be silent until the cluster gives it up, in any profile.
@@ -86,15 +76,21 @@ struct Itinerary {
     private mutating func powerOff() throws -> StepResult {
         let before = try activeIsLeader()
         let active = try activeHost()
-        stage.tell("the power of \(active) is cut")
+        let waiting: ProbeLog = try startWaitingClient(avoiding: active)
+        defer { waiting.end() }
+        stage.tell("the power of \(active) is cut, while clients wait for answers")
         let fault = Clock.monotonic()
         let wall = Clock.wallMilliseconds()
         try stage.lab.power(.off, active)
+        let poweredOff: Instant = Clock.monotonic()
         offline = active
         try waitUntilAnswered(after: fault)
         let fence = try waitForFence(of: active, since: wall)
         let after = stage.status(without: active)
-        return try conclude(.powerOff, fault, before, after, victim: active, fence: fence)
+        let reset: Double? = try resetDelay(of: waiting, poweredOff: poweredOff)
+        var result: StepResult = try conclude(.powerOff, fault, before, after, victims: [active], fence: fence)
+        result.figures[.resetAfterTakeover] = reset
+        return result
     }
 
     /// The cluster's fence has switched the node on again, or does so now; where it has not, somebody walks there.
@@ -115,9 +111,9 @@ struct Itinerary {
         }
         try clients.waitUntilAnswered(clients.serving, after: Clock.monotonic())
         // Its server was dead until it booted; sessions that still try it may find out late.
-        let victim = offline
+        let victims: [String] = offline.map { [$0] } ?? []
         offline = nil
-        return try conclude(.return, fault, before, after, victim: victim)
+        return try conclude(.return, fault, before, after, victims: victims)
     }
 
     private mutating func linkDown() throws -> StepResult {
@@ -170,7 +166,7 @@ struct Itinerary {
     }
 
     /// The end of a step after which the node comes back by itself.
-    private mutating func concludeFenced(
+    mutating func concludeFenced(
         _ step: StepName,
         _ fault: Instant,
         _ before: StatusView,
@@ -181,20 +177,20 @@ struct Itinerary {
         if try !stage.lab.host(victim).isOn { try stage.lab.power(.on, victim) }
         _ = try stage.waitUntilHealthy()
         stage.tell("\(victim) is a member again, and everything is healthy")
-        return try conclude(step, fault, before, after, victim: victim, fence: fence)
+        return try conclude(step, fault, before, after, victims: [victim], fence: fence)
     }
 
-    private mutating func conclude(
+    mutating func conclude(
         _ step: StepName,
         _ fault: Instant,
         _ before: StatusView?,
         _ after: StatusView?,
-        victim: String?,
+        victims: [String],
         fence: Double? = nil
     ) throws -> StepResult {
         let end = Clock.monotonic()
         try clients.read()
-        var result = clients.result(step, start: previousEnd, fault: fault, end: end, victim: victim)
+        var result = clients.result(step, start: previousEnd, fault: fault, end: end, victims: victims)
         previousEnd = end
         result.fence = fence
         for resource in [
@@ -224,7 +220,7 @@ struct Itinerary {
         return result
     }
 
-    private func activeHost() throws -> String {
+    func activeHost() throws -> String {
         guard let place = stage.place(of: Stage.addressResource, in: try stage.waitUntilHealthy()) else {
             throw TourError("\(Stage.addressResource) runs nowhere")
         }
@@ -234,45 +230,34 @@ struct Itinerary {
     /// Makes the leader the active host, so that one fault meets both.
     private func activeIsLeader() throws -> StatusView {
         var view = try stage.waitUntilHealthy()
-        guard let leader = view.quorum.leader, let host = stage.hosts.first else {
-            throw TourError("the cluster has no leader")
-        }
-        let places = [
-            (Stage.addressResource, Stage.addressResource), (Stage.redisResource, Stage.redisMaster),
-        ]
-        for (resource, unit) in places where stage.place(of: unit, in: view) != leader {
-            try stage.type(["haven", "resource", "move", resource, leader], on: host)
-            let moment = Clock.monotonic()
-            try stage.wait(for: "\(resource) moves to \(leader)", patience: .seconds(30)) {
-                view = try stage.waitUntilHealthy()
-                return stage.place(of: unit, in: view) == leader
-            }
-            try clients.waitUntilAnswered(clients.serving, after: moment)
+        guard let leader = view.quorum.leader else { throw TourError("the cluster has no leader") }
+        for unit in [Stage.addressResource, Stage.redisMaster] where stage.place(of: unit, in: view) != leader {
+            view = try move(unit, to: leader)
         }
         try stage.waitForRedisReplicas()
         return view
     }
 
-    private func waitUntilAnswered(after fault: Instant) throws {
+    /// Moves a resource or a promoted role, and returns the status once all clients are answered again.
+    func move(_ unit: String, to host: String) throws -> StatusView {
+        try stage.type(["haven", "resource", "move", UnitName.resource(ofCopy: unit) ?? unit, host], on: host)
+        let moment: Instant = Clock.monotonic()
+        try stage.wait(for: "\(unit) moves to \(host)", patience: .seconds(30)) {
+            stage.place(of: unit, in: try stage.waitUntilHealthy()) == host
+        }
+        try clients.waitUntilAnswered(clients.serving, after: moment)
+        return try stage.waitUntilHealthy()
+    }
+
+    func waitUntilAnswered(after fault: Instant) throws {
         try clients.waitUntilAnswered([clients.web, clients.stream], after: fault)
         let hosts = clients.hostsThatAnswered(after: fault).joined(separator: ", ")
         stage.tell("clients are answered, by the servers of \(hosts); \(clients.watch.owners.joined()) has the address")
         try clients.waitUntilAnswered([clients.solo] + clients.services, after: fault)
     }
 
-    private func waitUntilMoved(from host: String) throws -> StatusView? {
-        var view: StatusView?
-        try stage.wait(for: "everything has left \(host)", patience: .seconds(30)) {
-            view = stage.status()
-            return [Stage.addressResource, Stage.soloResource].allSatisfy { resource in
-                stage.place(of: resource, in: view).map { $0 != host } ?? false
-            }
-        }
-        return view
-    }
-
     /// Milliseconds from a wall-clock time to the verified end of the fence that followed it.
-    private func waitForFence(of host: String, since wall: Int64) throws -> Double {
+    func waitForFence(of host: String, since wall: Int64) throws -> Double {
         var fenced: Double?
         try stage.wait(for: "\(host) is fenced", patience: Self.fencePatience) {
             for fence in stage.status(without: host)?.fences ?? [] where fence.node == host {

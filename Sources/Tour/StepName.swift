@@ -1,9 +1,15 @@
 /// What the tour does to the cluster, in this order.
 public enum StepName: String, CaseIterable, Codable, Sendable {
-    /// The active node is put into standby, and back.
+    /// The active node is put into standby, and back, under POST requests.
     case standby
     /// The process that runs on one node is killed.
     case processDeath = "process-death"
+    /// The active node loses the carrier of its service port; its heartbeats go on.
+    case carrierLoss = "carrier-loss"
+    /// All nodes lose that carrier for a while.
+    case switchReboot = "switch-reboot"
+    /// The leader, which runs nothing but clone instances, loses its power.
+    case idleLeaderLoss = "idle-leader-loss"
     /// A node that has nothing but servers loses its power, while they are in use.
     case serverLoss = "server-loss"
     /// The active node, which is also the leader, loses its power.
@@ -18,8 +24,11 @@ public enum StepName: String, CaseIterable, Codable, Sendable {
     /// What is told when it begins.
     var title: String {
         switch self {
-        case .standby: "planned standby of the active node"
+        case .standby: "planned standby of the active node, under 20 POST requests a second"
         case .processDeath: "death of the process"
+        case .carrierLoss: "the active node loses the carrier of its service port"
+        case .switchReboot: "the service switch reboots"
+        case .idleLeaderLoss: "power-off of an idle leader"
         case .serverLoss: "power-off of a node whose servers are in use, and nothing else"
         case .powerOff: "power-off of the active node, which is also the leader"
         case .return: "return of the node"

@@ -61,6 +61,7 @@ public struct Tour {
         let stage = Stage(lab: lab, tell: tell, isInterrupted: isInterrupted)
         try stage.setUp()
         try stage.setUpServices()
+        try stage.setUpAPI()
         try stage.setUpShop()
         try stage.setUpPromotable()
         try stage.use(settings.profile)
@@ -71,10 +72,11 @@ public struct Tour {
         )
         try stage.showEncryption()
         var report = TourReport()
+        report.profile = settings.profile
         do {
             try measure(stage, directory, &report)
         } catch {
-            if !report.results.isEmpty { tell("\n\(report.table)\n\n\(report.serviceTable)") }
+            if !report.results.isEmpty { tell("\n\(report.tables)") }
             throw error
         }
         return try conclude(report)
@@ -94,7 +96,7 @@ public struct Tour {
     }
 
     private func conclude(_ report: TourReport) throws -> Bool {
-        tell("\n\(report.table)\n\n\(report.serviceTable)")
+        tell("\n\(report.tables)")
         if let line = report.lossLine { tell("\n\(line)") }
         if let path = settings.report {
             try Data(try report.json().utf8).write(to: URL(fileURLWithPath: path))
@@ -106,7 +108,8 @@ public struct Tour {
             return false
         }
         tell(
-            "\nVERDICT: GOOD: never two owners of \(Stage.address), sessions kept unless their server died, "
+            "\nVERDICT: GOOD: all targets met, never two owners of \(Stage.address), "
+                + "sessions kept unless their server died, "
                 + "no wrong answer, never two databases that took writes, no write lost that all replicas had "
                 + "or that the moving database had confirmed, "
                 + "no request to a server of a node that was given up"

@@ -1,3 +1,4 @@
+internal import ClusterModel
 internal import FoundationEssentials
 
 /// What one run of one step showed.
@@ -28,23 +29,33 @@ public struct StepResult: Hashable, Sendable {
     public var movedSessions = 0
     /// Wrong answers, with what was wrong.
     public var wrong: [String] = []
+    /// What the step measured for its targets, apart from the outage.
+    public var figures: [Target: Double] = [:]
 
     /// Starts a result.
     public init(_ step: StepName) { self.step = step }
 
     /// The outage that the step is about.
     public var outage: Double { step == .processDeath ? solo : web }
+
+    func figure(_ target: Target) -> Double? { target == .outage || target == .pause ? web : figures[target] }
 }
 
 /// All results of a tour, as a table and as a file.
 public struct TourReport: Sendable {
     /// In the order in which they came.
     public var results: [StepResult] = []
+    /// The cluster's profile, on which some targets depend.
+    var profile: TimingProfile = .lan
 
     /// Starts an empty one.
     public init() {}
 
     private func results(of step: StepName) -> [StepResult] { results.filter { $0.step == step } }
+
+    private func targets(of step: StepName) -> [TargetResult] {
+        TargetResult.all(of: step, runs: results(of: step), profile: profile)
+    }
 
     /// What spoils the verdict; empty for a good one.
     public var objections: [String] {
@@ -56,6 +67,12 @@ public struct TourReport: Sendable {
                 objections.append("\(step.rawValue): \(service.rawValue) was not measured")
             }
             objections += Self.objections(to: step, losses: results.map(\.loss))
+            for target in targets(of: step) where !target.isMet {
+                let worst: String = target.worst.map(Self.figure) ?? "unbounded"
+                objections.append(
+                    "\(step.rawValue): target missed: \(target.name) is \(worst), at most \(Self.figure(target.limit))"
+                )
+            }
             let double = results.map(\.doubleOwner).max() ?? 0
             if double > 0 {
                 objections.append("\(step.rawValue): two owners of the address for \(Self.figure(double)) ms")
@@ -132,6 +149,19 @@ public struct TourReport: Sendable {
         return TextTable.text(rows)
     }
 
+    /// The table of targets, with the worst run of each.
+    var targetTable: String {
+        var rows: [[String]] = [["step", "target", "worst", "at most", "result"]]
+        for step in StepName.allCases {
+            rows += targets(of: step).map {
+                [step.rawValue, $0.name, Self.figure($0.worst), Self.figure($0.limit), $0.isMet ? "met" : "MISSED"]
+            }
+        }
+        return TextTable.text(rows)
+    }
+
+    var tables: String { [table, serviceTable, targetTable].joined(separator: "\n\n") }
+
     private struct File: Encodable {
         struct Step: Encodable {
             var name: String
@@ -145,6 +175,7 @@ public struct TourReport: Sendable {
             var services: [String: Double]
             /// In milliseconds after the loss, the worst; left out where it is not what the step is about.
             var lastRequest: Double?
+            var targets: [TargetResult]
 
             enum CodingKeys: String, CodingKey {
                 case name
@@ -155,6 +186,7 @@ public struct TourReport: Sendable {
                 case doubleOwner = "double_owner_ms"
                 case services = "services_ms_median"
                 case lastRequest = "last_request_after_loss_ms"
+                case targets
             }
 
             func encode(to encoder: any Encoder) throws {
@@ -167,15 +199,18 @@ public struct TourReport: Sendable {
                 try container.encode(doubleOwner, forKey: .doubleOwner)
                 try container.encode(services, forKey: .services)
                 try container.encodeIfPresent(lastRequest, forKey: .lastRequest)
+                try container.encode(targets, forKey: .targets)
             }
         }
 
         var steps: [Step]
         var wrongAnswers: Int
+        var targetsMissed: Int
 
         enum CodingKeys: String, CodingKey {
             case steps
             case wrongAnswers = "wrong_answers"
+            case targetsMissed = "targets_missed"
         }
     }
 
@@ -198,12 +233,14 @@ public struct TourReport: Sendable {
                         return (service.rawValue, Self.rounded(Series(values: outages).median ?? 0))
                     }
                 ),
-                lastRequest: losses.map(\.lastRequest).max()
+                lastRequest: losses.map(\.lastRequest).max(),
+                targets: targets(of: step)
             )
         }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted]
-        let file = File(steps: steps, wrongAnswers: results.flatMap(\.wrong).count)
+        let missed: Int = steps.flatMap(\.targets).count { !$0.isMet }
+        let file = File(steps: steps, wrongAnswers: results.flatMap(\.wrong).count, targetsMissed: missed)
         return String(decoding: try encoder.encode(file), as: UTF8.self) + "\n"
     }
 

@@ -13,6 +13,7 @@ struct TourReportTests {
             result.solo = 90
             for service in TourService.allCases { result.services[service] = 30 }
             if step == .serverLoss { result.loss = ServerLoss(lastRequest: -4) }
+            for target in Target.allCases { result.figures[target] = 0 }
             change(&result)
             report.results.append(result)
         }
@@ -78,6 +79,39 @@ struct TourReportTests {
         let attempts = [nil, 10_000 - ServerLoss.disuse, 9700, 10_000, 10_001]
         let verdicts = attempts.map { ServerLoss(lastAttempt: $0, lostAt: 10_000)?.isLate }
         #expect(verdicts == [nil, nil, false, false, true])
+    }
+
+    @Test(arguments: [
+        (StepName.standby, Target.failedRequests, 0.0), (.standby, .longestDelay, 3000), (.carrierLoss, .outage, 300),
+        (.switchReboot, .answerAfterCarrier, 1000), (.idleLeaderLoss, .restarts, 0),
+        (.idleLeaderLoss, .connectionsCut, 0), (.idleLeaderLoss, .pause, 400), (.powerOff, .resetAfterTakeover, 1000),
+    ])
+    func `A target is missed by its worst run`(step: StepName, target: Target, limit: Double) throws {
+        func runs(_ value: Double) -> TourReport {
+            var all = report()
+            all.results +=
+                report { result in
+                    guard result.step == step else { return }
+                    if target == .outage || target == .pause {
+                        result.web = value
+                    } else {
+                        result.figures[target] = value
+                    }
+                }.results
+            return all
+        }
+        #expect(runs(limit).objections == [])
+        let missed = runs(limit + 1)
+        let text = "\(step.rawValue): target missed: \(target.rawValue) is \(Int(limit) + 1), at most \(Int(limit))"
+        #expect(missed.objections == [text] && missed.targetTable.contains("MISSED"))
+        #expect(try missed.json().contains("\"met\" : false") && missed.json().contains("\"targets_missed\" : 1"))
+    }
+
+    @Test
+    func `A client that is never reset misses its target`() throws {
+        let hanging = report { $0.figures[.resetAfterTakeover] = nil }
+        #expect(hanging.objections == ["power-off: target missed: reset_after_takeover_ms is unbounded, at most 1000"])
+        #expect(try hanging.json().contains("\"worst\" : null"))
     }
 
     @Test

@@ -1,0 +1,71 @@
+internal import ClusterModel
+
+/// A figure that a step measures, and its limit. The raw value is its name in the report.
+public enum Target: String, CaseIterable, Sendable {
+    /// POST requests that got no right answer.
+    case failedRequests = "failed_requests"
+    /// How much longer the slowest POST request took than its server worked on it.
+    case longestDelay = "longest_delay_ms"
+    /// The longest gap of the HTTP listener.
+    case outage = "outage_ms"
+    /// From the return of the carrier to the first right answer.
+    case answerAfterCarrier = "answer_after_carrier_ms"
+    /// Processes on healthy nodes that were started again.
+    case restarts
+    /// Open connections through the virtual IP that were ended.
+    case connectionsCut = "connections_cut"
+    /// The longest gap of the HTTP listener during an election.
+    case pause = "pause_ms"
+    /// From the takeover until the last waiting client had its reset.
+    case resetAfterTakeover = "reset_after_takeover_ms"
+
+    /// The highest value that meets the target; nil where the step has no such target.
+    ///
+    /// The limits are set for the profile `lan`. Those that depend on the timers do not apply to `wan`.
+    func limit(in step: StepName, profile: TimingProfile) -> Double? {
+        switch (step, self) {
+        case (.standby, .failedRequests), (.idleLeaderLoss, .restarts), (.idleLeaderLoss, .connectionsCut): 0
+        case (.standby, .longestDelay): 3000
+        case (.carrierLoss, .outage): 300
+        case (.switchReboot, .answerAfterCarrier), (.powerOff, .resetAfterTakeover): 1000
+        case (.idleLeaderLoss, .pause) where profile != .wan: 400
+        // What the profile guarantees for a typical failover.
+        case (.powerOff, .outage) where profile != .wan: 1200
+        default: nil
+        }
+    }
+}
+
+/// How a step did against one target, in its worst run.
+struct TargetResult: Encodable, Equatable {
+    var name: String
+    /// Nil if a run has no figure, because what it waited for did not happen.
+    var worst: Double?
+    var limit: Double
+
+    var isMet: Bool { worst.map { $0 <= limit } ?? false }
+
+    private enum CodingKeys: String, CodingKey {
+        case name, worst, met
+        case limit = "at_most"
+    }
+
+    /// All targets of a step, judged by its runs.
+    static func all(of step: StepName, runs: [StepResult], profile: TimingProfile) -> [TargetResult] {
+        guard !runs.isEmpty else { return [] }
+        return Target.allCases.compactMap { target in
+            guard let limit = target.limit(in: step, profile: profile) else { return nil }
+            let values: [Double] = runs.compactMap { $0.figure(target) }
+            let worst: Double? = values.count == runs.count ? values.max()?.rounded(.up) : nil
+            return TargetResult(name: target.rawValue, worst: worst, limit: limit)
+        }
+    }
+
+    func encode(to encoder: any Encoder) throws {
+        var container: KeyedEncodingContainer<CodingKeys> = encoder.container(keyedBy: CodingKeys.self)
+        try container.encode(name, forKey: .name)
+        try container.encode(worst, forKey: .worst)
+        try container.encode(limit, forKey: .limit)
+        try container.encode(isMet, forKey: .met)
+    }
+}
