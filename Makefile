@@ -4,7 +4,7 @@ CONFIGURATION ?= release
 SOURCES := Sources Tests packaging/StampVersion Package.swift
 
 .PHONY: build lab test asan tsan chaos fuzz simulate planted-bugs partitions soak bench bench-lb bench-instructions bench-changes bench-heartbeat bench-detection bench-placement
-.PHONY: oracle format lint lint-new clean toolchain build-dependencies ground test-long upgrade-test vm-lab
+.PHONY: oracle format lint lint-new clean toolchain build-dependencies ground test-long upgrade-test vm-lab openstack-lab
 .DEFAULT_GOAL := build
 
 # Not simply `swift`: on OpenStack nodes that is the object storage client.
@@ -37,6 +37,12 @@ upgrade-test: ground
 vm-lab: package
 	@.ci/system-packages vm
 	Tests/VMLab/run
+
+# Keystone, Horizon, Galera and RabbitMQ on three lab hosts: planned work must not fail a token request. Needs root.
+# STEPS="standby:ctl1 stop" takes a part, KEEP=1 leaves the lab running.
+openstack-lab: ground build
+	@.ci/system-packages openstack
+	HAVEN_BIN="$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)" Tests/OpenStack/run $(STEPS)
 
 # The guided tour: three controllers on this machine, what can happen to them, and what clients see of it. Needs root.
 # KEEP=1 leaves the lab running, RUNS=n does everything n times, PROFILE=fast|lan|wan chooses the cluster's times.

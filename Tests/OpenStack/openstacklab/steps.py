@@ -1,0 +1,70 @@
+"""The planned work that the lab does under load, and the checks of the services."""
+
+from collections.abc import Callable
+from typing import Any
+
+from . import load
+from .deploy import CLIENT_COMMAND
+from .lab import CLIENT, CONTROLLERS, FIRST, announce, eventually, on, require_none, status, wait_until_healthy
+
+
+def check_services() -> None:
+    """Requires one RabbitMQ cluster, one Galera cluster, a Horizon login, and no failure or fence so far."""
+    complaints: list[str] = []
+    for host in CONTROLLERS:
+        brokers: str = on(host, "rabbitmqctl -q eval 'mnesia:system_info(running_db_nodes).'").strip()
+        if any(f"rabbit@{other}" not in brokers for other in CONTROLLERS):
+            complaints.append(f"the RabbitMQ cluster of {host} is {brokers}")
+        size: str = on(host, "mariadb -Ne \"show status like 'wsrep_cluster_size'\"").split()[-1]
+        if size != str(len(CONTROLLERS)):
+            complaints.append(f"the Galera cluster of {host} has {size} nodes")
+    view: dict[str, Any] = status(FIRST)
+    complaints += [f"{fence['node']} was fenced" for fence in view["fences"]]
+    complaints += [
+        f"{unit['name']} failed on {failure['node']}: {failure['reason']}"
+        for unit in view["resources"]
+        for failure in unit["failures"]
+    ]
+    require_none(complaints)
+    on(CLIENT, f"{CLIENT_COMMAND} horizon")
+    on(CLIENT, f"{CLIENT_COMMAND} amqp")
+    announce("one RabbitMQ cluster, one Galera cluster; a Horizon login and an AMQP message work")
+
+
+def _other(host: str) -> str:
+    return next(other for other in CONTROLLERS if other != host)
+
+
+def _wait_until_empty(host: str) -> None:
+    def check() -> None:
+        units: list[dict[str, Any]] = status(_other(host))["resources"]
+        require_none([unit["name"] for unit in units if unit.get("node") == host and unit["state"] != "stopped"])
+
+    eventually(f"everything has left {host}", check)
+
+
+def _standby(host: str) -> None:
+    on(_other(host), f"haven node standby {host}")
+    _wait_until_empty(host)
+    on(_other(host), f"haven node unstandby {host}")
+
+
+def _stop(host: str) -> None:
+    on(host, "haven cluster stop")
+    _wait_until_empty(host)
+    on(host, "haven cluster start")
+
+
+STEPS: dict[str, Callable[[str], None]] = {"standby": _standby, "stop": _stop}
+
+
+def take(step: str, host: str) -> int:
+    """Takes a controller out and back while it holds the virtual IP; returns the number of failed token requests."""
+    announce(f"{step} of {host}")
+    with load.running() as requests:
+        on(host, f"haven resource move VirtualIP {host}")
+        STEPS[step](host)
+        wait_until_healthy()
+    for line in load.summary(requests, "token") + load.summary(requests, "sql"):
+        announce(f"    {line}")
+    return load.failed(requests, "token")
