@@ -1,4 +1,6 @@
-/// Turns the records of the API service's clients into figures. Times are nanoseconds of the lab's shared clock.
+/// Turns the records of the API service's clients into figures.
+///
+/// Times are nanoseconds of the lab's shared clock.
 enum APIFigures {
     /// The POST requests up to the first one that began after `end`; nil while one of them is still in flight.
     static func posts(_ records: [ProbeRecord], until end: Int64) -> [ProbeRecord]? {

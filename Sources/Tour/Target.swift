@@ -1,6 +1,8 @@
 internal import ClusterModel
 
-/// A figure that a step measures, and its limit. The raw value is its name in the report.
+/// A figure that a step measures, and its limit.
+///
+/// The raw value is its name in the report.
 public enum Target: String, CaseIterable, Sendable {
     /// POST requests that got no right answer.
     case failedRequests = "failed_requests"

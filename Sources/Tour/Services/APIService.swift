@@ -4,7 +4,9 @@ internal import Lab
 ///
 /// The server ends at once on SIGTERM, so a stop without a drain loses the requests in flight.
 enum APIService {
-    /// What a client does. Each writes `ProbeRecord` lines whose session is the number of its request or connection.
+    /// What a client does.
+    ///
+    /// Each writes `ProbeRecord` lines whose session is the number of its request or connection.
     enum Client: String {
         /// POST requests at a steady rate, each on a new connection and never repeated.
         case post
@@ -29,7 +31,9 @@ enum APIService {
     /// The connections of `talk` and of `wait`: one through the HTTP listener, one through the TCP listener.
     static let connections: Int = 2
 
-    /// The command line of a client. `talk` and `wait` use no server on the host `avoided`.
+    /// The command line of a client.
+    ///
+    /// `talk` and `wait` use no server on the host `avoided`.
     static func command(_ client: Client, avoiding avoided: String = "-") -> [String] {
         ["python3", "-I", "-S", clientFile, client.rawValue, avoided]
     }

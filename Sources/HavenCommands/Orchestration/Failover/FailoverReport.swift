@@ -1,7 +1,9 @@
 import AdminAPI
 import ClusterModel
 
-/// The result of `haven failover test`. The property names are the keys of `--json`.
+/// The result of `haven failover test`.
+///
+/// The property names are the keys of `--json`.
 struct FailoverReport: Encodable {
     /// What the clients of one socket saw in one phase.
     struct Measurement: Encodable {

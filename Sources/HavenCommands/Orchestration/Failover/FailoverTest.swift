@@ -8,7 +8,9 @@ struct FailoverTest {
     enum Fault: String, CaseIterable, Encodable {
         case standby, fence
 
-        /// The default for each wait. A fenced server needs minutes to boot.
+        /// The default for each wait.
+        ///
+        /// A fenced server needs minutes to boot.
         var timeout: Milliseconds { self == .standby ? 300_000 : 900_000 }
     }
 
@@ -24,7 +26,9 @@ struct FailoverTest {
     private static let pollInterval: Duration = .milliseconds(100)
     /// A phase ends once requests have succeeded for this long.
     private static let steadyTime: Duration = .seconds(1)
-    /// The longest wait for that, and for servers to pass their checks. It exceeds the timeout of a request.
+    /// The longest wait for that, and for servers to pass their checks.
+    ///
+    /// It exceeds the timeout of a request.
     private static let settleTimeout: Duration = OutageProbe.requestTimeout + .seconds(5)
 
     private let options: Options
@@ -167,7 +171,9 @@ struct FailoverTest {
         report.back = try conclude("back")
     }
 
-    /// Waits until nothing is pending. The status may be unavailable meanwhile, during an election.
+    /// Waits until nothing is pending.
+    ///
+    /// The status may be unavailable meanwhile, during an election.
     private func wait(for goal: String, _ pending: (StatusView) -> [String]) throws(CommandFailure) {
         let deadline: Instant = Clock.monotonic() + options.timeout.duration
         while true {

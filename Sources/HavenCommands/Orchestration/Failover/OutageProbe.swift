@@ -11,7 +11,9 @@ final class OutageProbe: Sendable {
     static let shortestInterval: Duration = .milliseconds(50)
     /// With many targets the interval grows, so that all together get at most this many requests a second.
     static let highestRate: Int = 500
-    /// A request fails after this long. With `highestRate` it bounds the open connections.
+    /// A request fails after this long.
+    ///
+    /// With `highestRate` it bounds the open connections.
     static let requestTimeout: Duration = .seconds(10)
     /// How long the connection to a server that sends no greeting must stay open.
     static let silentHold: Duration = .milliseconds(200)
@@ -104,7 +106,9 @@ final class OutageProbe: Sendable {
         }
     }
 
-    /// Ends the requests whose time is over. `greeting` holds the targets whose servers are known to speak first.
+    /// Ends the requests whose time is over.
+    ///
+    /// `greeting` holds the targets whose servers are known to speak first.
     private func expire(_ open: inout [UInt64: ProbeConnection], greeting: Set<Int>, _ now: Instant) {
         var oldest: [Int: Instant] = [:]
         for (token, connection) in open {

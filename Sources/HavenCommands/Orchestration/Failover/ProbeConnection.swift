@@ -36,7 +36,9 @@ final class ProbeConnection {
 
     var descriptor: Int32 { socket.number }
 
-    /// Starts to connect. `context` is an `SSL_CTX`.
+    /// Starts to connect.
+    ///
+    /// `context` is an `SSL_CTX`.
     init(_ target: ProbeTarget, index: Int, context: OpaquePointer, now: Instant) throws(SystemError) {
         let socket: Descriptor = try StreamSocket.connect(to: target.socket)
         let wire: UnsafeMutablePointer<haven_wire> = .allocate(capacity: 1)

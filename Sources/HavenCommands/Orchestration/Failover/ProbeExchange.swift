@@ -12,6 +12,7 @@ struct ProbeExchange {
     }
 
     /// MySQL blocks a host after `max_connect_errors` aborted handshakes, but does not count a refused login.
+    ///
     /// A greeting of MySQL is therefore answered with a login of this user, which need not exist.
     static let mysqlUser: String = "haven-failover-test"
     /// A MySQL packet starts with three bytes of length and a sequence number; its type follows.

@@ -43,7 +43,9 @@ struct ProbeTarget: Hashable, Sendable {
         return targets
     }
 
-    /// Clients reach a wildcard bind through the virtual IPs. Without one, a connection to the wildcard stays local.
+    /// Clients reach a wildcard bind through the virtual IPs.
+    ///
+    /// Without one, a connection to the wildcard stays local.
     private static func endpoints(for bind: Endpoint, virtual: [IPAddress]) -> [Endpoint] {
         let reachable: [IPAddress] = virtual.filter { $0.family == bind.address.family }
         guard bind.address.bytes.allSatisfy({ $0 == 0 }), !reachable.isEmpty else { return [bind] }
