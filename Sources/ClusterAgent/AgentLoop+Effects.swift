@@ -15,9 +15,7 @@ extension AgentLoop {
         for effect in effects {
             switch effect {
             case .send(let message, let peer): links.send(.core(message), to: peer, now: Clock.monotonic())
-            case .persist(let batch):
-                diskHealth.began(batch.id, now: Clock.monotonic())
-                disk.write(batch)
+            case .persist(let batch): disk.write(batch)
             case .snapshot(let index, let state):
                 snapshots.async { [inbox] in inbox.put(.snapshot(upTo: index, WireCodec.codec.encodeState(state))) }
             case .lease(let end):
@@ -210,7 +208,9 @@ extension AgentLoop {
             isLeaving = true
             log.notice("leaving: all nodes are being stopped")
         case .stalled: break
-        case .leaseLost: log.warning("the lease ended: what needs one is stopped")
+        case .storage(let fault?): log.error("\(fault): this node takes no part until it can write again")
+        case .storage(nil): log.notice("the disk takes writes again: this node takes part")
+        case .leaseLost: log.warning("the lease ended: virtual IPs are silent, and what requires a lease is stopped")
         case .applied(let change): record(change)
         }
     }

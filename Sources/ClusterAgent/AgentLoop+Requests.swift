@@ -38,6 +38,7 @@ extension AgentLoop {
             let notices = notices + arbiterWarnings
             take(request, uid: uid) { reply(Self.adding(own, links, notices, to: $0)) }
         case .stopNode(let node): stop(node, uid: uid, reply)
+        case .confirmOff(let node) where !core.consensus.isQuorate: confirmWithoutQuorum(node, uid: uid, reply)
         case .unblock(let dead): reply(unblock(dead))
         case .configuration, .failoverCheck, .placement, .forecast, .edit, .move, .ban, .clear, .cleanup, .fence,
             .confirmOff, .stopAll, .record,
@@ -104,6 +105,11 @@ extension AgentLoop {
             if !isLeaving { beginLeaving() }
         case .loadBalancerStatus(let listener, _):
             links.send(.answer(id, loadBalancerStatus(listener)), to: peer, now: Clock.monotonic())
+        case .confirmOff(let node) where !core.consensus.isQuorate:
+            guard let response = confirmForQuorum(node, id: id, uid: uid, from: peer) else {
+                return take(request, id: id, uid: uid, origin: .peer(peer))
+            }
+            links.send(.answer(id, response), to: peer, now: Clock.monotonic())
         case .fencing(.check(let devices)): watch(.askAgain(devices))
         case .history, .decision: recall(request, id: id, for: peer)
         case .status, .configuration, .failoverCheck, .placement, .forecast, .edit, .move, .ban, .clear, .cleanup,
@@ -137,9 +143,6 @@ extension AgentLoop {
         builder.ownWarnings = notices + operations.warnings + guarding.warnings + proxy.warnings + stallWarnings
         builder.ownWarnings += arbiterWarnings
         builder.foreignLevels = links.foreignLevels
-        if let trouble = diskHealth.trouble {
-            builder.ownWarnings.append("\(builder.name(of: core.id)) takes no part: \(trouble)")
-        }
         return builder.status(digest: core.consensus.configurationDigest)
     }
 

@@ -77,7 +77,6 @@ final class AgentLoop {
     var poller: Poller
     let signals: SignalInput
     var stalls = StallDetector()
-    var diskHealth = DiskHealth()
     /// Writes states as bytes, which takes long where there are thousands of servers; there is never more than one.
     let snapshots = DispatchQueue(label: "haven-snapshot")
     var counters: AgentCounters
@@ -184,7 +183,7 @@ final class AgentLoop {
         let next = Instant?.earliest(
             .earliest(core.nextDeadline, desk.nextDeadline, linksDue, joins.nextDeadline),
             .earliest(roundsDeadline, keysDeadline, watch.nextDeadline, arbiterWatch.nextDeadline),
-            .earliest(diskHealth.nextDeadline, nextStickLook, attributesDeadline, stopDeadline(now: now)),
+            .earliest(nil, nextStickLook, attributesDeadline, stopDeadline(now: now)),
             now + Self.longestSleep
         )
         return next ?? now + Self.longestSleep
@@ -216,11 +215,9 @@ final class AgentLoop {
         switch news {
         case .request(let request, let uid, let reply): answer(request, uid: uid, reply: reply)
         case .stopRecorded(let uid, let reply): orderEveryNode(uid: uid, reply)
-        case .disk(.written(let receipt)):
-            feed(.persisted(receipt))
-            follow(diskHealth.written(receipt, now: Clock.monotonic()))
+        case .disk(.written(let receipt)): feed(.persisted(receipt))
         case .snapshot(let index, let data): feed(.snapshot(upTo: index, data: data))
-        case .disk(.failing(let reason)): follow(diskHealth.failed(reason))
+        case .disk(.failing(let reason)): feed(.writeFailed(reason))
         case .disk(.broken(let reason)): ending = .fault(reason)
         case .operationEnded(let resource, let operation, let outcome):
             feed(.operationEnded(resource, operation: operation, outcome))
@@ -284,7 +281,6 @@ final class AgentLoop {
         joins.tick(now: now)
         advanceKeys(now: now)
         if let deadline = core.nextDeadline, deadline <= now { feed(.tick) }
-        follow(diskHealth.look(now: now))
         if let deadline = watch.nextDeadline, deadline <= now { watch(.tick) }
         tickArbiters(now: now)
         tickSticks(now: now)
@@ -303,19 +299,6 @@ final class AgentLoop {
         core.receive(input, now: now, wallClock: Clock.wallMilliseconds(), into: &effects)
         noteDecisions()
         carryOut(&effects)
-    }
-
-    /// Steps aside while the disk is not good enough, and takes part again when it is.
-    private func follow(_ verdict: DiskHealth.Verdict?) {
-        switch verdict {
-        case .stepsAside:
-            log.error("\(diskHealth.trouble ?? ""): this node takes no part until it can write again")
-            feed(.storage(fault: diskHealth.trouble))
-        case .takesPart:
-            log.notice("the disk takes writes again: this node takes part")
-            feed(.storage(fault: nil))
-        case nil: break
-        }
     }
 
     /// Asks the cluster to take this node's work; the loop ends when that is done.

@@ -134,6 +134,7 @@ struct ForecastAnswer {
             leader: core.consensus.leader,
             at: core.wallTime
         )
+        input.obstacles = core.plan?.input.obstacles
         if let orders { input.standingOrders = orders }
         for clone in input.promotableClones {
             let scores = input.promotionScores[clone.resource]?.filter { !gone.contains($0.key) } ?? [:]

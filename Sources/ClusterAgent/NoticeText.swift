@@ -14,6 +14,7 @@ enum NoticeText {
                 + "haven stonith confirm \(name(node))"
         case .waitsForLease(let node): "waits until the lease of \(name(node)) is over"
         case .waitsForStop(let node): "is being stopped on \(name(node)) first"
+        case .waitsForDrain(let node): "is stopped on \(name(node)) once requests in flight have finished"
         case .stopFailed(let node): "its stop failed on \(name(node)) and whether it runs there is not known"
         case .waitsForProbe(let node): "\(name(node)) has restarted and is looking for what runs there"
         case .waitsForResource(let other): "waits for \(other)"

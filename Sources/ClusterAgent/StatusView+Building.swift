@@ -363,7 +363,7 @@ struct StatusBuilder {
                     + "haven property set self-fence=watchdog"
             )
         }
-        warnings += loopWarnings + healthWarnings
+        warnings += loopWarnings + healthWarnings + CircumstanceWarnings.all(core)
         warnings += core.notices.compactMap { NoticeText.warning($0, name: name) }
         let digests = Set(
             configuration.nodes.compactMap { core.consensus.peer($0.id) }.filter(isHeard).map(\.configurationDigest)

@@ -8,6 +8,7 @@ extension NodeCore {
         let ready = consensus.receive(input, now: now)
         if let batch = ready.persist {
             effects.append(.persist(batch))
+            disk.began(batch.id, now: now)
             storedThrough = min(storedThrough, consensus.lastIndex)
         }
         for outgoing in ready.sendNow { effects.append(.send(.consensus(outgoing.message), to: outgoing.to)) }
@@ -57,6 +58,7 @@ extension NodeCore {
             effects.append(.changed)
             tellLiveness(of: peer, now: now, into: &effects)
             followFenceDevices(now: now, into: &effects)
+            updateCircumstances(now: now, into: &effects)
             announceWhileContended(into: &effects)
         case .peerRestarted(let peer, let incarnation): effects.append(.event(.peerRestarted(peer, incarnation)))
         case .proposalAccepted: break
@@ -102,6 +104,12 @@ extension NodeCore {
     }
 
     private mutating func leaseChanged(_ end: Instant?, now: Instant, into effects: inout [NodeEffect]) {
+        // Addresses must be suspended before the kernel hears of a lease that follows a gap.
+        if end != nil, executor.hasLapsed(at: now) { execute(.tick, now: now, into: &effects) }
+        if let end {
+            lastLeaseEnd = end
+            if retainsAddresses { effects.append(.retain(until: end + retention)) }
+        }
         effects.append(.lease(until: end))
         if end == nil { effects.append(.event(.leaseLost)) }
         execute(.lease(until: end, term: consensus.leaseTerm), now: now, into: &effects)
@@ -187,6 +195,7 @@ extension NodeCore {
             step(.settings(quorumSettings), now: now, into: &effects)
         }
         tellProofs(now: now, into: &effects)
+        updateCircumstances(now: now, into: &effects)
         announceWhileContended(into: &effects)
         if configuration {
             followProfile(now: now, into: &effects)
@@ -242,6 +251,7 @@ extension NodeCore {
         let timing = ConsensusTiming(profiles.present)
         let former = profiles.former.map(ConsensusTiming.init)
         step(.timing(timing, former: former), now: now, into: &effects)
+        executor.prepare(retention: retention, now: now)
         guard recovery != nil, let recoverByLeaseAt = consensus.recoverByLeaseAt else { return }
         recovery?.setTimes(recoverByLeaseAt: recoverByLeaseAt, grace: timing.grace)
         tellEverybodysLiveness(now: now, into: &effects)

@@ -46,7 +46,7 @@ extension NodeCore {
         for (node, debt) in powerOns.debts.sorted(by: { $0.key < $1.key }) {
             let record = state.fences[node]
             let isSettled = record?.incarnation != debt.incarnation || record?.outcome != .verified
-            let isBack = sessions[node].map { $0.incarnation > debt.incarnation } ?? false
+            let isBack = node == id || sessions[node].map { $0.incarnation > debt.incarnation } ?? false
             if now >= debt.until || isSettled || isBack {
                 powerOns.debts[node] = nil
             } else if isLeading, isGone(debt.executor, since: debt.life) {

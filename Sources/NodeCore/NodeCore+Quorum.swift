@@ -24,6 +24,8 @@ struct QuorumFencing: Sendable {
     /// Why the newest attempt failed.
     var reason: String?
     var checks: UInt64 = 0
+    /// The operators' confirmations that stood in for a fence, for the record.
+    var confirmed: [NodeID: (incarnation: Incarnation, origin: RequestOrigin)] = [:]
 
     /// When the next attempt begins by itself; nil while one is under way, however one part of it has ended.
     var nextAttempt: Instant? { phase == .resting ? retryAt : nil }
@@ -158,6 +160,14 @@ extension NodeCore {
         into effects: inout [NodeEffect]
     ) {
         if !consensus.isProvenOff(node, incarnation) { step(.provenDead(node, incarnation), now: now, into: &effects) }
+    }
+
+    /// Takes an operator's confirmation in the place of the fence that this half needs. It is logged once there is a quorum.
+    mutating func confirmOff(_ node: NodeID, _ origin: RequestOrigin, now: Instant, into effects: inout [NodeEffect]) {
+        guard quorumFencing.wanted.contains(where: { $0.node == node }), !isHeard(node) else { return }
+        let incarnation = newestIncarnation(of: node)
+        quorumFencing.confirmed[node] = (incarnation, origin)
+        prove(node, incarnation, now: now, into: &effects)
     }
 
     /// A quorum answers this leader, or none does any more.

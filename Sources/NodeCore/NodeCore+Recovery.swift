@@ -97,7 +97,7 @@ extension NodeCore {
         switch consensus.state(of: node) {
         case .alive(let holdsLease):
             guard let peer = sessions[node] else { return nil }
-            if !holdsLease, countsAsLost(node, now: now) {
+            if !holdsLease, countsAsLost(node, now: now) || cannotAccountForItself(node) {
                 return .lost(leaseOverAt: consensus.leaseOver(of: node), heard: sessions[node]?.incarnation)
             }
             return .alive(incarnation: peer.incarnation, session: peer.session, holdsLease: holdsLease)
@@ -177,7 +177,14 @@ extension NodeCore {
     /// Proposes a decision of the leader's own.
     mutating func proposeOwn(_ change: Change, now: Instant, into effects: inout [NodeEffect]) {
         guard mayPropose(change) else { return }
-        let command = Command(change: withMeans(shortened(change)), proposedAt: wallClock)
+        var command = Command(change: withMeans(shortened(change)), proposedAt: wallClock)
+        if case .fenceOrdered(let node, let incarnation, _) = change, let confirmed = quorumFencing.confirmed[node],
+            confirmed.incarnation >= incarnation
+        {
+            (command.change, command.request) = (
+                .fenceConfirmed(node: node, incarnation: incarnation), confirmed.origin
+            )
+        }
         step(.propose(codec.encodeCommand(command), token: takeToken()), now: now, into: &effects)
     }
 
@@ -195,6 +202,7 @@ extension NodeCore {
         while let effect = executorWants.next() {
             switch effect {
             case .dropAllVirtualIPs: effects.append(.dropAllVirtualIPs)
+            case .suspendVirtualIPs: effects.append(.suspendVirtualIPs)
             case .run(let operation): effects.append(.run(operation))
             case .cancel(let operation): effects.append(.cancel(operation: operation))
             case .report(let report): deliver(report, now: now, into: &effects)
@@ -212,7 +220,7 @@ extension NodeCore {
         let wasProbed = reports[id]?.probed ?? false
         take(report, now: now, into: &effects)
         if report.probed || faults.leaseBeforeProbe, !wasProbed { step(.leaseEligible(true), now: now, into: &effects) }
-        if let leader = consensus.leader, leader != id { effects.append(.send(.report(report), to: leader)) }
+        if let leader = reportRecipient, leader != id { effects.append(.send(.report(report), to: leader)) }
     }
 
     mutating func propose(

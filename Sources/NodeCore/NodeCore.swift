@@ -40,6 +40,11 @@ public struct NodeCore: Sendable {
     /// Whether the kernel silences virtual IPs without a lease, so that they may stay configured; set before `start`.
     public var retainsAddresses: Bool = true
     var executor: NodeExecutor
+    /// What the executor was told last.
+    var circumstances: NodeCircumstances = NodeCircumstances()
+    var disk: DiskWatch = DiskWatch()
+    /// The end of the newest lease, also when that has passed.
+    var lastLeaseEnd: Instant?
     var recovery: RecoveryCore?
     /// What the two want and have not got yet.
     var recoveryWants = EffectQueue<RecoveryEffect>()
@@ -210,7 +215,9 @@ public struct NodeCore: Sendable {
         followStandingOrders(isCurrent: false, now: now)
         tellOwnStatus(now: now, into: &effects)
         step(.settings(quorumSettings), now: now, into: &effects)
+        executor.prepare(retention: retention, now: now)
         execute(.configuration(state.configuration, version: state.version), now: now, into: &effects)
+        updateCircumstances(now: now, into: &effects)
         updateDeadline()
     }
 
@@ -232,11 +239,24 @@ public struct NodeCore: Sendable {
             if reports[peer]?.session != session { reports[peer] = nil }
             step(.peerSession(peer, incarnation), now: now, into: &effects)
             tellLiveness(of: peer, now: now, into: &effects)
+            updateCircumstances(now: now, into: &effects)
         case .clusterLevel(let cluster): hear(clusterLevel: cluster, into: &effects)
-        case .persisted(let receipt): step(.persisted(receipt), now: now, into: &effects)
+        case .persisted(let receipt):
+            let former = disk.fault
+            disk.written(through: receipt.id, now: now)
+            step(.persisted(receipt), now: now, into: &effects)
+            followDisk(from: former, now: now, into: &effects)
         case .snapshot(let index, let data): step(.snapshot(upTo: index, data: data), now: now, into: &effects)
-        case .storage(let fault): step(.storage(working: fault == nil), now: now, into: &effects)
-        case .obstacles, .check, .addresses, .drained, .skipDrain, .confirmedOff: break
+        case .writeFailed(let reason):
+            let former = disk.fault
+            disk.failed(reason)
+            followDisk(from: former, now: now, into: &effects)
+        case .obstacles(let reasons): updateCircumstances(now: now, into: &effects) { $0.obstacles = reasons }
+        case .addresses(let own): updateCircumstances(now: now, into: &effects) { $0.addresses = own }
+        case .drained(let id): updateCircumstances(now: now, into: &effects) { $0.drainedThrough = id }
+        case .check(let resource): execute(.check(resource), now: now, into: &effects)
+        case .skipDrain(let target): recover(.skipDrain(target), now: now, into: &effects)
+        case .confirmedOff(let node, let origin): confirmOff(node, origin, now: now, into: &effects)
         case .stalled(let duration):
             effects.append(.event(.stalled(duration)))
             step(.stalled(duration), now: now, into: &effects)
@@ -270,17 +290,22 @@ public struct NodeCore: Sendable {
         endStandingOrders(now: now, into: &effects)
         distrustDevices(now: now, into: &effects)
         takeOverPowerOns(now: now, into: &effects)
+        retainWhileHolding(now: now, into: &effects)
         leaveIfDone(now: now, into: &effects)
         updateDeadline()
     }
 
     private mutating func updateDeadline() {
         let others = Instant?.earliest(executor.nextDeadline, quorumFencing.nextAttempt, nextDrain, nextOrderEnd)
-        nextDeadline = .earliest(consensus.nextDeadline, recovery?.nextDeadline, others, nil)
+        nextDeadline = .earliest(consensus.nextDeadline, recovery?.nextDeadline, others, disk.deadline)
     }
 
     private mutating func tick(now: Instant, into effects: inout [NodeEffect]) {
         if let deadline = consensus.nextDeadline, deadline <= now { step(.tick, now: now, into: &effects) }
+        if let deadline = disk.deadline, deadline <= now {
+            disk.timedOut()
+            followDisk(from: nil, now: now, into: &effects)
+        }
         if let deadline = executor.nextDeadline, deadline <= now { execute(.tick, now: now, into: &effects) }
         if let deadline = recovery?.nextDeadline, deadline <= now { recover(.tick, now: now, into: &effects) }
         if let next = quorumFencing.nextAttempt, next <= now { fenceForQuorum(now: now, into: &effects) }
@@ -320,6 +345,7 @@ public struct NodeCore: Sendable {
         let isNews = reports[report.node] != report
         reports[report.node] = report
         recover(.report(report), now: now, into: &effects)
+        if report.storageFault != nil { tellLiveness(of: report.node, now: now, into: &effects) }
         followFenceDevices(now: now, into: &effects)
         if isNews { effects.append(.changed) }
     }

@@ -18,8 +18,8 @@ public enum NodeInput: Sendable {
     case persisted(PersistReceipt)
     /// The state of `NodeEffect.snapshot` as bytes.
     case snapshot(upTo: LogIndex, data: [UInt8])
-    /// Why the disk takes no writes; nil once it does again.
-    case storage(fault: String?)
+    /// A write failed in a way that may pass, such as a full disk; it is repeated until `persisted` follows.
+    case writeFailed(String)
     /// Why this node cannot run these resources at present; replaces the earlier list.
     case obstacles([ResourceName: String])
     /// Something happened to a resource that its monitor should see now.
@@ -203,6 +203,8 @@ public enum NodeEvent: Hashable, Sendable {
     case stopsWithAll
     /// Another history of the cluster goes on; this node gives its own up.
     case branchLost(to: BranchMark)
+    /// Why the node cannot write its log and steps aside; nil when it takes part again.
+    case storage(fault: String?)
     /// The lease ended without being renewed.
     case leaseLost
     /// An entry of the log was applied.

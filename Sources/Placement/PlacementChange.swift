@@ -92,7 +92,8 @@ extension PlacementReason {
     fileprivate var forbids: Bool {
         switch self {
         case .unavailable, .takesNothingNew, .maintenance, .standby, .standbyAfterFailure, .banned, .failures,
-            .stopFailed, .startFailed, .mustBeFenced, .staysStopped, .notNamed, .excluded, .room, .enoughCopies:
+            .stopFailed, .startFailed, .mustBeFenced, .staysStopped, .notNamed, .excluded, .room, .enoughCopies,
+            .obstructed:
             true
         case .health, .location, .rule, .colocation, .apart, .follower: wish == .minusInfinity
         case .stickiness, .ordered, .unmanaged, .leftAfterFailure: false
@@ -102,7 +103,8 @@ extension PlacementReason {
     /// Whether something broke.
     fileprivate var isFailure: Bool {
         switch self {
-        case .unavailable(.lost), .unavailable(.withoutLease), .unavailable(.fencing), .failures, .stopFailed,
+        case .obstructed, .unavailable(.lost), .unavailable(.withoutLease), .unavailable(.fencing), .failures,
+            .stopFailed,
             .startFailed, .mustBeFenced, .standbyAfterFailure:
             true
         default: false

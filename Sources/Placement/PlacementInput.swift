@@ -22,6 +22,8 @@ public struct PlacementInput: Hashable, Codable, Sendable {
     public var attributes: [NodeID: [String: String]]
     /// Those conditions on the time, of all rules, that hold now.
     public var dates: Set<DateRule> = []
+    /// Why nodes cannot run resources at present, such as a missing carrier; nil for no such case.
+    public var obstacles: [ResourceName: [NodeID: String]]?
 
     /// Describes a situation.
     public init(

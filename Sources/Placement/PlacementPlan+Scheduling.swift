@@ -33,6 +33,21 @@ extension PlacementPlan {
         )
     }
 
+    /// The same, but a resource stays on an obstructed node if no other can take it.
+    ///
+    /// A stop would gain nothing, and would end its connections and its dependents while a switch reboots.
+    public init(waivingObstaclesFor input: PlacementInput, _ graph: ColocationGraph, _ sequence: StartSequence?) {
+        self.init(for: input, graph, sequence)
+        var waived = input
+        var isWaived = false
+        for (resource, reasons) in input.obstacles ?? [:] where node(of: resource) == nil {
+            guard let current = input.current[resource], current.active, reasons[current.node] != nil else { continue }
+            waived.obstacles?[resource]?[current.node] = nil
+            isWaived = true
+        }
+        if isWaived { self = PlacementPlan(for: waived, graph, sequence) }
+    }
+
     /// How every node was weighed for a unit, by number of node; empty for one that is not configured.
     ///
     /// Of a copy the only node that it can run on; of a promoted role, which its agents decide about, what rules say of it.
@@ -105,6 +120,7 @@ extension PlacementPlan {
     private func reason(_ term: Schedule.NodeScore.Term, for unit: ResourceName) -> PlacementReason? {
         switch term.cause {
         case .location(let position):
+            if let reason = question.obstacles[position] { return .obstructed(reason) }
             guard position < question.locations.count else { return .banned }
             if question.exclusions.contains(position) { return .excluded(id: question.locations[position]) }
             guard let rule = question.rule(at: position) else {

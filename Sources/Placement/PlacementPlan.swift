@@ -95,6 +95,8 @@ public enum PlacementReason: Hashable, Sendable {
     case ordered
     /// An operator banned it there for a while: -INFINITY.
     case banned
+    /// The node cannot run it at present, for this reason: -INFINITY.
+    case obstructed(String)
     /// It is left to the operator where it runs: INFINITY.
     case unmanaged
     /// It failed there, and is left as it is until an operator has cleaned up (on-fail=block): INFINITY.

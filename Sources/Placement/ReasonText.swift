@@ -52,6 +52,7 @@ extension PlacementReason {
         case .stickiness(let score): "has it already \(score)"
         case .ordered: "was ordered by an operator"
         case .banned: "was banned by an operator until: haven resource clear"
+        case .obstructed(let reason): reason
         case .unmanaged: "has it, and it is left to the operator"
         case .leftAfterFailure: "failed there, and is left as it is (on-fail=block) until: haven resource cleanup"
         case .failures(let count, let limit):
@@ -77,7 +78,7 @@ extension PlacementReason {
             "\(node) \(text)"
         case .ordered, .banned, .failures, .mustBeFenced, .staysStopped, .leftAfterFailure: "it \(text)"
         case .health, .notNamed, .location, .excluded, .rule, .stickiness, .unmanaged, .stopFailed, .startFailed,
-            .colocation, .apart, .follower, .room:
+            .colocation, .apart, .follower, .room, .obstructed:
             text
         }
     }

@@ -19,6 +19,8 @@ struct SchedulerQuestion: Sendable {
     private var rules: [LocationRule] = []
     /// Those of them that forbid a node because a constraint has the resource looked for elsewhere alone.
     private(set) var exclusions = 0..<0
+    /// The reasons of the location constraints that stand for obstacles, by position.
+    private(set) var obstacles: [Int: String] = [:]
     /// The scheduler's colocations.
     private(set) var colocations: [ColocationGraph.Edge] = []
     /// The ids of those that have several resources apart, in no order.
@@ -68,6 +70,7 @@ struct SchedulerQuestion: Sendable {
         addExclusions(situation)
         addLocationRules(configuration, situation.dates)
         addBans(situation.standingOrders, numbers)
+        addObstacles(situation.obstacles ?? [:], numbers)
         addMembers(configuration)
         spreads = Set((configuration.colocationSets ?? []).filter(\.isSpread).map(\.id))
         for edge in graph.primaries.joined() where !edge.isImplied {
@@ -166,6 +169,16 @@ struct SchedulerQuestion: Sendable {
             // What is said of a promoted role is said of its resource in that role.
             let copied = graph.promoted[position]
             addLocation(copied ?? position, as: copied == nil ? nil : .promoted, .node(node), .minusInfinity)
+        }
+    }
+
+    private mutating func addObstacles(_ all: [ResourceName: [NodeID: String]], _ numbers: [NodeID: Int]) {
+        for (resource, reasons) in all.sorted(by: { $0.key < $1.key }) {
+            for (id, reason) in reasons.sorted(by: { $0.key < $1.key }) {
+                guard let position = graph.positions[resource], let node = numbers[id] else { continue }
+                obstacles[input.locations.count] = reason
+                addLocation(position, .node(node), .minusInfinity)
+            }
         }
     }
 

@@ -9,6 +9,8 @@ public enum ExecutorLimits {
     public static let noQuorumPatience = Duration.seconds(15)
     /// How often something is looked at that was found running and is left alone.
     public static let foundInterval = Duration.seconds(10)
+    /// The time between attempts to reactivate a suspended address.
+    public static let resumeInterval: Duration = .milliseconds(20)
     /// How many probes and monitors run at once.
     public static let concurrentChecks = 16
     /// How many starts run at once.

@@ -27,6 +27,7 @@ extension NodeExecutor {
             probed = true
             probedVersion = version
         }
+        if retainedUntil != nil, lease != nil, !cells.values.contains(where: \.isSuspended) { retainedUntil = nil }
         forgetWhatIsGone()
         cellDeadline = pass.deadline
     }
@@ -52,12 +53,16 @@ extension NodeExecutor {
     ) {
         if let operation = cell.operation {
             // Everything else ends by itself or was cut short with the lease.
-            if operation.kind.yieldsToStop, !operation.isCancelled, !cell.isWanted {
+            let skipsDrain = operation.drains && drainTimeout(of: cell) == nil
+            if !operation.isCancelled, skipsDrain || operation.kind.yieldsToStop && !cell.isWanted {
                 cell.operation?.isCancelled = true
                 effects.append(.cancel(operation: operation.id))
             }
             return
         }
+        // Both only restore what was, so they apply in maintenance too.
+        adoptIfOrdered(&cell, now: pass.now)
+        if cell.isSuspended, cell.phase == .running, cell.isWanted { return resume(&cell, &pass, into: &effects) }
         if isHandsOff(name, cell) || isAgentBusy(cell, into: &effects) { return }
         // What runs is looked at all the same.
         if cell.phase != .running, cell.phase != .unprobed, isTurnTaken(name, cell) { return }
@@ -94,7 +99,7 @@ extension NodeExecutor {
         _ pass: inout Pass,
         into effects: inout [ExecutorEffect]
     ) {
-        guard sheet == nil || left.contains(name), !cell.isVoid, !leaving else {
+        guard awaitsDecision(on: &cell, &pass), !cell.isVoid, !leaving else {
             cell.phase = .stopping(.rest)
             return stop(&cell, name, pass.now, into: &effects)
         }
@@ -123,7 +128,7 @@ extension NodeExecutor {
         cell.reason = ""
         cell.response = nil
         cell.isReviewed = false
-        start(&cell, &pass, into: &effects)
+        start(&cell, isRequested: true, &pass, into: &effects)
     }
 
     private mutating func restartIfWanted(
@@ -137,11 +142,12 @@ extension NodeExecutor {
         guard cell.isWanted, units.contains(name) else { return cell.close(.stopped) }
         guard pass.isDue(until), mayStart(name), pass.starts < ExecutorLimits.concurrentStarts else { return }
         if let configured = configuration?.resource(named: name) { cell.resource = configured }
-        start(&cell, &pass, into: &effects)
+        start(&cell, isRequested: false, &pass, into: &effects)
     }
 
     private mutating func start(
         _ cell: inout ResourceCell,
+        isRequested: Bool,
         _ pass: inout Pass,
         into effects: inout [ExecutorEffect]
     ) {
@@ -151,7 +157,8 @@ extension NodeExecutor {
         cell.offered = nil
         cell.startedBy = nextOperation
         cell.heard?.epoch = 0
-        run(.start, &cell, pass.now, into: &effects)
+        (cell.isSuspended, cell.isCheckDue, cell.needsRestart, cell.hasFailedStart) = (false, false, false, false)
+        run(.start, &cell, pass.now, isRequested: isRequested, into: &effects)
     }
 
     private mutating func keepRunning(
@@ -163,7 +170,7 @@ extension NodeExecutor {
         guard cell.isWanted, let wanted = cell.wanted else {
             guard mayStop(name, cell) else { return }
             cell.phase = .stopping(.rest)
-            return stop(&cell, name, pass.now, into: &effects)
+            return stop(&cell, name, pass.now, isRequested: !cell.isVoid && sheet != nil, into: &effects)
         }
         if wanted > cell.epoch {
             // Given to this node anew while it runs here: the same run goes on under the new number.
@@ -174,10 +181,14 @@ extension NodeExecutor {
         }
         if cell.response == .blocked { return }
         if cell.isReviewed { return check(&cell, .monitor, &pass, into: &effects) }
+        cell.needsRestart = false
         if let configured = configuration?.resource(named: name), configured.kind != cell.resource.kind {
             if isTurnTaken(name, cell) || reload(&cell, as: configured, &pass, into: &effects) { return }
-            cell.phase = .stopping(.restart)
-            return stop(&cell, name, pass.now, into: &effects)
+            guard defersRestart(of: configured) else {
+                cell.phase = .stopping(.restart)
+                return stop(&cell, name, pass.now, into: &effects)
+            }
+            cell.needsRestart = true
         }
         if let notification = notification(for: cell) {
             cell.told = notification
@@ -186,7 +197,12 @@ extension NodeExecutor {
         if let since = cell.runningSince, cell.repetition > 0, pass.now >= since + ExecutorLimits.stableTime {
             cell.repetition = 0
         }
-        let interval = cell.resource.operations.monitorInterval.duration
+        if cell.isCheckDue {
+            check(&cell, .monitor, &pass, into: &effects)
+            cell.isCheckDue = cell.operation == nil
+            return
+        }
+        let interval = monitored(cell).operations.monitorInterval.duration
         guard interval > .zero else { return }
         let due = min(cell.nextMonitorAt ?? pass.now + interval, pass.now + interval)
         cell.nextMonitorAt = due
@@ -236,7 +252,7 @@ extension NodeExecutor {
     /// an assignment that was decided before.
     private func mayStart(_ name: ResourceName) -> Bool {
         guard lease != nil, probed, !leaving, let sheet, version >= sheet.version, let graph else { return false }
-        return hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)
+        return !isObstructed(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)
     }
 
     /// Whether a stop may go out now: what must run with it is stopped first, unless the lease is over.
@@ -250,10 +266,11 @@ extension NodeExecutor {
         _ cell: inout ResourceCell,
         _ name: ResourceName,
         _ now: Instant,
+        isRequested: Bool = false,
         into effects: inout [ExecutorEffect]
     ) {
         if stopDependents(of: name, cell, now: now, into: &effects) { return }
-        run(.stop, &cell, now, into: &effects)
+        run(.stop, &cell, now, isRequested: isRequested, into: &effects)
     }
 
     mutating func check(
@@ -271,9 +288,11 @@ extension NodeExecutor {
         _ kind: OperationKind,
         _ cell: inout ResourceCell,
         _ now: Instant,
+        isRequested: Bool = false,
         into effects: inout [ExecutorEffect]
     ) {
-        let settings = cell.resource.operations
+        let resource = kind == .monitor ? monitored(cell) : cell.resource
+        let settings = resource.operations
         let timeout =
             switch kind {
             case .start, .notify, .reload: settings.startTimeout.duration
@@ -281,7 +300,10 @@ extension NodeExecutor {
             case .probe, .monitor: settings.monitorTimeout.duration
             case .kill: ExecutorLimits.killTimeout
             }
-        var operation = Operation(id: nextOperation, kind: kind, resource: cell.resource, timeout: timeout)
+        var operation = Operation(id: nextOperation, kind: kind, resource: resource, timeout: timeout)
+        operation.isRequested = isRequested
+        operation.resumes = kind == .start && cell.isSuspended
+        if kind == .stop, isRequested { operation.drainTimeout = drainTimeout(of: cell) }
         operation.notification = kind == .notify ? cell.told : copies(beside: cell.resource, kind)
         if kind == .stop, operation.notification != nil { operation.notifiesFirst = isUnannouncedDemotion(cell) }
         if kind == .monitor { operation.mayLead = mayLead(cell.resource) }
@@ -290,8 +312,9 @@ extension NodeExecutor {
             operation.resource = offered
         }
         nextOperation += 1
-        let until = now + timeout + ExecutorLimits.answerGrace
+        let until = now + (operation.drainTimeout ?? .zero) + timeout + ExecutorLimits.answerGrace
         cell.operation = ResourceCell.RunningOperation(id: operation.id, kind: kind, until: until)
+        cell.operation?.drains = operation.drainTimeout != nil
         effects.append(.run(operation))
     }
 }

@@ -25,30 +25,34 @@ extension NodeExecutor {
         if before == nil {
             // Sheets that were on their way before this lease may have been overtaken by a recovery elsewhere.
             tenure = outbox.beginTenure()
+            // The sheet that reactivates suspended addresses is a round trip away.
+            retainedUntil = retainedUntil.map { max($0, now + retention) }
             seen = nil
         } else {
             outbox.isDue = true
         }
         if let held { return take(held) }
-        return false
+        return faults.resumeWithoutSheet
     }
 
     /// Voids everything that was run under the lease and that its end makes free to be recovered elsewhere.
     ///
     /// A lease that is renewed later does not cancel these stops.
     mutating func endLease(now: Instant, into effects: inout [ExecutorEffect]) {
+        let end = min(now, lease?.until ?? now)
         lease = nil
         sheet = nil
         held = nil
         seen = nil
         if faults.ignoreLeaseEnd { return }
-        effects.append(.dropAllVirtualIPs)
+        suspendAddresses(leaseEnd: end, now: now, into: &effects)
         leaselessSince = now
         voidUnlessKept(into: &effects)
     }
 
     /// Stops what ran on without a lease.
     mutating func endPatience(into effects: inout [ExecutorEffect]) {
+        if retainedUntil != nil { endRetention(into: &effects) }
         leaselessSince = nil
         isPatienceOver = true
         voidUnlessKept(into: &effects)
@@ -62,16 +66,21 @@ extension NodeExecutor {
             // A node that leaves gives up what needs no lease, too, and so does one without a quorum where that is wanted; but
             // that protects nothing, so what is left to the operator stays.
             let isUnwanted = leaving || stopsAll && !isInMaintenance && !unmanaged.contains(name)
-            guard isUnwanted || needsLease(name), var cell = cells[name] else { continue }
-            cell.wanted = nil
-            cell.isVoid = !cell.isDown && cell.phase != .unprobed
-            if case .pausing = cell.phase { cell.close(.stopped) }
-            if let operation = cell.operation, !operation.isCancelled, Self.isCutShort(operation.kind) {
-                cell.operation?.isCancelled = true
-                effects.append(.cancel(operation: operation.id))
-            }
-            cells[name] = cell
+            if isUnwanted || needsLease(name) { void(name, into: &effects) }
         }
+    }
+
+    /// Ends the epoch that a resource runs under: it is stopped whatever is ordered.
+    mutating func void(_ name: ResourceName, into effects: inout [ExecutorEffect]) {
+        guard var cell = cells[name] else { return }
+        cell.wanted = nil
+        cell.isVoid = !cell.isDown && cell.phase != .unprobed
+        if case .pausing = cell.phase { cell.close(.stopped) }
+        if let operation = cell.operation, !operation.isCancelled, Self.isCutShort(operation.kind) {
+            cell.operation?.isCancelled = true
+            effects.append(.cancel(operation: operation.id))
+        }
+        cells[name] = cell
     }
 
     /// What goes on for a while without a lease: nobody starts it elsewhere before this node is verified off, so the end
@@ -79,13 +88,18 @@ extension NodeExecutor {
     ///
     /// What must run with something that stops, stops too. A start needs a lease whatever is kept.
     private func keptWithoutLease() -> Set<ResourceName> {
-        guard leaselessSince != nil, !leaving, let configuration, let graph,
-            let own = configuration.node(node), !configuration.fencingPlan(for: own.name).isEmpty
+        guard !leaving, let configuration, let graph, let own = configuration.node(node),
+            retainedUntil != nil || leaselessSince != nil && !configuration.fencingPlan(for: own.name).isEmpty
         else { return [] }
         var kept: Set<ResourceName> = []
         for name in graph.namesInOrder {
-            guard let cell = cells[name], configuration.requirement(of: name, in: graph) == .fencing else { continue }
-            if case .virtualIP = cell.resource.kind { continue }
+            guard let cell = cells[name] else { continue }
+            // An address that has not been probed yet may turn out to be suspended.
+            let mayStay =
+                cell.resource.isAddress
+                ? retainedUntil != nil && (cell.isSuspended || cell.phase == .unprobed)
+                : configuration.requirement(of: name, in: graph) == .fencing
+            guard mayStay else { continue }
             let primaries = graph.mandatoryPrimaries(of: name, on: node) { cells[$0]?.isDown == false }
             if primaries.allSatisfy({ kept.contains($0) || !needsLease($0) }) { kept.insert(name) }
         }
@@ -95,7 +109,7 @@ extension NodeExecutor {
     /// Whether a resource may run here only under a lease.
     ///
     /// An address always does: two owners disturb all clients.
-    private func needsLease(_ name: ResourceName) -> Bool {
+    func needsLease(_ name: ResourceName) -> Bool {
         guard let configuration, let graph, let cell = cells[name] else { return true }
         if case .virtualIP = cell.resource.kind { return true }
         return configuration.requirement(of: name, in: graph) != .nothing

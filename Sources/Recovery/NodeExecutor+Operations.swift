@@ -18,10 +18,12 @@ extension NodeExecutor {
         case (_, .reload): endReload(&cell, outcome)
         case (.found, _):
             if outcome == .notRunning {
-                cell.wasFound = false
+                (cell.wasFound, cell.isSuspended) = (false, false)
                 cell.phase = .stopped
             }
-        case (.unprobed, _): endProbe(&cell, outcome)
+        case (.unprobed, _): endProbe(&cell, outcome, by: operation, now: now)
+        case (.running, .start): endResume(&cell, outcome, isCancelled: running.isCancelled, now: now)
+        case (.running, .monitor) where cell.isSuspended: break
         case (.starting, _): endStart(&cell, outcome, now: now)
         case (.running, .monitor):
             if isForgiven(&cell, outcome) {
@@ -43,12 +45,12 @@ extension NodeExecutor {
     /// Takes what a probe of many resources found.
     ///
     /// - Returns: Whether anything changed.
-    mutating func takeProbes(_ found: [ResourceName: Bool]) -> Bool {
+    mutating func takeProbes(_ found: [ResourceName: Bool], now: Instant) -> Bool {
         var changed = false
         for (resource, runs) in found {
-            guard let cell = cells[resource], cell.phase == .unprobed, cell.operation == nil else { continue }
-            cells[resource]?.wasFound = runs
-            cells[resource]?.phase = runs ? Self.phase(ofFound: cell) : .stopped
+            guard var cell = cells[resource], cell.phase == .unprobed, cell.operation == nil else { continue }
+            endProbe(&cell, runs ? .succeeded : .notRunning, by: 0, now: now)
+            cells[resource] = cell
             changed = true
         }
         return changed
@@ -85,21 +87,18 @@ extension NodeExecutor {
         return true
     }
 
-    /// What was running when the agent started was not ordered by this cluster's present state: it is stopped first
-    /// (RULE F10).
+    /// What was running when the agent started is stopped first, unless the leader has it adopted or left alone (RULE F10).
     ///
-    /// So is what could not be looked at.
-    /// With `multiple-active=block` the leader is asked first, who knows whether it is active elsewhere too.
-    private static func phase(ofFound cell: ResourceCell) -> ResourceCell.Phase {
-        cell.resource.multipleActive == .block ? .found : .stopping(.rest)
-    }
-
-    private func endProbe(_ cell: inout ResourceCell, _ outcome: OperationOutcome) {
+    /// So is what could not be probed.
+    private mutating func endProbe(
+        _ cell: inout ResourceCell,
+        _ outcome: OperationOutcome,
+        by probe: UInt64,
+        now: Instant
+    ) {
         switch outcome {
         case .notRunning: cell.phase = .stopped
-        case .succeeded:
-            cell.wasFound = true
-            cell.phase = Self.phase(ofFound: cell)
+        case .succeeded: markFound(&cell, by: probe, now: now)
         case .failed(let reason), .obstructed(let reason):
             cell.reason = String(reason.prefix(RecoveryLimits.longestReason))
             cell.phase = .stopping(.rest)
@@ -117,10 +116,22 @@ extension NodeExecutor {
             cell.nextMonitorAt = interval > .zero ? now + interval : nil
         case .cancelled:
             cell.phase = .stopping(.rest)
-        case .notRunning, .failed, .obstructed, .timedOut:
-            let isFatal = configuration?.properties.startFailureIsFatal == true
-            cell.fail("start: \(outcome.sentence)", isFatal ? .fatalStart : nil)
-            cell.phase = .stopping(.fail)
+        case .obstructed where circumstances.isUnderstood:
+            cell.repetition += 1
+            cell.phase = .stopping(.restart)
+        case .notRunning, .failed, .obstructed, .timedOut: failStart(&cell, "start: \(outcome.sentence)", now: now)
+        }
+    }
+
+    /// Applies the `on-fail` of a start or promotion.
+    private func failStart(_ cell: inout ResourceCell, _ reason: String, now: Instant) {
+        let onFail = cell.resource.onStartFailure ?? .restart
+        let isFatal = configuration?.properties.startFailureIsFatal == true
+        cell.fail(reason, onFail.response ?? (isFatal ? .fatalStart : nil))
+        switch onFail {
+        case .ignore: endStart(&cell, .succeeded, now: now)
+        case .block: (cell.phase, cell.hasFailedStart) = (.running, true)
+        case .restart, .demote, .stop, .standby, .fence: cell.phase = .stopping(.fail)
         }
     }
 
@@ -138,7 +149,10 @@ extension NodeExecutor {
     private func endMonitor(_ cell: inout ResourceCell, _ outcome: OperationOutcome, now: Instant) {
         switch outcome {
         case .succeeded, .cancelled:
-            if outcome == .succeeded { cell.isReviewed = false }
+            if outcome == .succeeded { (cell.isReviewed, cell.hasFailedStart) = (false, false) }
+            cell.nextMonitorAt = now + monitored(cell).operations.monitorInterval.duration
+        case .obstructed where circumstances.isUnderstood:
+            cell.isReviewed = false
             cell.nextMonitorAt = now + cell.resource.operations.monitorInterval.duration
         case .notRunning, .failed, .obstructed, .timedOut: failRunning(&cell, "monitor: \(outcome.sentence)", now: now)
         }
@@ -154,7 +168,7 @@ extension NodeExecutor {
         case .failed, .timedOut: break
         case .succeeded, .notRunning, .obstructed, .cancelled: return false
         }
-        guard let copy = cell.resource.copy, !copy.isPromotion, configuration?.onFail(of: cell.resource) == .demote,
+        guard let copy = cell.resource.copy, !copy.isPromotion, configuration?.onFail(of: monitored(cell)) == .demote,
             let name = UnitName.promotions(of: copy.resource, copy.promoted).first(where: {
                 cells[$0]?.phase == .running
             }),
@@ -182,7 +196,7 @@ extension NodeExecutor {
             cell.phase = .stopping(.restart)
             return
         }
-        let onFail = configuration?.onFail(of: cell.resource) ?? .restart
+        let onFail = configuration?.onFail(of: monitored(cell)) ?? .restart
         cell.fail(reason, onFail.response)
         switch onFail {
         case .ignore: cell.nextMonitorAt = now + cell.resource.operations.monitorInterval.duration
@@ -214,8 +228,25 @@ extension NodeExecutor {
         case .succeeded, .notRunning: finishStop(&cell, after, now: now)
         case .failed, .obstructed, .timedOut, .cancelled:
             cell.reason = "stop: \(outcome.sentence)"
-            cell.phase = .killing(after)
+            failStop(&cell, after, now: now)
         }
+    }
+
+    /// Applies the `on-fail` of a stop or demotion. By default the unit is killed, and its node is fenced if that fails too.
+    private func failStop(_ cell: inout ResourceCell, _ after: ResourceCell.AfterStop, now: Instant) {
+        let onFail = cell.resource.onStopFailure
+        if onFail == .ignore {
+            cell.fail(cell.reason, .ignored)
+            return finishStop(&cell, after, now: now)
+        }
+        if cell.resource.blocksAfterFailedStop {
+            if onFail == .standby { cell.response = .standby }
+            return leaveInDoubt(&cell, now: now)
+        }
+        if cell.resource.copy?.isPromotion == true, let response = onFail?.response, cell.response != response {
+            cell.fail(cell.reason, response)
+        }
+        cell.phase = .killing(after)
     }
 
     /// After a kill the resource is looked at: only what is seen to be gone counts as stopped.
@@ -232,6 +263,11 @@ extension NodeExecutor {
         }
         cell.isVerifying = false
         if outcome == .notRunning { return finishStop(&cell, after, now: now) }
+        leaveInDoubt(&cell, now: now)
+    }
+
+    /// Counts a stop that did not work, and schedules its repetition.
+    private func leaveInDoubt(_ cell: inout ResourceCell, now: Instant) {
         if cell.failedStops == 0 {
             // What is being stopped is neither ignored nor left as it is any more.
             let isOver = cell.response == .ignored || cell.response == .blocked
@@ -247,7 +283,7 @@ extension NodeExecutor {
     }
 
     private func finishStop(_ cell: inout ResourceCell, _ after: ResourceCell.AfterStop, now: Instant) {
-        cell.failedStops = 0
+        (cell.failedStops, cell.isSuspended) = (0, false)
         switch after {
         case .rest: cell.close(.stopped)
         case .fail: cell.close(cell.isWanted ? .failed : .stopped)

@@ -58,6 +58,7 @@ extension NodeExecutor {
         )
         report.devices = devices
         report.watchdog = watchdog
+        circumstances.fill(&report)
         if let report = outbox.offer(report, now: now) { effects.append(.report(report)) }
     }
 
@@ -72,6 +73,7 @@ extension NodeExecutor {
         )
         if cell.wasFound { report.found = true }
         report.response = cell.response
+        if cell.needsRestart { report.needsRestart = true }
         report.copy = copyReport(of: cell)
         return report
     }

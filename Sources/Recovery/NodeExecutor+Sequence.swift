@@ -5,14 +5,14 @@ import Placement
 extension NodeExecutor {
     /// Whether all that a resource must run with or after runs, as far as it is to run here.
     func hasWhatItNeeds(_ name: ResourceName, _ graph: ColocationGraph) -> Bool {
-        func runs(_ other: ResourceName) -> Bool { cells[other]?.phase == .running }
+        func runs(_ other: ResourceName) -> Bool { cells[other]?.isRunning == true }
         guard graph.mandatoryPrimaries(of: name, on: node, isThere: runs).allSatisfy(runs) else { return false }
         guard let sequence else { return true }
         return sequence.orders(before: name).allSatisfy { order in
             // Whether one of several runs anywhere only the leader knows.
             guard order.kind == .mandatory, let first = order.single.flatMap({ cells[$0] }), first.wanted != nil
             else { return true }
-            return first.phase == .running
+            return first.isRunning
         }
     }
 

@@ -35,7 +35,7 @@ extension NodeExecutor {
         if sheet?.number == new.number { return false }
         newest = new.number
         sheet = new
-        left = Set(new.leave ?? [])
+        left = Set((new.leave ?? []) + (new.adopt ?? []))
         let orders = Dictionary(new.run.map { ($0.resource, $0.epoch) }, uniquingKeysWith: max)
         for name in names { cells[name]?.wanted = orders[name] }
         return true
@@ -58,8 +58,9 @@ extension NodeExecutor {
     /// Applies a configuration: new resources are looked for, changed ones restarted if they changed in earnest.
     ///
     /// - Returns: Whether anything changed.
-    mutating func take(_ new: ClusterConfiguration, _ newVersion: ConfigurationVersion) -> Bool {
+    mutating func take(_ new: ClusterConfiguration, _ newVersion: ConfigurationVersion, now: Instant) -> Bool {
         guard configuration == nil || newVersion > version else { return false }
+        let former = configuration
         configuration = new
         version = newVersion
         graph = ColocationGraph(new)
@@ -76,7 +77,14 @@ extension NodeExecutor {
                 continue
             }
             // What it was started with is needed to stop it; only what does not matter for that is taken over.
-            if cell.resource.kind == resource.kind { cell.resource = resource }
+            if cell.resource.kind == resource.kind {
+                cell.resource = resource
+            } else if cell.resource.isAddress, cell.phase == .stopped, cell.epoch == 0, cell.operation == nil {
+                // It was probed under a replayed definition, and an earlier agent may have left the present address.
+                cell = ResourceCell(resource: resource)
+            } else if self.isRedefined(resource, since: former) {
+                cell.endBackOff(now: now)
+            }
             cells[resource.name] = cell
         }
         names = cells.keys.sorted()
@@ -85,6 +93,10 @@ extension NodeExecutor {
             for name in names { cells[name]?.wanted = orders[name] }
         }
         return true
+    }
+
+    private func isRedefined(_ resource: Resource, since former: ClusterConfiguration?) -> Bool {
+        former?.resource(named: resource.name)?.kind != resource.kind
     }
 
     /// Forgets resources that are gone from the configuration, are down and are not ordered.

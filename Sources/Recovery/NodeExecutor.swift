@@ -44,6 +44,11 @@ public struct NodeExecutor: Sendable {
     var leaselessSince: Instant?
     /// Whether the node has been without a lease for longer than anything runs on that shall not.
     var isPatienceOver = false
+    /// See `prepare(retention:now:)`; zero drops addresses with the lease, and stops what is found running.
+    var retention: Duration = .zero
+    /// See `retentionEnd`.
+    var retainedUntil: Instant?
+    @Indirect var circumstances: NodeCircumstances = NodeCircumstances()
     /// The sheet that is followed; nil since the last lease ended.
     var sheet: OrderSheet?
     /// A sheet of a newer term than the present lease, to be followed when the lease is renewed in that term.
@@ -90,6 +95,10 @@ public struct NodeExecutor: Sendable {
             endLease(now: now, into: &effects)
             changed = true
         }
+        if let retainedUntil, now >= retainedUntil {
+            endRetention(into: &effects)
+            changed = true
+        }
         if let patienceEnd, now >= patienceEnd {
             endPatience(into: &effects)
             changed = true
@@ -98,13 +107,13 @@ public struct NodeExecutor: Sendable {
         case .sheet(let sheet, _): changed = take(sheet) || changed
         case .lease(let until, let term): changed = takeLease(until, term: term, now: now, into: &effects) || changed
         case .configuration(let configuration, let version):
-            changed = take(configuration, version) || changed
+            changed = take(configuration, version, now: now) || changed
             if lease == nil {
-                // What an earlier agent left must be gone before a lease lets it be reached again.
-                effects.append(.dropAllVirtualIPs)
+                // Unless the kernel silences what an earlier agent left, it must be gone before a lease lets it be reached.
+                if retainedUntil == nil { effects.append(.dropAllVirtualIPs) }
                 voidUnlessKept(into: &effects)
             }
-        case .probeFinished(let found): changed = takeProbes(found) || changed
+        case .probeFinished(let found): changed = takeProbes(found, now: now) || changed
         case .operationEnded(let resource, let operation, let outcome):
             changed = takeEnd(of: operation, resource, outcome, now: now) || changed
         case .processExited(let resource, let start, let reason):
@@ -124,11 +133,17 @@ public struct NodeExecutor: Sendable {
         case .watchdog(let armed):
             changed = changed || watchdog != armed
             watchdog = armed
+        case .circumstances(let new): changed = take(new, now: now) || changed
+        case .check(let resource):
+            cells[resource]?.isCheckDue = true
+            changed = true
+        case .extendRetention(let until): retainedUntil = retainedUntil.map { max($0, until) }
         case .tick: changed = changed || cellDeadline.map { now >= $0 } ?? false
         }
         if changed { advance(now: now, into: &effects) }
         if changed || outbox.wantsOffer(now: now) { sendReport(now: now, into: &effects) }
         nextDeadline = .earliest(lease?.until, patienceEnd, cellDeadline, outbox.deadline)
+        if let retainedUntil { nextDeadline = min(nextDeadline ?? retainedUntil, retainedUntil) }
     }
 
     /// When what runs on without a lease is stopped; nil for never.

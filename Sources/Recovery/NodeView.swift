@@ -13,6 +13,8 @@ struct NodeView {
     private(set) var leasedSince: Instant?
     /// Since when it gets no lease because it is to be fenced; nil while it may get one.
     var deniedSince: Instant?
+    /// Since when this leader hears the present session; nil while the node is lost.
+    private(set) var presentSince: Instant?
     /// Since when it is lost; nil while it is not.
     private(set) var lostSince: Instant?
     /// The newest report of the newest session.
@@ -53,6 +55,7 @@ struct NodeView {
         let before = present
         liveness = new
         lostSince = isLost ? lostSince ?? now : nil
+        if before?.session != present?.session { presentSince = present == nil ? nil : now }
         guard case .alive(let incarnation, let session, let holdsLease) = new else { return }
         leasedSince = holdsLease ? before?.session == session ? leasedSince ?? now : now : nil
         if holdsLease {

@@ -97,6 +97,12 @@ public enum ExecutorInput: Sendable {
     case devices(DeviceChecks)
     /// This node's watchdog, while it is armed; passed on in reports.
     case watchdog(ArmedWatchdog?)
+    /// The node's circumstances changed.
+    indirect case circumstances(NodeCircumstances)
+    /// Something happened to a resource that its monitor should see now.
+    case check(ResourceName)
+    /// No other node can have the suspended addresses without fencing this one, so they stay until then.
+    case extendRetention(until: Instant)
     /// The deadline asked for has come.
     case tick
 }
@@ -105,6 +111,8 @@ public enum ExecutorInput: Sendable {
 public enum ExecutorEffect: Hashable, Sendable {
     /// Take every virtual IP of the cluster from this node's interfaces now, whatever else is under way.
     case dropAllVirtualIPs
+    /// Stop answering for every virtual IP now, and leave it configured.
+    case suspendVirtualIPs
     /// Run an operation; answered by one `operationEnded`.
     indirect case run(Operation)
     /// End that operation now; answered by its `operationEnded`.

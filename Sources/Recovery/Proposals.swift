@@ -18,6 +18,9 @@ struct Proposals {
         case moveEnded(ResourceName)
         case found(ResourceName, NodeID)
         case watchdog(NodeID)
+        case addresses(NodeID)
+        case drain(Epoch, AssignmentDrain.Scope?)
+        case adopt(Epoch, count: Int, ConfigurationVersion)
     }
 
     private var until: [Key: Instant] = [:]

@@ -9,11 +9,17 @@ extension RecoveryCore {
     mutating func decideAssignments(_ round: inout Round) {
         guard let graph, let plan else { return }
         forgetEndedAssignments(round.state)
+        round.restarts = dueRestarts(plan, round.state)
         weighOrders(graph, plan, &round)
+        let draining = decideDrains(graph, plan, &round)
         var held = round.state.assignments
         for (resource, assignment) in inStopOrder(round) {
             // Held as it is, whatever the plan says, until the operator gives it back.
             if isHandsOff(resource, assignment.node, round.state) { continue }
+            if round.adoptable.contains(resource) {
+                round.conditions.append(.blocked(resource, .waitsForProbe(assignment.node)))
+                continue
+            }
             if isBlockedAsDouble(resource, round.state), let astray = stray(of: resource, round.state) {
                 round.conditions.append(.blocked(resource, .multipleActive(astray)))
                 continue
@@ -35,11 +41,16 @@ extension RecoveryCore {
                 settle(resource, assignment, target: target, &held, &round)
                 continue
             }
-            let isPaused = round.standing?.paused.contains(resource) == true
+            let isPaused = round.standing?.paused.contains(resource) == true || round.restarts.contains(resource)
             let mustStop = mustStop(resource, assignment, round.state)
             guard mustStop || isPaused || !isAtHome(assignment, target) else { continue }
             if !mustStop, let obstacle = stopObstacle(to: resource, assignment, graph, &round) {
                 round.conditions.append(.blocked(resource, obstacle))
+                continue
+            }
+            if !mustStop, draining.contains(resource), withdrawals[resource]?.epoch != assignment.epoch {
+                round.standing?.heldBack.insert(resource)
+                round.conditions.append(.blocked(resource, .waitsForDrain(assignment.node)))
                 continue
             }
             // Who cannot be told to stop keeps it, and need not start it anew if he is heard again before it is released.

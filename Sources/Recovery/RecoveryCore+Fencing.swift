@@ -231,6 +231,7 @@ extension RecoveryCore {
         guard let report = report(of: node) else { return nil }
         return report.resources.filter { entry in
             guard entry.state == .unknown, let assignment = state.assignments[entry.resource] else { return false }
+            if state.configuration.resource(named: entry.resource)?.blocksAfterFailedStop == true { return false }
             if assignment.node != node { return entry.found == true }
             return assignment.incarnation <= report.incarnation
         }.map(\.resource).min()

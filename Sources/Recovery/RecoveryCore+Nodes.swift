@@ -13,6 +13,17 @@ extension RecoveryCore {
         }
     }
 
+    /// Records the nodes' own addresses, so that every proxy knows which node a server belongs to.
+    mutating func noteAddresses(_ round: inout Round) {
+        guard round.state.protocolLevel >= 3 else { return }
+        for node in round.state.configuration.nodes.map(\.id) {
+            guard let own = report(of: node)?.addresses, own.count <= ConfigurationLimits.nodeAddresses,
+                own != round.state.addresses?[node]
+            else { continue }
+            want(.addresses(node), .addresses(node: node, own), &round)
+        }
+    }
+
     /// The incarnation and session of a node that are heard now.
     func present(_ node: NodeID) -> (incarnation: Incarnation, session: SessionID)? {
         nodes.index(of: node).flatMap { nodes.values[$0].present }
@@ -46,10 +57,19 @@ extension RecoveryCore {
         guard case .alive(let incarnation, _, let holdsLease) = liveness else { return .unavailable(.lost) }
         if round.state.departures[node, default: 0] >= incarnation { return .unavailable(.leaving) }
         if !isHeard(node, round.state) { return .unavailable(.lost) }
+        // From the log, not from the reports: stop orders need to know at once everything that will stop.
+        if round.state.isStopped(node, incarnation) { return .unavailable(.leaving) }
+        if round.adoptable.contains(where: { round.state.assignments[$0]?.node == node }) { return .keepsOnly }
         guard round.state.incarnations[node] == incarnation else { return .unavailable(.starting) }
         guard let report = view.report else { return .keepsOnly }
         if report.leaving { return .unavailable(.leaving) }
-        if !report.probed { return .unavailable(.starting) }
+        if !report.probed {
+            let hasAdopted = round.state.assignments.values.contains {
+                $0.node == node && $0.incarnation == incarnation
+            }
+            return hasAdopted ? .keepsOnly : .unavailable(.starting)
+        }
+        if report.storageFault != nil, !holdsLease { return .unavailable(.withoutLease) }
         if configured.maintenance || round.state.configuration.properties.maintenanceMode { return .keepsOnly }
         if awaitsWatchdog(node, view, &round) {
             let hasAny = round.state.assignments.values.contains { $0.node == node && $0.incarnation == incarnation }
@@ -70,21 +90,39 @@ extension RecoveryCore {
         var input = PlacementInput(
             of: round.state,
             nodes: available,
-            current: currentPlaces(round.state),
+            current: currentPlaces(round),
             leader: leader,
             at: wallTime
         )
         input.moves = round.state.moves
+        input.failures = banRetries.heeded(of: input.failures)
+        input.obstacles = obstacles(round.state)
         if let change = round.state.configuration.nextDateChange(after: wallTime) {
             round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), RecoveryLimits.dateInterval))
         }
-        if let plan, plan.input == input { return }
         guard let graph else { return }
-        plan = PlacementPlan(for: input, graph, sequence)
-        plansMade += 1
+        if situation != input {
+            situation = input
+            plan = PlacementPlan(waivingObstaclesFor: input, graph, sequence)
+            plansMade += 1
+        }
+        if let plan { banRetries.review(plan, graph, &round) }
     }
 
-    private func currentPlaces(_ state: ClusterState) -> [ResourceName: CurrentPlace] {
+    /// What nodes report that they cannot run at present; nil for nothing.
+    private func obstacles(_ state: ClusterState) -> [ResourceName: [NodeID: String]]? {
+        guard state.protocolLevel >= 3 else { return nil }
+        var result: [ResourceName: [NodeID: String]] = [:]
+        for index in nodes.indices where nodes.values[index].present != nil {
+            for (resource, reason) in nodes.values[index].report?.obstacles ?? [:] {
+                result[resource, default: [:]][nodes.keys[index]] = reason
+            }
+        }
+        return result.isEmpty ? nil : result
+    }
+
+    private func currentPlaces(_ round: Round) -> [ResourceName: CurrentPlace] {
+        let state = round.state
         var places = [ResourceName: CurrentPlace](minimumCapacity: state.assignments.count)
         for (resource, assignment) in state.assignments {
             // What leaves must not be drawn back by where it was: the reason why it leaves may be what left with it.
@@ -98,7 +136,7 @@ extension RecoveryCore {
             let known = isCurrent ? report(of: resource, on: assignment.node) : nil
             let active =
                 switch known.map({ $0.epoch < assignment.epoch ? .starting : $0.state }) ?? .starting {
-                case .starting, .running: isCurrent
+                case .starting, .running: isCurrent || round.adoptable.contains(resource)
                 case .stopped, .stopping, .failed, .unknown: false
                 }
             places[resource] = CurrentPlace(node: assignment.node, active: active)
@@ -142,11 +180,28 @@ extension RecoveryCore {
         }
     }
 
+    /// Whether `cluster stop --all` still has resources to stop.
+    ///
+    /// Nodes that left meanwhile would take the quorum along, and the rest would stop everything at once, out of order. A failed
+    /// stop may never end, so it holds no other node back.
+    private func isStoppingAll(_ state: ClusterState) -> Bool {
+        guard state.stopped != nil else { return false }
+        let stopping: [NodeID] = nodes.keys.filter { node in
+            isHeard(node, state) && nodes[node]?.holdsLease == true
+                && present(node).map { state.isStopped(node, $0.incarnation) } == true
+        }
+        if stopping.contains(where: { report(of: $0)?.resources.contains { $0.state == .unknown } == true }) {
+            return false
+        }
+        return state.assignments.values.contains { stopping.contains($0.node) }
+    }
+
     /// Lets nodes go that asked for it and have nothing left.
     ///
     /// Not before they have looked: what an earlier start of the agent left running is in no report yet, and a departure on
     /// record says that it does not run.
     mutating func endLeaves(_ round: inout Round) {
+        if isStoppingAll(round.state) { return }
         for node in round.state.configuration.nodes {
             guard let report = report(of: node.id), report.leaving, report.probed, let present = present(node.id),
                 round.state.departures[node.id, default: 0] < present.incarnation,

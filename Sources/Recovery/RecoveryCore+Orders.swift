@@ -30,21 +30,30 @@ extension RecoveryCore {
         guard let index = nodes.index(of: node), let present = nodes.values[index].present,
             nodes.values[index].report?.probed != false, isHeard(node, round.state)
         else { return }
-        let found = left(on: node, round.state)
+        let assignments = round.state.assignments
+        let found = left(on: node, round.state) + round.adoptable.filter { assignments[$0]?.node == node }.sorted()
         let leave = found.isEmpty ? nil : found
+        let adopt = run.map(\.resource).filter { assignments[$0]?.adopted == true }
+        let undrained = withdrawals.keys.filter { resource in
+            assignments[resource].map { $0.node == node && drains.isSkipped(resource, $0) } ?? false
+        }.sorted()
         let notify = notifications(for: node)
         let seen = nodes.values[index].report?.sequence ?? 0
         let last = nodes.values[index].sent
         var sheet =
             last?.sheet
             ?? OrderSheet(term: term, sequence: 0, session: present.session, version: 0, run: [])
-        let isNew = sheet.run != run || sheet.leave != leave || sheet.version != round.state.version
+        let isNew =
+            sheet.run != run || sheet.leave != leave || sheet.version != round.state.version
+            || sheet.undrained ?? [] != undrained
         // That there is nothing to tell any more is no news.
         if last == nil || isNew || notify != nil && sheet.notify != notify {
             sheet.sequence += 1
             sheet.version = round.state.version
             sheet.run = run
             sheet.leave = leave
+            sheet.adopt = adopt.isEmpty ? nil : adopt
+            sheet.undrained = undrained.isEmpty ? nil : undrained
             sheet.notify = notify
         } else if let last {
             if last.answered { return }

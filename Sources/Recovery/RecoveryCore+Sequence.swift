@@ -46,6 +46,10 @@ extension RecoveryCore {
         var standing = Standing(kept: kept)
         for resource in sequence.names {
             guard let assignment = round.state.assignments[resource] else { continue }
+            if round.adoptable.contains(resource) {
+                standing.running.insert(resource)
+                continue
+            }
             if sequence.steps.delaysStarts, !isAtHome(assignment, assignment.node),
                 activity(of: resource, assignment, &round) != nil
             {
@@ -61,7 +65,7 @@ extension RecoveryCore {
                 if state == .running { standing.running.insert(resource) }
             } else if isToPause(resource, assignment, state, sequence, graph, standing, round.state) {
                 standing.paused.insert(resource)
-            } else if kept[resource] == nil, isToLeave(resource, assignment, graph, plan, round.state) {
+            } else if kept[resource] == nil, isToLeave(resource, assignment, graph, plan, round) {
                 standing.leaving.insert(resource)
             } else if state == .running {
                 standing.running.insert(resource)
@@ -77,8 +81,9 @@ extension RecoveryCore {
     /// Of a node that has not reported to this leader nothing is known but what the last one wanted.
     func runState(of resource: ResourceName, _ assignment: Assignment) -> ResourceRunState? {
         guard report(of: assignment.node) != nil else { return assignment.epoch > inheritedEpoch ? nil : .running }
-        guard let known = report(of: resource, on: assignment.node), known.epoch >= assignment.epoch else { return nil }
-        return known.state
+        guard let known = report(of: resource, on: assignment.node) else { return nil }
+        if known.epoch >= assignment.epoch { return known.state }
+        return assignment.adopted == true && known.found == true && known.state == .running ? .running : nil
     }
 
     private func isToPause(
@@ -108,14 +113,16 @@ extension RecoveryCore {
         }
     }
 
-    private func isToLeave(
+    func isToLeave(
         _ resource: ResourceName,
         _ assignment: Assignment,
         _ graph: ColocationGraph,
         _ plan: PlacementPlan,
-        _ state: ClusterState
+        _ round: Round
     ) -> Bool {
+        let state = round.state
         if withdrawals[resource]?.epoch == assignment.epoch || mustStop(resource, assignment, state) { return true }
+        if round.restarts.contains(resource) { return true }
         let target = plan.node(of: resource)
         if isAtHome(assignment, target) { return false }
         return target.map { !isObstructed(resource, at: $0, graph, state) } ?? true
@@ -241,6 +248,13 @@ extension RecoveryCore {
                 + sequence.orders(before: next).flatMap(\.firsts).filter {
                     round.state.assignments[$0]?.node == assignment.node
                 }
+            // With all of that running, only its probe or a configuration that is on its way delays the start.
+            let isNext = before.allSatisfy { other in
+                round.state.assignments[other].map { runState(of: other, $0) == .running } ?? false
+            }
+            if isNext, report(of: assignment.node)?.obstacles?[next] == nil, !faults.overlookPendingStarts {
+                return true
+            }
             for other in before where seen.insert(other).inserted { pending.append(other) }
         }
         return false

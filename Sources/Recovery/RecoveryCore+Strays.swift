@@ -29,6 +29,8 @@ extension RecoveryCore {
                 guard round.state.configuration.isUnit(resource),
                     round.state.strays?[resource]?.seen[node, default: 0] ?? 0 < report.incarnation
                 else { continue }
+                let given = round.state.assignments[resource]
+                if given?.node == node, given?.adopted == true || round.adoptable.contains(resource) { continue }
                 let other = otherPlace(of: resource, than: node, round.state)
                 let change = Change.found(
                     resource: resource,

@@ -43,13 +43,20 @@ extension RecoveryCore {
         guard let watchdog = round.state.watchdog(of: node, incarnation), let view = nodes[node],
             let leaseOverAt = leaseOver(of: view)
         else { return false }
-        let heard = view.heard ?? (heardElsewhere.contains(node) ? incarnation : nil)
+        let heard = view.heard ?? (heardElsewhere.contains(node) ? max(incarnation, newestReported(of: node)) : nil)
         if let heard, heard <= watchdog.incarnation {
             return false
         }
         let over = max(leaseOverAt, recoverByLeaseAt) + watchdog.patience
         round.wake(at: over)
         return round.now >= over
+    }
+
+    /// The newest incarnation of a node that others report to hear; 0 for none.
+    ///
+    /// A node that was away while this leader joined does not know it, so only others can tell that it has rebooted.
+    private func newestReported(of node: NodeID) -> Incarnation {
+        nodes.values.compactMap { $0.report?.hears?[node] }.max() ?? 0
     }
 
     /// When no lease of a node is left that anybody can have granted; nil while it may get one.

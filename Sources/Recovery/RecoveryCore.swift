@@ -39,6 +39,12 @@ public struct RecoveryCore: Sendable {
     @Indirect var sequence: StartSequence?
     /// All units, each after what it follows and what starts before it.
     var startOrder: [ResourceName] = []
+    /// See `ClusterConfiguration.servingResources`.
+    var servingResources: Set<ResourceName> = []
+    /// The situation that `plan` was made for, before obstacles were waived.
+    @Indirect var situation: PlacementInput?
+    var banRetries: BanRetries = BanRetries()
+    var drains: DrainLedger = DrainLedger()
     var nodes = NodeMap<NodeView>()
     var proposals = Proposals()
     var withdrawals: [ResourceName: Withdrawal] = [:]
@@ -116,6 +122,8 @@ public struct RecoveryCore: Sendable {
             isQuorate = holds
         case .provenOff(let node, let incarnation):
             provenOff[node] = max(provenOff[node] ?? 0, incarnation)
+        case .skipDrain(let target):
+            drains.skip(target, now: now)
         case .tick:
             guard let nextDeadline, now >= nextDeadline else { return }
         }
@@ -137,6 +145,9 @@ public struct RecoveryCore: Sendable {
         countFailures(&round)
         expireFailures(&round)
         decideFences(&round)
+        noteAddresses(&round)
+        round.adoptable = adoptionCandidates(&round)
+        proposeAdoptions(&round)
         if isSettled(now: now, &round) {
             replan(&round)
             noteStrays(&round)
@@ -170,6 +181,7 @@ public struct RecoveryCore: Sendable {
         sequence = StartSequence(state.configuration)
         startOrder = graph?.namesInOrder ?? []
         if let sequence { startOrder.sort { sequence.rank(of: $0) < sequence.rank(of: $1) } }
+        servingResources = state.configuration.servingResources
         graphVersion = state.version
     }
 
@@ -206,6 +218,10 @@ struct Round {
     var conditions: [RecoveryNotice] = []
     /// How things stand to the orders between resources; nil where there are none.
     var standing: Standing?
+    /// What a restarted agent may still adopt: it counts as running, and is left where it is.
+    var adoptable: Set<ResourceName> = []
+    /// What is stopped now to be started again on the same node.
+    var restarts: Set<ResourceName> = []
     private(set) var deadline: Instant?
 
     init(state: ClusterState, now: Instant) {

@@ -52,7 +52,8 @@ extension RecoveryNotice {
         if case .fencePostponed = self { return false }
         guard case .blocked(_, let reason) = self else { return true }
         switch reason {
-        case .waitsForStop, .waitsForResource, .waitsForOrder, .waitsForProbe, .waitsForNotification: return false
+        case .waitsForStop, .waitsForResource, .waitsForOrder, .waitsForProbe, .waitsForNotification, .waitsForDrain:
+            return false
         case .multipleActive, .waitsForFence, .needsFenceDevice, .needsConfirmation, .waitsForLease, .stopFailed,
             .strays, .pausesAfterFailure, .leftAfterFailure:
             return true
@@ -72,6 +73,8 @@ public enum BlockReason: Hashable, Sendable {
     case waitsForLease(NodeID)
     /// It is being stopped there first.
     case waitsForStop(NodeID)
+    /// Its stop there waits for requests in flight.
+    case waitsForDrain(NodeID)
     /// Its stop failed there and whether it runs is not known.
     case stopFailed(NodeID)
     /// The node's agent restarted and has not finished looking for what runs.

@@ -39,6 +39,13 @@ package struct RecoveryFaults: Hashable, Sendable {
     /// The cluster's level is raised as soon as a quorum speaks it.
     package var raiseLevelEarly = false
 
+    /// A suspended address answers again with any new lease.
+    package var resumeWithoutSheet: Bool = false
+    /// A unit that its node is still probing counts as at rest, so the next instance of an ordered clone starts with it.
+    package var overlookPendingStarts: Bool = false
+    /// A node that cannot write its log sends no reports to a leader that it does not follow.
+    package var reportOnlyToOwnLeader: Bool = false
+
     /// None.
     package init() {}
 }

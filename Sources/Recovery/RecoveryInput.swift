@@ -17,6 +17,8 @@ public enum RecoveryInput: Sendable {
     case quorate(Bool)
     /// A node was verified off when it ran as this incarnation or a later one, whoever did it.
     case provenOff(NodeID, Incarnation)
+    /// The next planned stops of the target are made without a drain.
+    case skipDrain(DrainTarget)
     /// The deadline asked for has come.
     case tick
 }

@@ -26,6 +26,14 @@ public enum RecoveryLimits {
     public static let startPause = Duration.seconds(1)
     /// The longest such pause.
     public static let longestStartPause = Duration.seconds(30)
+    /// The back-off before a resource that is banned from every node is retried; doubled with each retry.
+    public static let banRetryInterval: Duration = .seconds(5)
+    /// The longest such back-off.
+    public static let longestBanRetryInterval: Duration = .seconds(60)
+    /// How long a restarted agent may take to probe the resources that it could adopt.
+    public static let adoptionTimeout: Duration = .seconds(20)
+    /// How long `--now` waits for the change that it belongs to.
+    public static let skipDrainTimeout: Duration = .seconds(10)
     /// How long after its first lease a node may take to say that its watchdog is armed, before it is used without one.
     public static let watchdogArming = Duration.seconds(2)
     /// How long a lost node that another voter hears is not powered off for that: enough for leadership to move to whoever

@@ -18,6 +18,16 @@ struct ResourceCell: Sendable {
     var wasFound = false
     /// Whether the epoch it runs under is void: it is stopped whatever is ordered.
     var isVoid = false
+    /// Whether it is an address that is configured and silent.
+    var isSuspended: Bool = false
+    /// Until when it waits for a sheet after it was found running.
+    var adoptableUntil: Instant?
+    /// Whether it is monitored at once, whatever its interval.
+    var isCheckDue: Bool = false
+    /// Whether it runs with outdated parameters until the leader restarts it.
+    var needsRestart: Bool = false
+    /// Whether its start failed and it was left as it is (on-fail=block).
+    var hasFailedStart: Bool = false
     /// Failures under `epoch`, and what the newest said.
     var failures = 0
     var reason = ""
@@ -97,12 +107,23 @@ struct ResourceCell: Sendable {
         /// When it counts as timed out though nobody said so.
         var until: Instant
         var isCancelled = false
+        /// Whether it is a stop that begins with a drain.
+        var drains: Bool = false
     }
 
     /// Whether it may run under an epoch that is ordered and valid.
     var isWanted: Bool {
         guard let wanted, !isVoid else { return false }
         return wanted > floor && wanted >= epoch
+    }
+
+    /// Whether its dependents may start.
+    var isRunning: Bool { phase == .running && !hasFailedStart }
+
+    /// The cause of its failures may be gone: the next start is not delayed.
+    mutating func endBackOff(now: Instant) {
+        repetition = 0
+        if case .pausing = phase { phase = .pausing(until: now) }
     }
 
     /// Whether nothing of it is left here.
@@ -120,7 +141,7 @@ struct ResourceCell: Sendable {
         case .stopped: .stopped
         case .failed: .failed
         case .starting, .pausing: .starting
-        case .running, .found: .running
+        case .running, .found: hasFailedStart ? .starting : .running
         // A stop that failed leaves it in doubt until one succeeds.
         case .stopping where failedStops > 0, .killing where failedStops > 0: .unknown
         case .stopping(.restart): isWanted ? .starting : .stopping
@@ -144,7 +165,7 @@ struct ResourceCell: Sendable {
     mutating func close(_ phase: Phase) {
         self.phase = phase
         floor = max(floor, epoch)
-        isVoid = false
+        (isVoid, isSuspended, needsRestart, hasFailedStart) = (false, false, false, false)
         runningSince = nil
         nextMonitorAt = nil
     }

@@ -86,6 +86,15 @@ extension PlantedBug {
         recovery("F10: a half shoots whom it can", 5, .clusterStory(nodes: 4, halves), ["F10"]) {
             $0.shootWhomItCan = true
         },
+        recovery("a suspended address resumes with any lease", 100, [3, 5], ["S1", "S2"]) {
+            $0.resumeWithoutSheet = true
+        },
+        recovery("a start behind a probe is overlooked", 20, .clusterStory(nodes: 3, orderedClone), ["S6"]) {
+            $0.overlookPendingStarts = true
+        },
+        recovery("a node with a full disk reports to no new leader", 5, .clusterStory(nodes: 3, fullDisk), ["L1"]) {
+            $0.reportOnlyToOwnLeader = true
+        },
         recovery("the cluster's level raised too early", 50, [3, 5], ["S9"]) { $0.raiseLevelEarly = true },
         recovery("entries above the cluster's level", 400, [2], ["S9"]) { $0.ignoreClusterLevel = true },
         recovery("a failed fence taken for a success", 2000, [3, 5], ["S1", "S8"]) { $0.trustFailedFence = true },
@@ -166,6 +175,31 @@ extension PlantedBug {
         try simulator.run(for: .seconds(10))
         guard simulator.fences == 0 else {
             throw simulator.failure("F10: half of the voters shoots, and cannot shoot all of the others")
+        }
+    }
+
+    /// An ordered clone is created in a cluster that has long been running.
+    private static func orderedClone(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        try simulator.run(for: .seconds(6))
+        simulator.configure { configuration in
+            let agent = OCFSpecification(provider: "simulated", type: "broker")
+            configuration.resources.append(Resource(name: "broker", kind: .ocf(agent)))
+            configuration.clones = [ResourceClone(of: "broker")]
+            configuration.orderClones()
+        }
+        try simulator.run(for: .seconds(2))
+    }
+
+    /// The disk fills up on the leader, which holds an address.
+    private static func fullDisk(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        guard let (leader, _) = try led(&simulator) else { return }
+        simulator.change(.move(resource: "vip", to: leader), on: leader)
+        try simulator.run(for: .seconds(1))
+        simulator.fillDisk(of: leader)
+        simulator.provokeWrites()
+        try simulator.run(for: .seconds(5))
+        guard simulator.answering(for: "vip").contains(where: { $0 != leader }) else {
+            throw simulator.failure("L1: vip answers nowhere after its holder's disk has filled up")
         }
     }
 

@@ -35,6 +35,7 @@ extension Trial {
             simulator.upgrade(all: away.isEmpty, without: away)
             simulator.bringBack(allBut: away)
             simulator.guardAll()
+            simulator.provokeWrites()
             simulator.endByHand(away)
             isClean = simulator.tidy(removes: away.isEmpty)
             if simulator.leadingHost?.agent?.core.consensus.isQuorate == true { lastLed = simulator.now }
@@ -173,7 +174,11 @@ extension ClusterSimulator {
     }
 
     private mutating func keepAway(_ node: NodeID, _ random: inout SeededGenerator) {
-        let way = Int.random(in: 0..<4, using: &random)
+        let way = Int.random(in: 0..<(options.keepsDisksFull ? 6 : 4), using: &random)
+        if way >= 4 {
+            note(nil, "\(node) stays away: its disk is full")
+            return fillDisk(of: node)
+        }
         note(nil, "\(node) stays away: \(["off", "cut off", "deaf", "mute"][way])")
         if way == 0, let index = index(of: node) {
             hosts[index].isHeldDown = true

@@ -33,6 +33,8 @@ public struct Trial: Sendable {
 
     /// Seeds below it are regression tests of clusters without `vary`, and stay what they were.
     private static let firstVariedSeed: UInt64 = 60_000_000
+    /// Seeds below it have no drains, ordered clones, lost carriers or lasting full disks, and keep their schedules.
+    public static let firstOrdinaryEventsSeed: UInt64 = 1_000_000_000
     /// How long a cluster starts up before the first fault.
     private static let prelude = Duration.seconds(2)
     /// How long faults go on where only what comes after them is looked at.
@@ -105,6 +107,11 @@ public struct Trial: Sendable {
         if !isMixed, mayHaveOrders { options.drawChoice(seed: seed) }
         if mayHaveClone { options.addPolicies(seed: seed) }
         if mayHaveClone, seed >= Self.firstVariedSeed { options.vary(seed: seed) }
+        let hasOrdinaryEvents = seed >= Self.firstOrdinaryEventsSeed
+        if hasOrdinaryEvents, !isMixed {
+            options.addPlannedWork(seed: seed)
+            options.keepsDisksFull = true
+        }
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/safety.md, docs/quorum.md), and
         // nothing that rests on one history would mean anything. So controllers lie only where no voter's death is
@@ -118,6 +125,7 @@ public struct Trial: Sendable {
                 countsDeaths && $0.breaksPowerControl || !changesMembership && $0.changesMembership
                     || options.configuration.properties.arbiter == nil && $0 == .arbiterSilent
                     || !isMixed && $0 == .upgrade
+                    || !hasOrdinaryEvents && ($0 == .carrierLoss || $0 == .restartResource)
             }
         )
     }
@@ -285,7 +293,7 @@ extension ClusterOptions {
     fileprivate mutating func mixLevels(machines: Int, _ random: inout SeededGenerator) {
         clusterLevel = nil
         for machine in 1...UInt8(machines) {
-            levels[NodeID(machine)] = UInt8.random(in: ProtocolLevel.oldest...ProtocolLevel.newest, using: &random)
+            levels[NodeID(machine)] = UInt8.random(in: ProtocolLevel.newest - 1...ProtocolLevel.newest, using: &random)
         }
     }
 }

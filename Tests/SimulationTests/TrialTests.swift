@@ -245,7 +245,8 @@ struct TrialTests {
         var injected: [FaultKind: Int] = [:]
         for seed in 1...120 as ClosedRange<UInt64> where Set(injected.keys).count < FaultKind.allCases.count {
             let nodes = seed.isMultiple(of: 3) ? 2 : 3
-            let report = Trial(seed: seed, nodes: nodes, mode: .safety, seconds: 15).run()
+            let report = Trial(seed: Trial.firstOrdinaryEventsSeed + seed, nodes: nodes, mode: .safety, seconds: 15)
+                .run()
             injected.merge(report.injected) { $0 + $1 }
         }
         for kind in FaultKind.allCases { #expect(injected[kind, default: 0] > 0, "\(kind)") }

@@ -30,6 +30,14 @@ extension ConsensusCore {
     /// Whom this node follows, itself included.
     public var leader: NodeID? { currentLeader }
 
+    /// The peer that says it leads in the newest term, whether this node follows it or not.
+    public var announcedLeader: NodeID? {
+        records.filter { $0.isHeard && $0.said?.leader == $0.id }.max { $0.said?.term ?? 0 < $1.said?.term ?? 0 }?.id
+    }
+
+    /// The peer that holds half of the voters without a leader.
+    public var announcedHolder: NodeID? { records.first { $0.isHeard && $0.said?.isHolder == true }?.id }
+
     /// Until when this node may run resources, on its own clock; nil when it holds no lease.
     ///
     /// The value may lie in the

@@ -89,6 +89,7 @@ struct ClusterObserver: Sendable {
             histories[host.history].noteRunning(hosts, host.history, changes: Self.changes(hosts), at: time)
         }
         histories[host.history].begins(operation, on: host, at: time)
+        histories[host.history].checkCloneOrder(of: operation, on: host, hosts, at: time)
     }
 
     /// F10: the first lease comes after the look at what runs already.
@@ -173,6 +174,7 @@ struct ClusterObserver: Sendable {
         // What runs on is what the power controller, by lying, took nothing from: safety.md names the assumption. Only
         // addresses go on to be checked, for they rest on leases and not on controllers.
         if activity.incarnation <= host.falselyDead, !isAddress(name) { return false }
+        if activity.isSilent { return false }
         let isGuarded = isAddress(name) || !isFencing
         guard isGuarded else { return true }
         if host.isRunning, host.disk.incarnation == activity.incarnation {

@@ -20,6 +20,10 @@ public struct ClusterOptions: Sendable {
     public var levels: [NodeID: UInt8] = [:]
     /// The cluster's level before the first entry; nil for the first level, as in a cluster that was just set up.
     public var clusterLevel: UInt8? = ProtocolLevel.newest
+    /// Whether the clones that operators create are ordered.
+    public var ordersClones: Bool = false
+    /// Whether a node may stay away by a full disk when the other faults end.
+    var keepsDisksFull: Bool = false
     /// Mistakes to be found.
     package var faults = RecoveryFaults()
 

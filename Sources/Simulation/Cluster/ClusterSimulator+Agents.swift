@@ -8,6 +8,8 @@ extension ClusterSimulator {
     mutating func start(_ index: Int) {
         let host = hosts[index]
         guard host.isPowered, host.isMember, host.agent == nil, !host.isTooOld else { return }
+        // An agent cannot record its new incarnation on a full disk; its service manager tries again.
+        guard host.diskFullUntil <= now else { return queue.insert(.start(index), at: host.diskFullUntil) }
         host.disk.incarnation += 1
         host.isRepeated = host.disk.incarnation <= host.newestStart
         host.newestStart = max(host.newestStart, host.disk.incarnation)
@@ -48,6 +50,8 @@ extension ClusterSimulator {
         host.knownVersion = core.state.version
         host.keepsContacts = false
         host.operations = [:]
+        // The new agent replaces the kernel's tables, and holds nothing.
+        suspendAddresses(index)
         host.killed = []
         host.pause = nil
         host.isLeaving = false
@@ -61,6 +65,7 @@ extension ClusterSimulator {
         note(index, "starts as incarnation \(disk.incarnation)")
         carryOut(effects, index)
         armWake(index)
+        if host.noCarrierUntil > now { reportCarrier(index) }
         if hasArbiter { queue.insert(.asksArbiter(index, disk.incarnation), at: now) }
         guard options.checksDevices, host.agent != nil else { return }
         feed(index, .fenceable(Set(hosts.map(\.id))))
@@ -118,6 +123,7 @@ extension ClusterSimulator {
         agent.core.receive(input, now: host.clock.local(now), wallClock: wallClock(index), into: &effects)
         if agent.core.appliedIndex > host.applied {
             observer.applied(on: index, hosts, table, unwritten: effects)
+            followDrains(agent, index)
         }
         carryOut(effects, index)
         if agent.core.state.version != host.knownVersion {
@@ -157,8 +163,8 @@ extension ClusterSimulator {
                 note(index, "hears of \(nodes.map(\.name).joined(separator: " "))")
                 let host = hosts[index]
                 host.contacts = Set((host.contacts.isEmpty ? voters : host.contacts) + nodes.map(\.id)).sorted()
-            case .dropAllVirtualIPs, .suspendVirtualIPs: dropAddresses(index)
-            case .retain: break
+            case .dropAllVirtualIPs: dropAddresses(index)
+            case .suspendVirtualIPs: suspendAddresses(index)
             case .run(let operation): begin(operation, index)
             case .cancel(let operation): cancel(operation, index)
             case .fence(let node, let incarnation, _): fence(index, node, incarnation)
@@ -169,7 +175,7 @@ extension ClusterSimulator {
             case .fenceForQuorum(let node, let incarnation, _):
                 observer.fencesForQuorum(node, incarnation, by: hosts[index])
                 powerOffByController(index, node, incarnation)
-            case .answer, .changed, .keepAnnouncing: break
+            case .answer, .changed, .keepAnnouncing, .retain: break
             case .event(let event): observe(agent, index, event)
             case .left:
                 note(index, "has left")

@@ -43,7 +43,7 @@ extension ClusterSimulator {
             queue.insert(.written(index, incarnation), at: host.diskFullUntil)
             guard !host.knowsDiskFull else { return }
             host.knowsDiskFull = true
-            return feed(index, .storage(fault: "no space left"))
+            return feed(index, .writeFailed("no space left"))
         }
         let before = (host.disk.durable.term, host.disk.durable.votedFor)
         guard let receipt = host.disk.writeNext() else { return }

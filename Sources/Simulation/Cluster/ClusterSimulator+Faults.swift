@@ -167,6 +167,9 @@ extension ClusterSimulator {
         }
         if now < controllersRestAt { return "a controller is at work" }
         if now < hangsEndAt { return "an operation hangs" }
+        if state.assignments.values.contains(where: { $0.restart == true && core.contains($0.node) }) {
+            return "a restart is pending"
+        }
         for resource in state.configuration.units {
             if let text = unfinished(resource, agent.core, core) { return text }
         }
@@ -217,6 +220,12 @@ extension ClusterSimulator {
             }
             return "\(resource.name) runs on \(places)\(reasons.isEmpty ? "" : ", for the leader says \(reasons)")"
         }
+        if hosts.contains(where: { $0.id == place && $0.active[resource.name]?.isSilent == true }) {
+            return "\(resource.name) is suspended on \(place)"
+        }
+        if let given = state.assignments[resource.name], given.drain != nil {
+            return "\(resource.name) is being drained"
+        }
         guard state.assignments[resource.name]?.node == place,
             leader.reports[place]?.resources.contains(where: { $0.resource == resource.name && $0.state == .running })
                 == true
@@ -246,6 +255,7 @@ extension ClusterSimulator {
     /// An address beyond the lease of its machine is configured there and answers nobody.
     private func isEffective(_ resource: Resource, on node: NodeID) -> Bool {
         guard case .virtualIP = resource.kind, let index = index(of: node) else { return true }
+        // A running agent must remove a silent address sooner or later, so that one still counts.
         return hosts[index].isRunning || hosts[index].holdsLease(at: now)
     }
 }

@@ -38,7 +38,11 @@ extension ClusterSimulator {
             return spoilController(fault, index, until: until)
         case .agentHangs, .failsToStart, .failsToStop, .monitorLies, .processDies:
             return spoilRunner(fault, index, until: until)
-        case .configure, .standby, .move, .disable, .maintenance, .cleanup, .leave:
+        case .carrierLoss:
+            for machine in machines where machine == node || fault.amount.isMultiple(of: 3) {
+                cutCarrier(of: machine, for: .milliseconds(fault.length))
+            }
+        case .configure, .standby, .move, .disable, .maintenance, .cleanup, .leave, .restartResource:
             return operate(fault, node, until: until)
         case .addNode, .removeNode, .loseDisk, .nodeRole, .unblock, .stopAll, .confirmOff:
             return changeMembers(fault, node, until: until)
@@ -226,6 +230,10 @@ extension ClusterSimulator {
             host.controller = .init()
             host.runner = .init()
             host.diskFullUntil = min(host.diskFullUntil, now)
+        }
+        for index in hosts.indices where hosts[index].noCarrierUntil > now {
+            hosts[index].noCarrierUntil = now
+            reportCarrier(index)
         }
         for index in hosts.indices where hosts[index].knowsDiskFull {
             // All that waited for room is written at once.

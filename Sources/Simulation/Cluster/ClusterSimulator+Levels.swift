@@ -29,6 +29,8 @@ extension ClusterSimulator {
         let level = min(hosts[index].level, hosts[target].level)
         guard level < ProtocolLevel.newest else { return message }
         guard message.level <= level else { return nil }
+        if case .report(let report) = message { return .report(report.limited(to: level)) }
+        if case .sheet(let sheet) = message { return .sheet(sheet.limited(to: level)) }
         guard case .consensus(let content) = message else { return message }
         if let last = lastCarried, last.level == level, last.sent == content { return .consensus(last.read) }
         var writer = ByteWriter(capacity: 256)

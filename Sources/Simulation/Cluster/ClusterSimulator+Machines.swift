@@ -17,7 +17,7 @@ extension ClusterSimulator {
         host.operations[operation.id] = operation
         observer.begins(operation, on: host, hosts, at: now)
         if operation.kind == .start {
-            starts += 1
+            if !operation.resumes { starts += 1 }
             observer.starts(name, on: host, at: now)
             activate(operation, index)
         }
@@ -35,6 +35,7 @@ extension ClusterSimulator {
     }
 
     private func duration(of operation: Operation) -> ClosedRange<Int64> {
+        if operation.drainTimeout != nil { return 0...300 }
         if case .virtualIP = operation.resource.kind { return 0...3 }
         return switch operation.kind {
         case .probe, .monitor, .notify, .reload: 1...5
@@ -45,7 +46,9 @@ extension ClusterSimulator {
     }
 
     mutating func cancel(_ operation: UInt64, _ index: Int) {
-        let end = Happening.operationEnds(index, hosts[index].disk.incarnation, operation, .cancelled)
+        // That ends a drain, and the stop follows.
+        let isDrain = hosts[index].operations[operation]?.drainTimeout != nil
+        let end = Happening.operationEnds(index, hosts[index].disk.incarnation, operation, isDrain ? .done : .cancelled)
         queue.insert(end, at: now + Int64.random(in: 0...2, using: &random) * Self.millisecond)
     }
 
@@ -83,7 +86,8 @@ extension ClusterSimulator {
         let activity = SimulatedHost.Activity(
             incarnation: host.disk.incarnation,
             startedBy: operation.id,
-            history: host.history
+            history: host.history,
+            isSilent: host.silencedStarts.contains(operation.id) && observer.isAddress(operation.resource.name)
         )
         host.active[operation.resource.name] = activity
         host.deaths.remove(operation.resource.name)
@@ -94,6 +98,9 @@ extension ClusterSimulator {
         let host = hosts[index]
         let name = operation.resource.name
         let isAddress = if case .virtualIP = operation.resource.kind { true } else { false }
+        if isAddress, host.noCarrierUntil > now, operation.kind == .start || operation.kind == .monitor {
+            return .obstructed("no carrier")
+        }
         switch operation.kind {
         case .probe:
             let names = host.activeNames(of: operation.resource)

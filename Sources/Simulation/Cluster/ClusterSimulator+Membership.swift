@@ -213,7 +213,7 @@ extension ClusterSimulator {
     /// Nobody says so of a machine that is on again, or is not known to be silent yet.
     private mutating func confirmOff(_ index: Int) -> Bool {
         let host = hosts[index]
-        guard !host.isPowered else { return true }
+        guard !host.isPowered, !confirmForQuorum(host.id) else { return true }
         guard let leader, let core = leadingHost?.agent?.core, core.state.configuration.node(host.id) != nil else {
             return false
         }

@@ -16,7 +16,14 @@ extension ClusterSimulator {
         switch fault.kind {
         case .configure:
             let knowsGroups = state.protocolLevel >= 2
-            configure { Self.change(&$0, fault.amount, knowsGroups: knowsGroups) }
+            let ordersClones = options.ordersClones
+            configure { configuration in
+                Self.change(&configuration, fault.amount, knowsGroups: knowsGroups)
+                if ordersClones { configuration.orderClones() }
+            }
+        case .restartResource:
+            if (fault.amount / 8).isMultiple(of: 4) { skipDrain(.resource(name)) }
+            change(.restart(resource: name, node: nil), on: leader)
         case .standby:
             configure { configuration in
                 guard let index = configuration.nodes.firstIndex(where: { $0.id == node }) else { return }

@@ -28,6 +28,7 @@ public struct ClusterSimulator {
         case link(from: NodeID, to: NodeID, isCut: Bool, repairs: Int)
         indirect case operate(Errand, Int, attempts: Int)
         case asksArbiter(Int, Incarnation)
+        case carrierChanges(Int)
     }
 
     /// Why an operation is over.
@@ -197,6 +198,7 @@ public struct ClusterSimulator {
         case .boot(let index): powerOn(hosts[index].id)
         case .starves(let index, let number): starve(index, number)
         case .joinsBriefly(let index, let time): joinBriefly(index, for: time)
+        case .carrierChanges(let index): reportCarrier(index)
         case .qualityChanges: updateQuality()
         case .asksArbiter(let index, let incarnation): askArbiter(index, incarnation)
         case .operate(let errand, let index, let attempts): carryOut(errand, index, attempts: attempts)

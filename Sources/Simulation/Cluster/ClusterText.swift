@@ -8,6 +8,7 @@ enum ClusterText {
     /// nil for what only fills the page.
     static func describe(_ event: NodeEvent, leads: Bool) -> String? {
         switch event {
+        case .storage(let fault): fault.map { "steps aside: \($0)" } ?? "can write again"
         case .leader(let leader, let term):
             leader.map { "follows n\($0.rawValue) in term \(term)" } ?? "follows nobody in term \(term)"
         case .elected(let term): "leads term \(term)"

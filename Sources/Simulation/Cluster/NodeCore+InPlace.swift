@@ -25,6 +25,9 @@ extension NodeCore {
     /// The cluster's level of the protocol, as far as it is applied.
     mutating func observedLevel() -> UInt8 { state.protocolLevel }
 
+    /// The id of the newest drain that is applied.
+    mutating func newestDrain() -> UInt64? { state.lastDrain }
+
     /// Whether the state is this one.
     mutating func agrees(with other: ClusterState) -> Bool { state == other }
 }

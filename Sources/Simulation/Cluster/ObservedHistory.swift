@@ -290,6 +290,8 @@ struct ObservedHistory: Sendable {
     ///
     /// A node that was told to leave has to give everything up, maintenance or not.
     mutating func begins(_ operation: Operation, on host: SimulatedHost, at time: TrueTime) {
+        // It restores what ran all the time.
+        if operation.resumes { return }
         if operation.kind == .start {
             startsInOrder(operation.resource.name, on: host)
             startsAfterOthers(operation.resource.name, on: host, at: time)

@@ -18,6 +18,9 @@ final class SimulatedHost {
         private var beats: [(incarnation: Incarnation, sentAt: ClockEcho)]
         /// Nodes whose fence is ordered, by what the core has applied.
         private(set) var orderedFences = NodeSet()
+        /// The newest drain that its proxy has begun, and when that ends.
+        var drained: UInt64 = 0
+        var drainsEndAt: TrueTime = 0
 
         init(_ core: NodeCore, nodes: Int) {
             self.core = core
@@ -52,6 +55,8 @@ final class SimulatedHost {
         var startedBy: UInt64
         /// The history whose nodes know of it.
         var history: Int
+        /// Whether it is an address that the kernel keeps silent whatever the lease says.
+        var isSilent: Bool = false
     }
 
     let id: NodeID
@@ -87,6 +92,8 @@ final class SimulatedHost {
     private(set) var changes = 0
     /// Starts that the guard has killed.
     var killed: Set<UInt64> = []
+    /// Operations that were under way when the addresses were suspended.
+    var silencedStarts: Set<UInt64> = []
     /// When its agent woke last, and how often at that moment.
     var wokenAt: TrueTime = -1
     var wakesAtOnce = 0
@@ -130,6 +137,10 @@ final class SimulatedHost {
     /// Until when the disk takes no writes, and whether the agent was told.
     var diskFullUntil: TrueTime = 0
     var knowsDiskFull = false
+    /// Until when the service interface has no carrier.
+    var noCarrierUntil: TrueTime = 0
+    /// Whether its proxy finishes no drain.
+    var stallsDrains: Bool = false
     /// What the next write ends in.
     var crash: (point: CrashPoint, downFor: TrueTime)?
     var controller = Controller()

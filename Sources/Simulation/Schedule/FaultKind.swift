@@ -129,6 +129,13 @@ public enum FaultKind: String, CaseIterable, Hashable, Sendable {
     /// The machine's agent ends and comes back as the other version: the newer one, or now and then the older one.
     case upgrade
 
+    // Ordinary events.
+
+    /// The node's service interface has no carrier; if `amount` is a multiple of 3, that of every node.
+    case carrierLoss = "carrier-loss"
+    /// An operator restarts a resource, now and then without a drain.
+    case restartResource = "restart-resource"
+
     /// Changes who votes, or makes histories part.
     public var changesMembership: Bool {
         switch self {

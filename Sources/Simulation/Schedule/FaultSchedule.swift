@@ -86,7 +86,7 @@ public struct FaultSchedule: Hashable, Sendable {
             case .unblock, .stopAll, .confirmOff: 4000...20_000
             case .swizzle: 500...8000
             case .restart, .powerOn, .heal, .clockRate, .wallClockJump, .processDies, .configure, .standby, .move,
-                .disable, .maintenance, .cleanup, .addNode, .removeNode, .loseDisk, .nodeRole:
+                .disable, .maintenance, .cleanup, .addNode, .removeNode, .loseDisk, .nodeRole, .restartResource:
                 0...0
             default: 200...15_000
             }

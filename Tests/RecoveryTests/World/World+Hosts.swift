@@ -154,7 +154,7 @@ extension World {
     private func carryOut(_ effect: ExecutorEffect, on host: Host) {
         let node = host.id
         switch effect {
-        case .dropAllVirtualIPs:
+        case .dropAllVirtualIPs, .suspendVirtualIPs:
             note("node \(node.rawValue)", "drops all addresses")
             for resource in host.active where isAddress(resource) { host.active.remove(resource) }
         case .run(let operation): begin(operation, on: host)

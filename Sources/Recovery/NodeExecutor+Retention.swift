@@ -1,0 +1,115 @@
+public import ClusterModel
+import Placement
+
+/// Keeping virtual IPs, and what depends on them, through an election or a restart of the agent.
+///
+/// A suspended address stays configured while the kernel keeps it silent. It answers again only on a sheet that would also
+/// allow a fresh start, so retention adds no case in which two nodes answer (docs/safety.md).
+extension NodeExecutor {
+    /// Sets how long addresses stay configured after the end of a lease, and how long what was found running waits to be adopted.
+    ///
+    /// Called before the first configuration, it also retains the addresses that an earlier agent left.
+    public mutating func prepare(retention: Duration, now: Instant) {
+        if configuration == nil, retention > .zero { retainedUntil = now + retention }
+        self.retention = retention
+    }
+
+    /// Whether the lease has ended without this executor having been told.
+    public func hasLapsed(at now: Instant) -> Bool { lease.map { now >= $0.until } ?? false }
+
+    /// When suspended addresses are removed; nil while none can be suspended.
+    public var retentionEnd: Instant? { retainedUntil }
+
+    /// Silences the addresses at the end of a lease, or drops them where they cannot be retained.
+    mutating func suspendAddresses(leaseEnd: Instant, now: Instant, into effects: inout [ExecutorEffect]) {
+        guard now < leaseEnd + retention, !leaving else {
+            retainedUntil = nil
+            return effects.append(.dropAllVirtualIPs)
+        }
+        retainedUntil = leaseEnd + retention
+        effects.append(.suspendVirtualIPs)
+        for name in names {
+            guard var cell = cells[name], cell.resource.isAddress, cell.phase == .running else { continue }
+            cell.isSuspended = true
+            cell.nextMonitorAt = nil
+            // Its result is from before the suspension.
+            cell.operation?.isCancelled = true
+            cells[name] = cell
+        }
+    }
+
+    /// Another node may have the addresses by now: removes those that are still suspended, and stops their dependents.
+    mutating func endRetention(into effects: inout [ExecutorEffect]) {
+        retainedUntil = nil
+        if lease == nil { effects.append(.dropAllVirtualIPs) }
+        let suspended: [ResourceName] = names.filter { cells[$0]?.isSuspended == true }
+        let ended: Set<ResourceName> = Precedence.reached(from: suspended) {
+            graph?.mandatoryFollowers(of: $0, on: node) ?? []
+        }
+        for name in names where ended.contains(name) && needsLease(name) { void(name, into: &effects) }
+        if leaselessSince != nil { voidUnlessKept(into: &effects) }
+    }
+
+    /// Notes that a probe found a resource running.
+    mutating func markFound(_ cell: inout ResourceCell, by probe: UInt64, now: Instant) {
+        cell.wasFound = true
+        guard retention > .zero, cell.resource.isAdoptable, cell.resource.isAddress || !isGuarded(cell.resource.name)
+        else {
+            cell.phase = cell.resource.multipleActive == .block ? .found : .stopping(.rest)
+            return
+        }
+        cell.phase = .found
+        cell.startedBy = probe
+        cell.adoptableUntil = now + retention
+        guard cell.resource.isAddress else { return }
+        cell.isSuspended = true
+        retainedUntil = max(retainedUntil ?? now, now + retention)
+    }
+
+    /// Whether the guard kills a resource's processes when the lease ends.
+    private func isGuarded(_ name: ResourceName) -> Bool {
+        guard let configuration, let graph else { return true }
+        return configuration.requirement(of: name, in: graph) == .lease
+    }
+
+    /// Whether a resource that was found running waits for the leader's decision.
+    func awaitsDecision(on cell: inout ResourceCell, _ pass: inout Pass) -> Bool {
+        if sheet != nil { return left.contains(cell.resource.name) }
+        if cell.resource.multipleActive == .block { return true }
+        // There is no lease, and so no sheet, before the last probe has ended.
+        if !probed { cell.adoptableUntil = pass.now + retention }
+        return cell.adoptableUntil.map { !pass.isDue($0) } ?? false
+    }
+
+    /// Takes over a resource that an earlier incarnation started, if the sheet says so.
+    func adoptIfOrdered(_ cell: inout ResourceCell, now: Instant) {
+        guard cell.phase == .found, cell.isWanted, let epoch = cell.wanted, !leaving, let sheet,
+            version >= sheet.version,
+            sheet.adopt?.contains(cell.resource.name) == true
+        else { return }
+        cell.phase = .running
+        cell.epoch = epoch
+        cell.wasFound = false
+        cell.runningSince = now
+        cell.nextMonitorAt = nil
+        // It may have ended since the probe.
+        cell.isReviewed = !cell.isSuspended
+    }
+
+    /// Reactivates a suspended address once a sheet of the present lease names it.
+    mutating func resume(_ cell: inout ResourceCell, _ pass: inout Pass, into effects: inout [ExecutorEffect]) {
+        guard lease != nil, sheet != nil || faults.resumeWithoutSheet else { return }
+        if let retry = cell.nextMonitorAt, !pass.isDue(retry) { return }
+        run(.start, &cell, pass.now, into: &effects)
+    }
+
+    /// A resumption that did not work is repeated until the retention ends; the stop and start that follow count failures.
+    func endResume(_ cell: inout ResourceCell, _ outcome: OperationOutcome, isCancelled: Bool, now: Instant) {
+        if outcome == .succeeded, !isCancelled {
+            cell.isSuspended = false
+            cell.nextMonitorAt = nil
+        } else {
+            cell.nextMonitorAt = now + ExecutorLimits.resumeInterval
+        }
+    }
+}
