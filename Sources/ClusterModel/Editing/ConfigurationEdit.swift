@@ -135,6 +135,8 @@ public enum ClusterProperty: Hashable, Codable, Sendable {
     case priorityFencingDelay(Milliseconds?)
     /// `stonith-check-interval`; nil: the default.
     case checkInterval(Milliseconds?)
+    /// `drain-timeout`; nil: the default.
+    case drainTimeout(Milliseconds?)
     /// `maintenance-mode`.
     case maintenanceMode(Bool)
     /// `resource-stickiness`.
@@ -168,7 +170,7 @@ public enum ClusterProperty: Hashable, Codable, Sendable {
 
     /// The names, as Pacemaker spells them where it has them.
     public static let names = [
-        "arbiter", "failure-timeout", "maintenance-mode", "migration-threshold", "no-quorum-policy",
+        "arbiter", "drain-timeout", "failure-timeout", "maintenance-mode", "migration-threshold", "no-quorum-policy",
         "node-health-base", "node-health-green", "node-health-red", "node-health-strategy", "node-health-yellow",
         "on-fail", "placement-strategy", "priority-fencing-delay", "profile", "resource-stickiness", "self-fence",
         "start-failure-is-fatal", "stonith-action", "stonith-check-interval", "stonith-enabled", "stonith-loop-limit",
@@ -202,6 +204,7 @@ public enum ClusterProperty: Hashable, Codable, Sendable {
                 throw .badValue(what: name, value: value, expected: "a number of failures, or INFINITY")
             }
             self = .migrationThreshold(threshold)
+        case "drain-timeout": self = .drainTimeout(try Self.time(name, value, example: "30s"))
         case "failure-timeout": self = .failureTimeout(try Self.time(name, value, example: "10m"))
         case "on-fail":
             let wanted = OnFail(rawValue: value)
@@ -318,6 +321,7 @@ extension ClusterProperties {
         let defaults = ClusterProperties()
         return [
             ("arbiter", (arbiter ?? []).map(\.description).joined(separator: ","), arbiter == nil),
+            ("drain-timeout", "\(effectiveDrainTimeout)", drainTimeout == nil),
             ("failure-timeout", "\(failureTimeout ?? Self.defaultFailureTimeout)", failureTimeout == nil),
             ("maintenance-mode", "\(maintenanceMode)", maintenanceMode == defaults.maintenanceMode),
             (

@@ -19,16 +19,27 @@ extension ClusterConfiguration {
         }
     }
 
-    /// Where servers of that name stand: behind these listeners, or behind all that have one; at least one.
+    /// Servers stay when their node is removed.
+    mutating func forgetServerNode(_ name: NodeName) {
+        for listener in listeners.indices {
+            for server in listeners[listener].servers.indices where listeners[listener].servers[server].node == name {
+                listeners[listener].servers[server].node = nil
+            }
+        }
+    }
+
+    /// Where servers with that name or `node` stand: behind these listeners, or behind all that have one; at least one.
     private func places(of name: String, in names: [String]) throws(EditError) -> [(listener: Int, server: Int)] {
         var places: [(Int, Int)] = []
         for wanted in names {
             let listener = try position(of: wanted, in: listeners)
-            places.append((listener, try listeners[listener].position(ofServer: name)))
+            let servers: [Int] = listeners[listener].positions(ofServerOrNode: name)
+            if servers.isEmpty { throw .unknown(.server, name, known: listeners[listener].servers.map(\.name)) }
+            places += servers.map { (listener, $0) }
         }
         guard names.isEmpty else { return places }
         for (index, listener) in listeners.enumerated() {
-            if let server = listener.servers.firstIndex(where: { $0.name == name }) { places.append((index, server)) }
+            places += listener.positions(ofServerOrNode: name).map { (index, $0) }
         }
         if places.isEmpty {
             throw .unknown(.server, name, known: Set(listeners.flatMap(\.servers).map(\.name)).sorted())
@@ -38,6 +49,10 @@ extension ClusterConfiguration {
 }
 
 extension Listener {
+    fileprivate func positions(ofServerOrNode name: String) -> [Int] {
+        servers.indices.filter { servers[$0].name == name || servers[$0].node == name }
+    }
+
     func position(ofServer name: String) throws(EditError) -> Int {
         if let at = servers.firstIndex(where: { $0.name == name }) { return at }
         throw .unknown(.server, name, known: servers.map(\.name))

@@ -104,6 +104,7 @@ extension ClusterConfiguration {
         case .stonithTimeout(let value): properties.stonithTimeout = value
         case .resourceStickiness(let value): properties.resourceStickiness = value
         case .migrationThreshold(let value): properties.migrationThreshold = value
+        case .drainTimeout(let value): properties.drainTimeout = value
         case .failureTimeout(let value): properties.failureTimeout = value
         case .onFail(let value): properties.onFail = value
         case .startFailureIsFatal(let value): properties.startFailureIsFatal = value ? true : nil
@@ -153,6 +154,7 @@ extension ClusterConfiguration {
         for index in fenceDevices.indices { fenceDevices[index].targets[name] = nil }
         fenceDevices.removeAll(where: \.targets.isEmpty)
         forgetFencingLevels { $0.node == name }
+        forgetServerNode(name)
     }
 
     private mutating func deleteResource(_ name: ResourceName) throws(EditError) {

@@ -68,6 +68,8 @@ public enum ConfigurationLimits {
     public static let migrationThreshold: ClosedRange<Int> = 0...1_000_000
     /// `stonith-timeout`.
     public static let stonithTimeout: ClosedRange<Milliseconds> = 5000...600_000
+    /// `drain-timeout`. A move may drain twice, and has to end within the time that an operator's request may take.
+    public static let drainTimeout: ClosedRange<Milliseconds> = 0...240_000
     /// `stonith-loop-limit`.
     public static let fencingLoopLimit: ClosedRange<Int> = 1...100
     /// `pcmk_action_limit`, beside -1 for no limit.

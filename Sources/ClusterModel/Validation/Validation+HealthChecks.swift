@@ -170,8 +170,8 @@ extension ClusterConfiguration {
             places = Dictionary(listeners.enumerated().map { ($1.name, $0) }, uniquingKeysWith: { first, _ in first })
         }
         for (index, listener) in listeners.enumerated() {
-            for (position, server) in listener.servers.enumerated() where server.track != nil || server.resource != nil
-            {
+            for (position, server) in listener.servers.enumerated()
+            where server.track != nil || server.resource != nil || server.node != nil {
                 let label = "listener \"\(listener.name)\", server \"\(server.name)\""
                 var place = ConfigurationPlace(.listeners, index: index, label: label)
                 place.server = position
@@ -179,6 +179,13 @@ extension ClusterConfiguration {
                     let text = "its service is resource \(resource), which there is not"
                     let remedy = "give resource NAME of one that haven status shows"
                     findings.add(place.at("resource"), text, remedy: remedy)
+                }
+                if server.node != nil, server.path != nil {
+                    let text: String = "a server at a Unix socket runs on every node"
+                    findings.add(place.at("node"), text, remedy: "leave node out")
+                } else if let name = server.node, node(named: name) == nil {
+                    let remedy: String = "give one of \(nodes.map(\.name).joined(separator: ", "))"
+                    findings.add(place.at("node"), "there is no node \"\(name)\"", remedy: remedy)
                 }
                 guard let track = server.track else { continue }
                 let other = places[track.listener].flatMap { tracked in

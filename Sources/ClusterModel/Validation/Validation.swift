@@ -62,6 +62,9 @@ extension ClusterConfiguration {
             "stonith-timeout",
             place.at("stonith-timeout")
         )
+        if let time = properties.drainTimeout {
+            findings.checkRange(time, ConfigurationLimits.drainTimeout, "drain-timeout", place.at("drain-timeout"))
+        }
         if let time = properties.checkInterval {
             let field = place.at("stonith-check-interval")
             findings.checkRange(time, ConfigurationLimits.stonithCheckInterval, "stonith-check-interval", field)
