@@ -12,6 +12,8 @@ public enum ConfigurationEdit: Hashable, Codable, Sendable {
     case removeNode(NodeName)
     /// Says whether a machine votes, runs resources, or both.
     case setRole(node: NodeName, NodeRole)
+    /// Replaces the heartbeat addresses of nodes.
+    case setAddresses([NodeName: [IPAddress]])
     /// Sets attributes of a machine; an empty value takes one away.
     case setAttributes(node: NodeName, [String: String])
     /// Says how much room a machine has, by kind; 0 takes a kind away, which is the same as none.

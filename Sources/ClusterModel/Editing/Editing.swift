@@ -34,6 +34,7 @@ extension ClusterConfiguration {
         case .addNode(let node): try add(node)
         case .removeNode(let name): try removeNode(name)
         case .setRole(let name, let role): nodes[try position(of: name, in: nodes)].role = role
+        case .setAddresses(let addresses): try setAddresses(addresses)
         case .setAttributes(let name, let values): try setAttributes(of: name, values)
         case .setNodeUtilization(let name, let values): try setUtilization(ofNode: name, values)
         case .createResource(let resource): try create(resource, in: \.resources)
@@ -139,6 +140,12 @@ extension ClusterConfiguration {
 
     private mutating func setMaintenance(_ names: [NodeName], _ maintenance: Bool) throws(EditError) {
         for name in names { nodes[try position(of: name, in: nodes)].maintenance = maintenance }
+    }
+
+    private mutating func setAddresses(_ addresses: [NodeName: [IPAddress]]) throws(EditError) {
+        for (name, list) in addresses.sorted(by: { $0.key < $1.key }) {
+            nodes[try position(of: name, in: nodes)].addresses = list
+        }
     }
 
     private mutating func add(_ node: Node) throws(EditError) {

@@ -15,6 +15,7 @@ extension ClusterConfiguration {
             switch resource.kind {
             case .virtualIP(let specification):
                 findings.check(specification, place)
+                findings.checkOptions(of: specification, place)
                 if let other = addresses.updateValue("resource \"\(resource.name)\"", forKey: specification.address) {
                     findings.add(place.at("ip"), "address \(specification.address) is that of \(other) too")
                 }
@@ -27,6 +28,7 @@ extension ClusterConfiguration {
                 let text = "\(resource.name) is never promoted, so target-role=Unpromoted says nothing"
                 findings.add(place.at("target-role"), text, remedy: "give Started or Stopped")
             }
+            findings.checkOverrides(of: resource, properties, place)
             findings.checkLease(of: resource, properties, place)
             findings.checkThreshold(resource.migrationThreshold, place)
             findings.checkUtilization(resource.utilization, place.at("utilization"))
