@@ -3,6 +3,7 @@ import ClusterModel
 import Consensus
 import Cryptography
 import LinuxIO
+import Logging
 import NodeCore
 
 /// `haven stonith confirm` where half of the voters lacks a quorum because its fence of the other half fails.
