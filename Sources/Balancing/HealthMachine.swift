@@ -78,6 +78,9 @@ public struct HealthMachine: Hashable, Sendable {
     /// What was known is worth nothing: it must pass `rise` checks before it serves again.
     public mutating func distrust() { health = 0 }
 
+    /// Takes the server out until its next check passes; one that is down already still needs `rise` passes.
+    public mutating func requirePass() { health = min(health, rise - 1) }
+
     /// Changes the counts and keeps the state.
     public mutating func configure(rise: Int, fall: Int) {
         guard self.rise != max(1, rise) || self.fall != max(1, fall) else { return }

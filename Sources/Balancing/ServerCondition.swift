@@ -10,6 +10,8 @@ public enum NodeCondition: String, Codable, Sendable {
     case standby
     /// The resource that is the server's service is not to run there.
     case stopped
+    /// The server is withdrawn before a planned stop: it finishes its requests and gets no others, cookie or not.
+    case draining
 
     /// Whether nothing can serve there.
     public var isGone: Bool { self == .lost || self == .stopped }
@@ -60,13 +62,14 @@ public struct ServerCondition: Hashable, Sendable {
     /// What is shown.
     public var status: ServerStatus {
         if admin == .maint { return .maint }
+        if node == .draining { return .drain }
         if node.isGone || !isHealthy { return .down }
         if admin == .drain || node == .standby { return .drain }
         return isStopping ? .stopping : .up
     }
 
     /// Whether clients that hold its cookie are sent to it: in drain and with weight 0 they are.
-    public var isUsable: Bool { status == .up || status == .drain || status == .stopping }
+    public var isUsable: Bool { node != .draining && (status == .up || status == .drain || status == .stopping) }
 
     /// Whether it takes clients without a cookie.
     public var isEligible: Bool { status == .up && weight > 0 }

@@ -23,11 +23,13 @@ extension AgentLoop {
                 operations.renewLease(until: end)
                 if end != nil { guarding.leaseBegan() }
             case .contacts(let nodes): meet(nodes)
-            case .dropAllVirtualIPs, .suspendVirtualIPs: operations.dropAllVirtualIPs(of: core.state.configuration)
+            case .dropAllVirtualIPs, .suspendVirtualIPs:
+                operations.dropAllVirtualIPs(of: core.state.configuration)
+                skipDrains()
             case .retain: break
             case .keepAnnouncing(let keeps): operations.keepAnnouncing(keeps)
             case .run(let operation): run(operation)
-            case .cancel(let operation): operations.cancel(operation)
+            case .cancel(let operation): cancel(operation)
             case .fence(let node, let incarnation, let plan): fence(node, incarnation, plan)
             case .powerOn(let node, let devices): fences.powerOn(node, named: name(of: node), by: devices)
             case .withdrawFence(let node, let incarnation):
@@ -80,6 +82,7 @@ extension AgentLoop {
         for action in actions {
             switch action {
             case .change(let change, let origin): feed(.change(change, origin))
+            case .skipDrain(let target): feed(.skipDrain(target))
             case .forward(let id, let request, let uid, let peer):
                 links.send(.request(id, request, uid: uid), to: peer, now: Clock.monotonic())
             case .read(let request, let origin, let id):
@@ -122,6 +125,8 @@ extension AgentLoop {
         sticks.follow(view.listeners)
         proxy.update(view, secret: links.sealingSecret)
         sendSticks()
+        if view.drains.newest > plannedStops.demands.newest { inbox.put(.drainProgress) }
+        plannedStops.demands = view.drains
     }
 
     /// Nodes may have come or gone; one that is not in the applied configuration yet keeps the peers that it joined with.
@@ -163,7 +168,7 @@ extension AgentLoop {
                 return
             }
         }
-        operations.run(operation)
+        if !drainBefore(operation) { operations.run(operation) }
     }
 
     /// How operators know a node.

@@ -39,6 +39,8 @@ extension AgentLoop {
             take(request, uid: uid) { reply(Self.adding(own, links, notices, to: $0)) }
         case .stopNode(let node): stop(node, uid: uid, reply)
         case .confirmOff(let node) where !core.consensus.isQuorate: confirmWithoutQuorum(node, uid: uid, reply)
+        case .skipDrain: skipDrain(request, uid: uid, reply)
+        case .restart: take(request, uid: uid, reply)
         case .unblock(let dead): reply(unblock(dead))
         case .configuration, .failoverCheck, .placement, .forecast, .edit, .move, .ban, .clear, .cleanup, .fence,
             .confirmOff, .stopAll, .record,
@@ -114,7 +116,7 @@ extension AgentLoop {
         case .history, .decision: recall(request, id: id, for: peer)
         case .status, .configuration, .failoverCheck, .placement, .forecast, .edit, .move, .ban, .clear, .cleanup,
             .fence, .confirmOff, .stopAll, .record,
-            .rotateKey, .retireKey:
+            .rotateKey, .retireKey, .restart, .skipDrain:
             take(request, id: id, uid: uid, origin: .peer(peer))
         case .quorumStatus, .timing, .linkStatus, .keyStatus, .exchanges, .stickTable, .clearSticks, .token, .stopNode,
             .unblock, .fencing, .resourceAgents, .facts, .note, .debugStart:

@@ -49,6 +49,7 @@ final class AgentLoop {
     let fences: FenceDesk
     let proxy: ProxySupervisor
     let sticks: StickDesk
+    var plannedStops: PlannedStops
     /// What resource agents here have said of nodes.
     var attributes: AttributeDesk
     /// Agents that are answered once their words are in the log.
@@ -132,6 +133,7 @@ final class AgentLoop {
         fences = parts.fences
         proxy = parts.proxy
         sticks = parts.sticks
+        plannedStops = PlannedStops(parts.proxy.drains)
         core = parts.core
         attributes = AttributeDesk(
             node: parts.identity.node,
@@ -183,7 +185,7 @@ final class AgentLoop {
         let next = Instant?.earliest(
             .earliest(core.nextDeadline, desk.nextDeadline, linksDue, joins.nextDeadline),
             .earliest(roundsDeadline, keysDeadline, watch.nextDeadline, arbiterWatch.nextDeadline),
-            .earliest(nil, nextStickLook, attributesDeadline, stopDeadline(now: now)),
+            .earliest(plannedStops.nextDeadline, nextStickLook, attributesDeadline, stopDeadline(now: now)),
             now + Self.longestSleep
         )
         return next ?? now + Self.longestSleep
@@ -220,6 +222,7 @@ final class AgentLoop {
         case .disk(.failing(let reason)): feed(.writeFailed(reason))
         case .disk(.broken(let reason)): ending = .fault(reason)
         case .operationEnded(let resource, let operation, let outcome):
+            plannedStops.end(operation)
             feed(.operationEnded(resource, operation: operation, outcome))
         case .processExited(let resource, let startedBy, let reason):
             feed(.processExited(resource, startedBy: startedBy, reason: reason))
@@ -232,6 +235,7 @@ final class AgentLoop {
             watch(.told(device, result))
             if result == .passed { tellOthersToAsk(device) }
         case .sticks: sendSticks()
+        case .drainProgress: advanceDrains(now: Clock.monotonic())
         case .attributesRecorded(let end): noteAttributes(end)
         case .debugStart(let resource, let status, let reply): debugStart(resource, status, reply)
         case .touched(let resource): feed(.touched(resource))
@@ -284,6 +288,7 @@ final class AgentLoop {
         if let deadline = watch.nextDeadline, deadline <= now { watch(.tick) }
         tickArbiters(now: now)
         tickSticks(now: now)
+        advanceDrains(now: now)
         tickAttributes(now: now)
         advanceDesk()
         advanceRounds(now: now)

@@ -28,6 +28,8 @@ enum AgentNews: Sendable {
     case rival(String)
     /// The proxy has said something new of where clients go.
     case sticks
+    /// A drain has begun or finished.
+    case drainProgress
     /// An operator wants a resource started here without the cluster, and this is how the cluster is.
     case debugStart(ResourceName, AdminResponse, reply: @Sendable (AdminResponse) -> Void)
     /// An operator may have started a resource here without the cluster.

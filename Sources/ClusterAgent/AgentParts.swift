@@ -98,6 +98,7 @@ struct AgentParts {
             controlPath: paths.proxySocket,
             leasePath: paths.lease,
             sticks: sticks,
+            drains: DrainCoordinator { inbox.put(.drainProgress) },
             log: log
         )
     }

@@ -288,6 +288,9 @@ final class ProxyHandover {
     /// Keeps what the running proxy says of its stick tables for those that leave.
     func hear(_ batches: [String]) { if isFinishing { heard += batches } }
 
+    /// The proxies that finish their connections.
+    var leavingClients: [ProxyClient] { leaving.compactMap(\.client) }
+
     /// Looks after those that leave: they follow the plan and the health that the running one finds out, so that no server
     /// is left by the one and kept by the other.
     func tend(_ listeners: [PlannedListener], _ status: ProxyStatus?, _ plan: ([PlannedListener]) -> ProxyPlan) {

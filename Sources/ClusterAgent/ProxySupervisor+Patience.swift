@@ -2,6 +2,23 @@ import ClusterModel
 import ProxyControl
 
 extension ProxySupervisor {
+    /// How often the proxy is asked how it is.
+    static let statusInterval = Duration.seconds(1)
+    /// How often it is looked whether the proxy still runs.
+    static let lookInterval = 0.1
+    /// How often it is asked whether all its loops go round.
+    static let heartbeatInterval = Duration.milliseconds(300)
+    /// How long it may be silent before it counts as hung, is killed and started again.
+    ///
+    /// With the interval that is a second and a half at most. Time in which this process stood still does not count.
+    static let hangPatience = Duration.milliseconds(1200)
+    /// How long it may be silent while it runs or waits for a processor: starved, or in an endless loop.
+    static let busyPatience = Duration.seconds(6)
+    /// How long a proxy may take to start.
+    static let startPatience = Duration.seconds(5)
+    /// How long a running one may take to greet, to tell its status, or to follow a plan.
+    static let patience = Duration.seconds(2)
+
     /// How much more than `patience` a proxy has for a plan, per server in it.
     private static let patiencePerServer = Duration.milliseconds(1)
 

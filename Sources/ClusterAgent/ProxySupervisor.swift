@@ -34,22 +34,6 @@ final class ProxySupervisor: Sendable {
         var handover = ProxyHandover.News()
     }
 
-    /// How often the proxy is asked how it is.
-    static let statusInterval = Duration.seconds(1)
-    /// How often it is looked whether the proxy still runs.
-    static let lookInterval = 0.1
-    /// How often it is asked whether all its loops go round.
-    static let heartbeatInterval = Duration.milliseconds(300)
-    /// How long it may be silent before it counts as hung, is killed and started again.
-    ///
-    /// With the interval that is a second and a half at most. Time in which this process stood still does not count.
-    static let hangPatience = Duration.milliseconds(1200)
-    /// How long it may be silent while it runs or waits for a processor: starved, or in an endless loop.
-    static let busyPatience = Duration.seconds(6)
-    /// How long a proxy may take to start.
-    static let startPatience = Duration.seconds(5)
-    /// How long a running one may take to greet, to tell its status, or to follow a plan.
-    static let patience = Duration.seconds(2)
     /// Questions of operators that wait at once.
     static let mostQuestions = 16
 
@@ -60,6 +44,7 @@ final class ProxySupervisor: Sendable {
     private let leasePath: String
     private let hardStop: Duration
     private let sticks: StickDesk
+    let drains: DrainCoordinator
     private let names: HostNames
     private let log: Logger
 
@@ -69,10 +54,11 @@ final class ProxySupervisor: Sendable {
         leasePath: String,
         hardStop: Duration = ProxyHandover.usualHardStop,
         sticks: StickDesk = StickDesk(),
+        drains: DrainCoordinator = DrainCoordinator(),
         log: Logger
     ) {
         (self.program, self.controlPath, self.leasePath) = (program, controlPath, leasePath)
-        (self.hardStop, self.sticks, self.log) = (hardStop, sticks, log)
+        (self.hardStop, self.sticks, self.drains, self.log) = (hardStop, sticks, drains, log)
         names = HostNames(path: "\(controlPath).names", changed: { [signal] in signal.signal() })
         let thread = Thread { [self] in run() }
         thread.name = "haven-proxyctl"
@@ -125,7 +111,7 @@ final class ProxySupervisor: Sendable {
             warnings += shared.faults.map { "haven-proxy: \($0)" }
             warnings += names.faults.map { "the name \($0.name) of a server has no address here: \($0.reason)" }
             for bind in shared.failedBinds { warnings.append("\(bind.place) cannot be listened on: \(bind.reason)") }
-            warnings += shared.handover.warnings
+            warnings += shared.handover.warnings + drains.warnings
             let restarts = shared.restarts.count(now: Clock.monotonic())
             if restarts > 0 {
                 let times = restarts == 1 ? "once" : "\(restarts) times"
@@ -262,6 +248,7 @@ final class ProxySupervisor: Sendable {
     ) throws -> (ProxyClient, [PlannedListener]?) {
         var applied = known
         var seen: ProxyView?
+        var seenWithdrawn: Set<ServerKey> = []
         var files = CertificateFiles()
         var nextLook = Clock.monotonic()
         var seenNames = names.version
@@ -276,10 +263,13 @@ final class ProxySupervisor: Sendable {
                 nextHeartbeat = Clock.monotonic() + Self.heartbeatInterval
             }
             let (view, secret) = shared.withLock { ($0.wanted, $0.secret) }
-            if let view, view != seen || Clock.monotonic() >= nextLook || names.version != seenNames {
-                seenNames = names.version
+            if let view { drains.follow(view.drains, now: Clock.monotonic()) }
+            let withdrawn: Set<ServerKey> = drains.withdrawn
+            let isDue: Bool = Clock.monotonic() >= nextLook || names.version != seenNames || withdrawn != seenWithdrawn
+            if let view, view != seen || isDue {
+                (seenNames, seenWithdrawn) = (names.version, withdrawn)
                 let keys = secret.map { TicketKeys.keys(from: $0, wallClock: Clock.wallMilliseconds()) } ?? []
-                let listeners = names.complete(files.complete(view.listeners, ticketKeys: keys))
+                let listeners = names.complete(files.complete(view.listeners, ticketKeys: keys)).withdrawing(withdrawn)
                 nextLook = Clock.monotonic() + CertificateFiles.lookInterval
                 seen = view
                 // A process that has no plan yet knows nothing; what the one before it found out is a second old.
@@ -291,21 +281,12 @@ final class ProxySupervisor: Sendable {
                 applied = listeners
             }
             if applied != nil {
-                try sticks.exchange(
-                    with: client,
-                    wantsAll: isUnheard,
-                    patience: Self.patience,
-                    hear: handover.hear
-                )
+                try sticks.exchange(with: client, wantsAll: isUnheard, patience: Self.patience, hear: handover.hear)
                 isUnheard = false
             }
-            if Clock.monotonic() >= nextStatus {
-                // In parts: a change that comes meanwhile does not wait for thousands of servers to be told.
-                if let status = try client.advance(&reading, deadline: Clock.monotonic() + Self.patience) {
-                    shared.withLock { $0.status = status }
-                    let interval = handover.isFinishing ? ProxyHandover.tendInterval : Self.statusInterval
-                    nextStatus = Clock.monotonic() + interval
-                }
+            if Clock.monotonic() >= nextStatus, try readStatus(client, &reading) {
+                let interval = handover.isFinishing ? ProxyHandover.tendInterval : Self.statusInterval
+                nextStatus = Clock.monotonic() + interval
             }
             try answerQuestions(client)
             child?.progress()
@@ -319,9 +300,19 @@ final class ProxySupervisor: Sendable {
                 handover.tend(applied, shared.withLock { $0.status }, plan)
                 shared.withLock { $0.handover = handover.news }
             }
-            _ = signal.wait(timeout: .now() + (reading.isOpen ? 0 : Self.lookInterval))
+            if applied != nil { try drains.advance(client, leaving: handover.leavingClients) }
+            let pause: Double = applied == nil ? Self.lookInterval : drains.pause(atMost: Self.lookInterval)
+            _ = signal.wait(timeout: .now() + (reading.isOpen || drains.withdrawn != withdrawn ? 0 : pause))
         }
         return (client, applied)
+    }
+
+    /// Reads the next part of the status, so that a change does not wait for thousands of servers; true after the last.
+    private func readStatus(_ client: ProxyClient, _ reading: inout StatusReading) throws -> Bool {
+        let deadline: Instant = Clock.monotonic() + Self.patience
+        guard let status = try client.advance(&reading, deadline: deadline) else { return false }
+        shared.withLock { $0.status = status }
+        return true
     }
 
     private func plan(_ listeners: [PlannedListener]) -> ProxyPlan {

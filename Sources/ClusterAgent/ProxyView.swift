@@ -9,21 +9,35 @@ struct ClusterServices {
     private let configuration: ClusterConfiguration
     private let resources: [ResourceName: Resource]
     private var places: [ResourceName: Set<NodeID>] = [:]
+    /// The newest epoch of each resource on each node, promoted roles left aside; 0 for one that was adopted.
+    private var epochs: [ResourceName: [NodeID: Epoch]] = [:]
 
     init(_ state: ClusterState) {
         configuration = state.configuration
         resources = Dictionary(configuration.resources.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
         for (unit, assignment) in state.assignments {
-            places[UnitName.resource(ofCopy: unit) ?? unit, default: []].insert(assignment.node)
+            let resource: ResourceName = UnitName.resource(ofCopy: unit) ?? unit
+            places[resource, default: []].insert(assignment.node)
+            if UnitName.isPromotion(unit) { continue }
+            let known: Epoch = epochs[resource]?[assignment.node] ?? 0
+            epochs[resource, default: [:]][assignment.node] = max(
+                known,
+                assignment.adopted == true ? 0 : assignment.epoch
+            )
         }
     }
 
-    /// Whether a resource is not to run on a node, or anywhere.
+    /// The epoch under which a resource runs on a node; without a node, that of a resource that is no clone.
+    func epoch(of resource: ResourceName, on node: NodeID?) -> Epoch? {
+        if let node { return epochs[resource]?[node] }
+        return configuration.clone(of: resource) == nil ? epochs[resource]?.values.first : nil
+    }
+
+    /// Whether a resource is not assigned to a node, or to any. One that is about to stop is drained instead.
     func isStopped(_ resource: ResourceName, on node: NodeID?) -> Bool {
         // An operator may start anywhere what is left to him.
         if configuration.properties.maintenanceMode || resources[resource]?.managed == false { return false }
         if let node, configuration.isInMaintenance(node) { return false }
-        if resources[resource]?.enabled == false { return true }
         guard let places = places[resource] else { return true }
         return node.map { !places.contains($0) } ?? false
     }
@@ -32,6 +46,8 @@ struct ClusterServices {
 /// What the data plane needs to know of the cluster.
 struct ProxyView: Equatable, Sendable {
     var listeners: [PlannedListener]
+    /// The servers to withdraw before planned stops.
+    var drains: DrainDemands = DrainDemands()
 
     /// - Parameter listeners: All there is to know, already put together.
     init(listeners: [PlannedListener]) { self.listeners = listeners }
@@ -53,13 +69,15 @@ struct ProxyView: Equatable, Sendable {
         listeners = configuration.listeners.map { listener in
             var nodes: [String: NodeCondition] = [:]
             var due: [String: Int64] = [:]
+            var starts: [String: Epoch] = [:]
             for server in listener.servers where !areAllWell || server.resource != nil {
-                let node = Self.node(of: server, in: configuration)?.id
+                let node = Self.node(of: server, in: core.state)?.id
                 var condition = node.flatMap { conditions[$0] } ?? .available
                 if condition != .lost, let resource = server.resource {
                     // What is at a path is on every node its own.
                     let place = server.path == nil ? node : core.id
                     if services?.isStopped(resource, on: place) == true { condition = .stopped }
+                    starts[server.name] = services?.epoch(of: resource, on: place)
                 }
                 if condition != .available { nodes[server.name] = condition }
                 due[server.name] = node.flatMap { lossesDue[$0] }
@@ -67,6 +85,7 @@ struct ProxyView: Equatable, Sendable {
             let binds = virtual.isEmpty ? [] : Set(listener.binds.filter { virtual.contains($0.address) })
             var planned = PlannedListener(listener, virtualBinds: binds, nodes: nodes)
             planned.lossesDue = due.isEmpty ? nil : due
+            planned.starts = starts.isEmpty ? nil : starts
             if !binds.isEmpty {
                 let away = binds.filter { Self.isElsewhere($0.address, than: core.id, core.state) }
                 planned.awayBinds = away.isEmpty ? nil : away
@@ -75,6 +94,7 @@ struct ProxyView: Equatable, Sendable {
             if listener.stick != nil { planned.stickEpoch = Self.epoch(of: core.id, on: binds, core.state) }
             return planned
         }
+        drains = DrainDemands(core.state, listeners, on: core.id)
     }
 
     /// Whether a virtual IP was given to another node; before that is decided this one has stopped it.
@@ -83,11 +103,13 @@ struct ProxyView: Equatable, Sendable {
     }
 
     /// The node that a server leaves rotation with; nil for none, and for one at a path, which is on every node its own.
-    static func node(of server: Server, in configuration: ClusterConfiguration) -> Node? {
+    static func node(of server: Server, in state: ClusterState) -> Node? {
         guard server.path == nil else { return nil }
+        let configuration: ClusterConfiguration = state.configuration
+        if let name = server.node { return configuration.node(named: name) }
         return configuration.nodes.first {
             $0.name == server.name || $0.name == server.host || $0.addresses.contains(server.endpoint.address)
-        }
+        } ?? state.owner(of: server.endpoint.address).flatMap { configuration.node($0) }
     }
 
     /// Whether other nodes hold all virtual IPs of a listener that is to be checked more rarely then; nil: no.

@@ -20,6 +20,9 @@ extension RequestDesk {
             request.stage = .waitsForLeader(nextTry: now + Self.retryInterval)
             return
         }
+        if case .skipDrain(let scope) = request.request {
+            actions += Self.targets(of: scope, core.state.configuration).map { .skipDrain($0) }
+        }
         switch changes(for: &request, core: core) {
         case .failure(let failure): respond(&request, id, .failed(failure.failure), &actions)
         case .success(.answer(let response)): respond(&request, id, response, &actions)
@@ -95,6 +98,8 @@ extension RequestDesk {
             }
         case .move(let resource, let to, let end): return move(resource, to: to, for: end, core: core)
         case .ban(let resource, let node, let end): return ban(&request, resource, node, for: end, core: core)
+        case .restart(let resource, let node): return restart(resource, on: node, state)
+        case .skipDrain: return .success(.answer(.done(version: state.version, notes: [])))
         case .clear(let resource): return clear(resource, state)
         case .cleanup(let resource, let node): return cleanup(resource, node: node, state: state)
         case .fence(let name): return fence(name, core: core)

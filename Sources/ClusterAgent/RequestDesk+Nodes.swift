@@ -122,6 +122,7 @@ extension AdminRequest {
         switch self {
         case .edit(let edit, _): edit.leadersLevel
         case .move(_, _, _?), .ban, .clear: 2
+        case .restart, .skipDrain: RequestDesk.drainLevel
         default: ProtocolLevel.first
         }
     }
@@ -131,6 +132,7 @@ extension ConfigurationEdit {
     /// The lowest level of a cluster whose leader knows this edit by name, whatever comes of it.
     fileprivate var leadersLevel: UInt8 {
         switch self {
+        case .setProperty(.drainTimeout): RequestDesk.drainLevel
         case .drainServers, .undrainServers, .setAttributes, .addLocationRule, .setNodeUtilization,
             .setResourceUtilization, .addOrderSet, .addColocationSet, .replaceResources,
             .addColocation(_, _, _, _, _?, _, _), .addColocation(_, _, _, _, _, _?, _),

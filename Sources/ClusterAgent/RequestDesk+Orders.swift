@@ -73,7 +73,7 @@ extension RequestDesk {
         return Refusal("an order holds for \(range.lowerBound) to \(range.upperBound), and not for \(time)")
     }
 
-    private static func unknown(_ name: ResourceName, _ state: ClusterState) -> Refusal {
+    static func unknown(_ name: ResourceName, _ state: ClusterState) -> Refusal {
         let names = state.configuration.resources.map(\.name) + (state.configuration.groups ?? []).map(\.name)
         return Refusal("\(EditError.unknown(.resource, name, known: names))")
     }

@@ -2,6 +2,7 @@ import AdminAPI
 import ClusterModel
 import Consensus
 import NodeCore
+import Recovery
 
 /// Operators' requests from their arrival to their answer: carried out here while this node leads, sent to the leader
 /// otherwise, again and again until it answers or the time is over.
@@ -20,6 +21,8 @@ struct RequestDesk {
     enum Action {
         /// Hand a change to the core under this number.
         case change(Change, RequestOrigin)
+        /// Have the core stop this without a drain.
+        case skipDrain(DrainTarget)
         /// Send the request to the leader.
         case forward(Random128, AdminRequest, uid: UInt32, to: NodeID)
         /// Answer a peer.
@@ -110,7 +113,7 @@ struct RequestDesk {
             request: request,
             uid: uid,
             origin: origin,
-            deadline: now + Self.patience(of: request),
+            deadline: now + Self.patience(of: request, core.state.configuration.properties),
             leaderlessFrom: now + core.consensus.timing.electionTimeout * 2
         )
         guard pending.count < Self.mostPending else {
@@ -121,9 +124,11 @@ struct RequestDesk {
         advance(core: core, now: now, into: &actions)
     }
 
-    private static func patience(of request: AdminRequest) -> Duration {
+    private static func patience(of request: AdminRequest, _ properties: ClusterProperties) -> Duration {
         switch request {
-        case .move, .fence: actionPatience
+        // Its servers may be drained first, and then its address.
+        case .move: actionPatience + properties.effectiveDrainTimeout.duration * 2
+        case .fence: actionPatience
         default: changePatience
         }
     }

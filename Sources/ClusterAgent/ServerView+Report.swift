@@ -26,6 +26,8 @@ extension ServerView {
         }
         if report.node == .stopped {
             reason = "its resource does not run there"
+        } else if report.node == .draining {
+            reason = "withdrawn for a planned stop"
         } else if report.node != .available {
             reason = "node \(report.node.rawValue)"
         } else {
@@ -34,6 +36,7 @@ extension ServerView {
         since = Milliseconds(max(0, now - report.since))
         connections = report.connections
         totalConnections = report.requests
+        isWriter = report.isWriter
         limit = report.limit
         places = report.places
         waiting = report.waiting
@@ -45,6 +48,7 @@ extension ServerView {
         // Of its agent, or of the server that it tracks.
         case .maint where server.state != .maint: return .down
         case .drain where server.state == .ready && report?.node == .available: return .stopping
+        case .drain where report?.node == .draining: return .stopping
         case .stopping: return .stopping
         case .up, .drain, .maint, nil:
             return server.check == nil && server.agent == nil && server.track == nil ? .unchecked : .up

@@ -146,6 +146,7 @@ struct StatusBuilder {
             reason: reason
         )
         view.managed = configuration.isManaged(resource.name, on: state.assignments[resource.name]?.node)
+        view.restarting = state.assignments[resource.name]?.restart
         if case .virtualIP(let address) = resource.kind { view.address = address.address }
         view.group = configuration.group(with: resource.copy?.resource ?? resource.name)?.name
         let orders = state.standingOrders?.filter { isAbout(resource, $0) } ?? []
@@ -363,7 +364,7 @@ struct StatusBuilder {
                     + "haven property set self-fence=watchdog"
             )
         }
-        warnings += loopWarnings + healthWarnings + CircumstanceWarnings.all(core)
+        warnings += loopWarnings + healthWarnings + CircumstanceWarnings.all(core) + state.unownedServerWarnings
         warnings += core.notices.compactMap { NoticeText.warning($0, name: name) }
         let digests = Set(
             configuration.nodes.compactMap { core.consensus.peer($0.id) }.filter(isHeard).map(\.configurationDigest)

@@ -53,6 +53,8 @@ enum ControlExamination {
         case .stickUpdate: try survives(StickUpdate.self, frame)
         case .stickNews: try survives(StickNews.self, frame)
         case .statusRequest: try survives(StatusQuery.self, frame)
+        case .drainQuery: try survives(DrainQuery.self, frame)
+        case .drainReport: try survives(DrainReport.self, frame)
         case .ping, .pong: break
         }
     }

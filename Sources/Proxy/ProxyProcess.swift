@@ -54,6 +54,7 @@ public final class ProxyProcess {
     private let trustedUser: uid_t
     private var poller: Poller
     private var checks = CheckRunner()
+    private var drain: DrainControl = DrainControl()
     private var sessions: [UInt64: ControlSession] = [:]
     private var nextSession: UInt64 = 1
     private var waiting: [(session: UInt64, serial: UInt64, result: PlanResult)] = []
@@ -129,6 +130,7 @@ public final class ProxyProcess {
             supervisor.tidy()
             answerApplied()
             answerPings()
+            advanceDrain(now: now)
         }
         supervisor.stop()
     }
@@ -139,6 +141,8 @@ public final class ProxyProcess {
         func consider(_ at: Instant) { deadline = min(deadline ?? at, at) }
         if !waiting.isEmpty || !pings.isEmpty || supervisor.newLimits != nil { consider(now + .milliseconds(1)) }
         if supervisor.isUntidy { consider(now + .seconds(1)) }
+        if drain.asker != nil { consider(now + .milliseconds(1)) }
+        if let owner = drain.owner { consider(owner.expiry) }
         if let lastMoment { consider(min(lastMoment, now + ProxyLimits.leavingLook)) }
         return deadline
     }
@@ -237,7 +241,10 @@ public final class ProxyProcess {
             supervisor.followSuccessor()
             if news.batches.isEmpty { lastWord = nil }
             try session.send(ControlFrame(.stickNews, news))
-        case .hello, .result, .status, .pong, .exchanges, .stickNews: throw .protocolBreach("a message for agents")
+        case .drainQuery:
+            drain.begin(try frame.decode(DrainQuery.self), from: token, supervisor, now: Clock.monotonic())
+        case .hello, .result, .status, .pong, .exchanges, .stickNews, .drainReport:
+            throw .protocolBreach("a message for agents")
         }
     }
 
@@ -262,6 +269,7 @@ public final class ProxyProcess {
         let end = Clock.monotonic() + .milliseconds(max(0, milliseconds))
         if lastMoment == nil { lastWord = Clock.monotonic() + ProxyLimits.lastWord }
         lastMoment = min(lastMoment ?? end, end)
+        drain.end(supervisor)
         supervisor.leave()
         checks.replace(supervisor.takeCheckTargets(), now: Clock.monotonic())
         waiting.append((token, supervisor.publishedSerial, PlanResult(generation: supervisor.generation)))
@@ -290,6 +298,16 @@ public final class ProxyProcess {
             } catch { sessions[entry.session] = nil }
         }
         waiting.removeAll { $0.serial <= applied || sessions[$0.session] == nil }
+    }
+
+    /// Answers a drain query, and ends one whose agent has gone or hangs.
+    private func advanceDrain(now: Instant) {
+        if let (token, report) = drain.takeReport(supervisor), let session = sessions[token] {
+            do throws(ProxyControlError) {
+                try session.send(ControlFrame(.drainReport, report))
+            } catch { sessions[token] = nil }
+        }
+        if let owner = drain.owner, sessions[owner.session] == nil || now >= owner.expiry { drain.end(supervisor) }
     }
 
     /// Tells agents that all loops go round.

@@ -91,6 +91,8 @@ struct ListenerEntry {
     var isRemoved = false
     /// Whether a client may ask again on its connection.
     var keepsClients = true
+    /// Whether one of its addresses is drained before a planned stop.
+    var isDraining: Bool = false
     /// How long the heads of its messages may be.
     var heads = HeadBounds()
     var method = PickMethod.sequence

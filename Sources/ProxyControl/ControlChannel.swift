@@ -85,3 +85,13 @@ struct ControlChannel: ~Copyable {
         if result == 0, left == 0 { throw .timeout }
     }
 }
+
+extension ControlChannel {
+    /// Duplicates of the proxy's listening sockets of a place; the caller closes them.
+    mutating func borrowSockets(of place: ListeningPlace, deadline: Instant) throws(ProxyControlError) -> [Int32] {
+        try send(ControlFrame(.socketsRequest, place), deadline: deadline)
+        let frame: ControlFrame = try receive(deadline: deadline)
+        guard frame.kind == .sockets else { throw .protocolBreach("an answer to another question") }
+        return takeDescriptors(frame.descriptorCount)
+    }
+}

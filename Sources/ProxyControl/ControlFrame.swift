@@ -40,6 +40,10 @@ public struct ControlFrame: Sendable {
         case leave = 14
         /// Agent: what is new in a plan (`PlanChange`); the answer is `result`.
         case planChange = 15
+        /// Agent: `DrainQuery`; only to a proxy whose greeting has `drains`.
+        case drainQuery = 16
+        /// Proxy: `DrainReport`.
+        case drainReport = 17
     }
 
     /// The length of the part before the payload.
@@ -119,6 +123,8 @@ public struct ProxyHello: Codable, Sendable {
     public var held: [ListeningPlace]
     /// Whether it understands `RepeatedFiles`; nil: no.
     var restoresFiles: Bool? = true
+    /// Whether it answers a `DrainQuery`; nil: no.
+    var drains: Bool? = true
 
     /// The version that this code speaks.
     public static let currentVersion = 7

@@ -17,6 +17,7 @@ public final class ProxyClient: Sendable {
         var known: (listeners: [PlannedListener], count: UInt64)?
         /// Whether it takes no new clients: it gets no sockets then.
         var isLeaving = false
+        var holds: ConnectionHolds = ConnectionHolds()
     }
 
     private let state: Mutex<State>
@@ -123,10 +124,7 @@ public final class ProxyClient: Sendable {
 
     private func lend(_ place: ListeningPlace, deadline: Instant) throws(ProxyControlError) -> [Int32] {
         try state.withLock { (state) throws(ProxyControlError) -> [Int32] in
-            try state.channel.send(ControlFrame(.socketsRequest, place), deadline: deadline)
-            let frame = try state.channel.receive(deadline: deadline)
-            guard frame.kind == .sockets else { throw .protocolBreach("an answer to another question") }
-            return state.channel.takeDescriptors(frame.descriptorCount)
+            try state.channel.borrowSockets(of: place, deadline: deadline)
         }
     }
 
@@ -140,6 +138,7 @@ public final class ProxyClient: Sendable {
         try state.withLock { (state) throws(ProxyControlError) in
             state.isLeaving = true
             state.held = []
+            state.holds.keep(only: [])
             try state.channel.send(ControlFrame(.leave, ProxyLeave(within: time)), deadline: deadline)
             _ = try Self.expect(.result, PlanResult.self, from: &state.channel, deadline: deadline)
         }
@@ -175,6 +174,20 @@ public final class ProxyClient: Sendable {
             return try Self.expect(.exchanges, ExchangeReport.self, from: &state.channel, deadline: deadline)
         }
     }
+
+    /// Puts a drain query in force and returns what is in flight; a proxy too old to drain reports nothing.
+    public func drain(_ query: DrainQuery, deadline: Instant) throws(ProxyControlError) -> DrainReport {
+        guard hello.drains == true else { return DrainReport() }
+        return try state.withLock { (state) throws(ProxyControlError) -> DrainReport in
+            let listeners: [PlannedListener] = state.isLeaving ? [] : state.known?.listeners ?? []
+            try state.holds.enforce(query, on: listeners, borrowingFrom: &state.channel, deadline: deadline)
+            try state.channel.send(ControlFrame(.drainQuery, query), deadline: deadline)
+            return try Self.expect(.drainReport, DrainReport.self, from: &state.channel, deadline: deadline)
+        }
+    }
+
+    /// Why new connections could not be held during a drain; nil if that has not happened.
+    public var holdFailure: String? { state.withLock { $0.holds.failure } }
 
     /// Tells the proxy what others know of its clients, and hears what it knows.
     public func exchangeSticks(_ update: StickUpdate, deadline: Instant) throws(ProxyControlError) -> StickNews {

@@ -29,6 +29,10 @@ public struct PlannedListener: Hashable, Codable, Sendable {
     ///
     /// `nodes` calls them lost, for a proxy that knows no better.
     public var stopped: Set<String>?
+    /// Servers that are withdrawn before a planned stop; nil for none. Set by `withdraw`.
+    public private(set) var withdrawn: Set<String>?
+    /// The epoch under which each server's resource runs, by server name; nil for none. A higher epoch means a new start.
+    public var starts: [String: Epoch]?
     /// When the silent nodes of servers are lost unless they are heard, by server name, in milliseconds of this machine's
     /// CLOCK_BOOTTIME; nil for none.
     public var lossesDue: [String: Int64]?
@@ -61,7 +65,15 @@ public struct PlannedListener: Hashable, Codable, Sendable {
 
     /// What the cluster knows of a server's node.
     public func node(of server: String) -> NodeCondition {
-        stopped?.contains(server) == true ? .stopped : nodes[server] ?? .available
+        if stopped?.contains(server) == true { return .stopped }
+        return withdrawn?.contains(server) == true ? .draining : nodes[server] ?? .available
+    }
+
+    /// Takes a server out of rotation before a planned stop, unless it is gone already. An older proxy sees a standby.
+    public mutating func withdraw(_ server: String) {
+        guard !node(of: server).isGone else { return }
+        nodes[server] = .standby
+        withdrawn = (withdrawn ?? []).union([server])
     }
 }
 
@@ -162,5 +174,12 @@ extension Listener {
         let bytes = text.utf8
         return !bytes.isEmpty && bytes.count <= PlanLimits.textBytes
             && bytes.allSatisfy { $0 >= 0x20 && $0 < 0x7F && !forbidden.utf8.contains($0) }
+    }
+}
+
+extension Listener {
+    /// Whether withdrawing a server cuts its connections, because its clients must not be on two servers at once.
+    public func cutsOnWithdrawal(_ server: Server) -> Bool {
+        sticksTogether || (mode == .tcp && server.onMarkedDown == .shutdownSessions)
     }
 }

@@ -87,6 +87,8 @@ public struct ServerReport: Hashable, Codable, Sendable {
     public var agentText: String?
     /// What the next process should know; nil where nothing was found out yet.
     public var memory: HealthMemory?
+    /// Whether it is the one server that all clients of a `stick on dst` listener go to; nil: no.
+    public var isWriter: Bool?
     /// Connections that serve clients now.
     public var connections = 0
     /// The most of them at once; nil for no limit.

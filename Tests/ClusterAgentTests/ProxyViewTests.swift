@@ -12,10 +12,22 @@ struct ProxyViewTests {
         let address = try #require(IPAddress("10.0.0.1"))
         let node = Node(id: NodeID(1), name: "a", addresses: [address])
         let configuration = ClusterConfiguration(name: "c", nodes: [node])
-        func owner(_ server: Server) -> Node? { ProxyView.node(of: server, in: configuration) }
+        var state = ClusterState(configuration: configuration)
+        func owner(_ server: Server) -> Node? { ProxyView.node(of: server, in: state) }
         let (own, other) = (Endpoint(address: address, port: 80), Endpoint(address: .unspecified, port: 80))
         #expect(owner(Server(name: "x", endpoint: own)) == node && owner(Server(name: "a", endpoint: other)) == node)
         #expect(owner(Server(name: "x", endpoint: other)) == nil && owner(Server(name: "a", path: "/run/a")) == nil)
+
+        var named = Server(name: "x", endpoint: other)
+        named.node = "a"
+        let service = Server(name: "y", endpoint: try #require(Endpoint("10.1.0.1:80")))
+        state.configuration.listeners = [Listener(name: "web", binds: [other], mode: .http)]
+        state.configuration.listeners[0].servers = [service]
+        #expect(owner(named) == node && owner(service) == nil && state.unownedServerWarnings.isEmpty)
+        state.configuration.listeners[0].servers = [named, service]
+        #expect(state.unownedServerWarnings.map { $0.hasSuffix("haven lb server set web y node NODE") } == [true])
+        state.addresses = [node.id: [service.endpoint.address]]
+        #expect(owner(service) == node && state.unownedServerWarnings.isEmpty)
     }
 
     @Test
@@ -59,7 +71,10 @@ struct ProxyViewTests {
         #expect(stopped("api") == [true, false, false])
         state.assignments["api:b"] = nil
         #expect(stopped("api") == [true, true, true])
+        // A disabled resource is drained for as long as it has its assignment.
         state.configuration.resources[0].enabled = false
+        #expect(stopped("db") == [false, true, false])
+        state.assignments["db"] = nil
         #expect(stopped("db") == [true, true, true])
         // An operator may run anything anywhere then.
         state.configuration.nodes[1].maintenance = true

@@ -106,7 +106,7 @@ final class CommandLineHarness {
             for change in changes { recorded.make(change) }
             return .done(version: version, notes: [])
         case .record, .move, .ban, .clear, .cleanup, .fence, .confirmOff, .stop, .stopNode, .stopAll, .unblock,
-            .clearSticks:
+            .clearSticks, .restart, .skipDrain:
             return .done(version: version, notes: ["carried out"])
         case .placement(let resource):
             let candidate = PlacementView.Candidate(

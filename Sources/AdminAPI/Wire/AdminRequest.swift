@@ -17,6 +17,10 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     case ban(resource: ResourceName, node: NodeName?, for: OrderEnd?)
     /// Ends what operators ordered about the place of a resource.
     case clear(resource: ResourceName)
+    /// Restarts a resource, a group or a clone, on one node or wherever it runs: answered by `done` once that is committed.
+    case restart(resource: ResourceName, node: NodeName?)
+    /// Lets the stops that the next request causes, and those that wait already, go without a drain.
+    case skipDrain(DrainScope)
     /// Forgets failures, of one resource or of all, on one node or on all.
     case cleanup(resource: ResourceName?, node: NodeName?)
     /// Powers a node off and verifies it: answered by `done` when it is off.
@@ -96,6 +100,7 @@ public enum AdminRequest: Hashable, Codable, Sendable {
             false
         // Log-ins that fail may lock an account.
         case .fencing(.check): true
+        case .restart, .skipDrain: true
         case .fencing: false
         case .edit, .move, .ban, .clear, .cleanup, .fence, .confirmOff, .token, .stop, .stopNode, .stopAll, .rotateKey,
             .retireKey, .unblock, .clearSticks, .note, .record, .debugStart:

@@ -98,6 +98,8 @@ public struct ServerView: Hashable, Codable, Sendable {
     public var weight: Int
     /// Whether it serves only when no other server does.
     public var isBackup = false
+    /// Whether it is the single writer: the server that all clients of a `stick on dst` listener go to; nil: no.
+    public var isWriter: Bool?
     /// What the operator wants of it.
     public var state: ServerAdminState
     /// What checks and the cluster say.

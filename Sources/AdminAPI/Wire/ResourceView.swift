@@ -32,6 +32,8 @@ public struct ResourceView: Hashable, Codable, Sendable {
     public var node: NodeName?
     /// Why it is blocked or failed, or what it waits for; empty otherwise.
     public var reason: String
+    /// Whether a restart was requested and it has not been stopped for that yet; nil: no.
+    public var restarting: Bool?
     /// The address, where it is a virtual IP.
     public var address: IPAddress?
     /// The group that it is in.

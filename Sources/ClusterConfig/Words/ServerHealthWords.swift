@@ -4,7 +4,7 @@ import ClusterModel
 struct ServerHealthWords {
     static let known = [
         "fastinter", "downinter", "addr", "agent-check", "agent-port", "agent-inter", "observe", "error-limit",
-        "on-error", "on-marked-down", "on-marked-up", "track", "resource",
+        "on-error", "on-marked-down", "on-marked-up", "track", "resource", "node",
     ]
 
     private var hasAgent = false
@@ -36,6 +36,7 @@ struct ServerHealthWords {
         case "on-marked-down": server.onMarkedDown = try Self.choice(word, value)
         case "on-marked-up": server.onMarkedUp = try Self.choice(word, value)
         case "resource": server.resource = ResourceName(value)
+        case "node": server.node = value
         default: server.track = try Self.tracked(value)
         }
     }
@@ -104,6 +105,7 @@ struct ServerHealthWords {
         if let action = server.onMarkedDown { words += ["on-marked-down", action.rawValue] }
         if let action = server.onMarkedUp { words += ["on-marked-up", action.rawValue] }
         if let resource = server.resource { words += ["resource", resource.description] }
+        if let node = server.node { words += ["node", node] }
         if let track = server.track { words += ["track", "\(track.listener)/\(track.server)"] }
         return words
     }

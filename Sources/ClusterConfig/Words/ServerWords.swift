@@ -149,7 +149,8 @@ public enum ServerWords {
         /// The word after this one; a keyword there means that the value was forgotten, where HAProxy would take the
         /// keyword for it.
         private mutating func value(_ word: String) throws(WordProblem) -> String {
-            guard let next = words.first, !ServerWords.known.contains(next) else {
+            // "node" was a valid value before it became a keyword.
+            guard let next = words.first, next == "node" || !ServerWords.known.contains(next) else {
                 let found = words.first.map { ", but \"\($0)\" follows" } ?? ""
                 throw WordProblem(word, "\"\(word)\" needs a value\(found)", remedy: "give it right after \"\(word)\"")
             }

@@ -130,8 +130,9 @@ struct ClusterCommand: ParsableCommand {
         )
 
         @OptionGroup var nodes: Nodes
+        @OptionGroup var drain: DrainOption
 
-        func run(_ session: Session) throws(CommandFailure) { try nodes.run(.stop, session) }
+        func run(_ session: Session) throws(CommandFailure) { try nodes.run(.stop, skipsDrain: drain.now, session) }
     }
 
     /// `cluster enable`.
@@ -173,8 +174,9 @@ struct ClusterCommand: ParsableCommand {
         @Option(parsing: .remaining, help: "The remote shell with its options; stands last.")
         var rsh: [String] = []
 
-        func run(_ action: AgentAction, _ session: Session) throws(CommandFailure) {
+        func run(_ action: AgentAction, skipsDrain: Bool = false, _ session: Session) throws(CommandFailure) {
             var control: AgentControl = try AgentControl(names: names, everyNode: all, remoteShell: rsh, session)
+            control.skipsDrain = skipsDrain
             try control.run(action)
         }
     }

@@ -39,7 +39,7 @@ struct UndrainCommand: AgentCommand {
 
 /// Which server, wherever it is.
 struct DrainedName: ParsableArguments {
-    @Argument(help: "The server, by the name that it has behind the listeners.")
+    @Argument(help: "The server, by its name behind the listeners or by its node option.")
     var name: String
 
     @Option(

@@ -131,7 +131,7 @@ struct ServerCommand: ParsableCommand {
         ADDRESS:PORT, NAME:PORT or the path of a Unix socket, then check, inter TIME, fastinter TIME, downinter TIME, \
         rise N, fall N, port N, addr ADDRESS, \
         weight N, slowstart TIME, maxconn N, minconn N, maxqueue N, cookie VALUE, backup, disabled, \
-        track LISTENER/SERVER, resource NAME, \
+        track LISTENER/SERVER, resource NAME, node NAME, \
         agent-check agent-port N agent-inter TIME, observe layer4|layer7, error-limit N, \
         on-error fastinter|fail-check|sudden-death|mark-down, on-marked-down shutdown-sessions, \
         on-marked-up shutdown-backup-sessions; \

@@ -89,9 +89,12 @@ struct NodeCommand: ParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Moves everything off nodes, and keeps it off.")
 
         @OptionGroup var nodes: Nodes
+        @OptionGroup var drain: DrainOption
 
         func run(_ session: Session) throws(CommandFailure) {
-            try session.edit(.setStandby(nodes: try nodes.named(session), standby: true))
+            let names: [NodeName] = try nodes.named(session)
+            drain.apply(to: .nodes(names), session)
+            try session.edit(.setStandby(nodes: names, standby: true))
         }
     }
 

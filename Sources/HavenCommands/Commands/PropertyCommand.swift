@@ -19,6 +19,9 @@ struct PropertyCommand: ParsableCommand {
                 arbiter=ADDRESS[,ADDRESS …] (4 at most) names machines outside of the cluster, such as the default gateway. It is for \
                 two voters with stonith-enabled=false: when the other node is silent, a node goes on alone only while one \
                 of the addresses answers its pings. A silent arbiter forbids it; an answer permits nothing by itself.
+
+                drain-timeout=TIME (default 30s, at most 4m) limits how long a planned stop waits for requests in flight; \
+                0 never waits.
                 """
         )
 

@@ -24,9 +24,12 @@ extension ResourceCommand {
         var node: NodeName?
 
         @OptionGroup var end: OrderEndOptions
+        @OptionGroup var drain: DrainOption
 
         func run(_ session: Session) throws(CommandFailure) {
-            try session.carryOut(.move(resource: name, to: node, for: try end.read()))
+            let end: OrderEnd? = try end.read()
+            drain.apply(to: .resources([name]), session)
+            try session.carryOut(.move(resource: name, to: node, for: end))
         }
     }
 
@@ -53,10 +56,13 @@ extension ResourceCommand {
         var promoted = false
 
         @OptionGroup var end: OrderEndOptions
+        @OptionGroup var drain: DrainOption
 
         func run(_ session: Session) throws(CommandFailure) {
             let resource = promoted ? UnitName.promoted(of: name) : name
-            try session.carryOut(.ban(resource: resource, node: node, for: try end.read()))
+            let end: OrderEnd? = try end.read()
+            drain.apply(to: .resources([name]), session)
+            try session.carryOut(.ban(resource: resource, node: node, for: end))
         }
     }
 

@@ -12,7 +12,7 @@ struct ResourceCommand: ParsableCommand {
             Create.self, Update.self, Meta.self, Op.self, Utilization.self, Defaults.self, Delete.self, Config.self,
             Enable.self, Disable.self, Manage.self, Unmanage.self, Move.self, Ban.self, Clear.self, Cleanup.self,
             FailCount.self, Relations.self, Group.self, Clone.self, Promotable.self, Unclone.self, List.self,
-            Describe.self, DebugStart.self,
+            Describe.self, DebugStart.self, Restart.self,
         ]
     )
 
@@ -125,8 +125,10 @@ struct ResourceCommand: ParsableCommand {
 
         @Argument(help: "Their names.")
         var names: [String]
+        @OptionGroup var drain: DrainOption
 
         func run(_ session: Session) throws(CommandFailure) {
+            drain.apply(to: .resources(names), session)
             try session.edit(.setEnabled(resources: names, enabled: false))
         }
     }

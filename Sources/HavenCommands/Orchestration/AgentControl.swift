@@ -20,6 +20,8 @@ struct AgentControl {
     private let everyNode: Bool
     private let service: AgentService = AgentService(paths: .standard)
     private var failures: [CommandFailure] = []
+    /// Whether nodes stop without waiting for requests in flight.
+    var skipsDrain: Bool = false
 
     init(names: [NodeName], everyNode: Bool, remoteShell: [String], _ session: Session) throws(CommandFailure) {
         if everyNode, !names.isEmpty { throw CommandFailure(.usage, "give names or --all, not both") }
@@ -119,12 +121,14 @@ struct AgentControl {
     }
 
     private func stop(_ node: NodeName) throws(CommandFailure) {
+        if skipsDrain { session.skipDrain(of: .nodes([node])) }
         guard case .done(_, let notes) = try session.ask(.stopNode(node)) else { throw Session.unexpected }
         if notes.isEmpty { try NodeMembership(session: session, shell: shell).waitForEnd(of: node) }
         session.print("\(node): stopped")
     }
 
     private mutating func stopHere(everyNode: Bool, _ targets: Targets?) throws(CommandFailure) {
+        if skipsDrain { session.skipDrain(of: everyNode ? .cluster : .nodes(targets.map { [$0.own] } ?? [])) }
         let response: AdminResponse
         do throws(AdminClientError) { response = try session.send(.stop(everyNode: everyNode)) } catch {
             guard case .agentDown = error, let targets else { throw CommandFailure(error) }

@@ -52,6 +52,7 @@ enum LoadBalancerText {
         var text = "\(server.name) \(server.path ?? "\(name)\(server.endpoint)"): \(state)"
         if let since = server.since { text += " for \(TimeText.duration(since))" }
         if !server.reason.isEmpty { text += ", \(server.reason)" }
+        if server.isWriter == true { text += ", writer" }
         if server.isBackup { text += ", backup" }
         if server.weight != 1 { text += ", weight \(server.weight)" }
         text += ", \(StatusText.count(server.connections, "connection"))"

@@ -44,6 +44,8 @@ struct CheckRunner: ~Copyable {
         var answerTimeout: Milliseconds?
         /// For the whole check where the answer has no time of its own.
         var limit: Milliseconds
+        /// The epoch of the server's resource; a new one is checked at once.
+        var start: Epoch?
 
         func interval(_ pace: HealthMachine.Pace) -> Duration {
             switch pace {
@@ -91,7 +93,8 @@ struct CheckRunner: ~Copyable {
         for (position, (key, target)) in fresh.enumerated() {
             probes[key] = nil
             let longest = Duration.milliseconds(ProxyLimits.checkSpread)
-            let spread = min(target.inter.duration, longest) * position / max(1, fresh.count)
+            let isRestarted: Bool = schedules[key].map { $0.target.start != target.start } ?? false
+            let spread = isRestarted ? .zero : min(target.inter.duration, longest) * position / max(1, fresh.count)
             var schedule = Schedule(target: target, next: now + spread, begun: now + spread)
             schedule.pace = schedules[key]?.pace ?? .steady
             schedules[key] = schedule

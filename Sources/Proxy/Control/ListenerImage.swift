@@ -47,9 +47,10 @@ struct ListenerImage {
             // `on-marked-down shutdown-sessions`: its connections end because it is down; always where all clients go to
             // one server, for they go to another one from now on.
             let isLeft = server.configuration.onMarkedDown == .shutdownSessions || entry.sticksTogether
-            let endsSessions = !isUsable && isLeft
+            let isWithdrawn: Bool = server.node == .draining
+            let endsSessions = isWithdrawn ? configuration.cutsOnWithdrawal(server.configuration) : !isUsable && isLeft
             // The end of a drain is the end for every client, `option persist` or not.
-            let mayForce = configuration.persist == true && !server.isDrained && !endsSessions
+            let mayForce = configuration.persist == true && !server.isDrained && !isWithdrawn && !endsSessions
             let isForced = mayForce && !isUsable && !server.node.isGone
             rows.append(
                 ServerRow(

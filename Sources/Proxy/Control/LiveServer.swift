@@ -11,6 +11,8 @@ struct LiveServer {
     var health: HealthMachine
     /// Whether its checks want no new clients for it.
     var isStopping = false
+    /// Whether its service was started and its checks have not brought it up yet.
+    private(set) var isStarting: Bool = false
     /// What its agent has said.
     var agent = AgentOpinion()
     /// The last line of its agent.
@@ -121,6 +123,9 @@ struct LiveServer {
         self = known
         // A node that was lost comes back as a machine that has just booted, and a service that was stopped has yet to start.
         if known.node.isGone, !node.isGone { health.distrust() }
+        if known.node == .draining, node != .draining { health.requirePass() }
+        let isOut: Bool = node.isGone || node == .draining
+        isStarting = !isOut && (isStarting || known.node.isGone || known.node == .draining)
         configuration = server
         self.node = node
         health.configure(rise: check.rise, fall: check.fall)
@@ -143,6 +148,15 @@ struct LiveServer {
         since = Clock.wallMilliseconds()
     }
 
+    /// Its resource is started again: it takes no new clients until a check passes, and one failed check takes it down.
+    mutating func noteStart() {
+        guard let check = configuration.check, configuration.state != .maint else { return }
+        isStarting = true
+        guard health.isUp else { return }
+        health = HealthMachine(rise: check.rise, fall: check.fall)
+        isStopping = true
+    }
+
     /// Believes what another process found out.
     mutating func recall(_ memory: HealthMemory) {
         health.restore(isUp: memory.isUp)
@@ -158,6 +172,7 @@ struct LiveServer {
         if configuration.check == nil || isIdle {
             health = fresh
             isStopping = false
+            isStarting = false
         }
         if configuration.agent == nil || isIdle {
             agent = AgentOpinion()
@@ -175,6 +190,7 @@ struct LiveServer {
         lastCheck = report
         isKnown = true
         _ = health.receive(passed: report.result.isPass)
+        if health.isUp { isStarting = false }
         if report.result.isPass || !health.isUp { isStopping = report.result == .conditionallyPassed }
     }
 

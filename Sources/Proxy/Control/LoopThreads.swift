@@ -127,6 +127,20 @@ final class LoopThreads {
         return oldest
     }
 
+    /// Asks every loop to count what is in flight.
+    func requestCensus(_ request: Census.Request) {
+        for index in 0..<count {
+            mailboxes[index].census.withLock { $0.request = request }
+            ring(index)
+        }
+    }
+
+    /// The counts of all loops; nil until each has answered the request with this serial.
+    func census(answering serial: UInt64) -> [Census]? {
+        let counts: [Census] = (0..<count).map { index in mailboxes[index].census.withLock { $0 } }
+        return counts.allSatisfy { $0.answered == serial } ? counts : nil
+    }
+
     private func ring(_ index: Int) {
         var one: UInt64 = 1
         _ = haven_write(wakeUps[index], &one, 8)

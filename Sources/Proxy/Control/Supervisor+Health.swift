@@ -26,6 +26,8 @@ extension Supervisor {
             Milliseconds(max(ProxyLimits.leastCheckInterval, time.count) * factor)
         }
         for server in live.servers where server.configuration.state != .maint && !server.node.isGone {
+            // The checks resume, at once, when the drain ends.
+            if server.node == .draining { continue }
             let own = server.configuration.endpoint
             if let check = server.configuration.check {
                 targets[CheckRunner.Key(server: server.id)] = CheckRunner.Target(
@@ -38,7 +40,8 @@ extension Supervisor {
                     downInter: pace(check.downInter ?? check.inter),
                     connectTimeout: listener.timeouts.connect,
                     answerTimeout: listener.timeouts.check,
-                    limit: max(check.inter, ProxyLimits.leastCheckTime)
+                    limit: max(check.inter, ProxyLimits.leastCheckTime),
+                    start: live.planned.starts?[server.configuration.name]
                 )
             }
             if let agent = server.configuration.agent {

@@ -48,6 +48,12 @@ extension Supervisor {
             if count > 0 { status.picks["\(reason)"] = count }
         }
         status.servers = live.servers.map { report($0, of: id) }
+        if live.planned.listener.sticksTogether, let writer = sticks.serverOfAll(status.name) {
+            for (index, server) in live.servers.enumerated()
+            where server.condition.isUsable && StickServer.number(of: server.configuration.name) == writer {
+                status.servers[index].isWriter = true
+            }
+        }
         if live.isLimited {
             status.waiting = threads.places.waiting(at: id)
             status.queued = threads.total { $0.value(.queued, listener: id) }

@@ -38,6 +38,8 @@ final class Supervisor {
     var limited: Set<Int32> = []
     /// Listeners whose servers may be checked in another way since `takeCheckTargets`.
     var unchecked: Set<Int32> = []
+    /// Listeners with an address that is drained before a planned stop.
+    var drainingListeners: Set<Int32> = []
     private var tables: [(serial: UInt64, table: UnsafeMutablePointer<RouteTable>)] = []
     private var closing: [(serial: UInt64, sockets: [Int32])] = []
 
@@ -91,6 +93,8 @@ final class Supervisor {
         for number in sockets {
             // Accepted sockets inherit it; a Unix socket has no such thing, and nothing to hold back.
             _ = haven_setsockopt_int(number, Int32(IPPROTO_TCP), TCP_NODELAY, 1)
+            // The previous process may have been holding new connections.
+            SynFilter.detach(from: number)
         }
         binds[place] = OpenBind(id: nextBind, sockets: sockets)
         nextBind += 1
@@ -238,6 +242,9 @@ final class Supervisor {
             let before = known?.servers.first { $0.id == number }
             if before == nil { errors.clear(number) }
             var live = LiveServer(before, server, node, id: number, memory: planned.memories?[server.name])
+            if let start = known?.planned.starts?[server.name], planned.starts?[server.name] ?? 0 > start {
+                live.noteStart()
+            }
             if isLeaving, let memory = planned.memories?[server.name], memory.isAbout(server) { live.recall(memory) }
             encrypt(&live, of: planned, before: before, known?.planned)
             live.way = before.map { $0.way &+ (live.isReached(as: $0) ? 0 : 1) } ?? 0
@@ -285,7 +292,9 @@ final class Supervisor {
         for live in listeners where live.image == nil { live.image = ListenerImage(live, errors: errors) }
         for (place, live) in listeners.enumerated() {
             giveWay(at: place)
-            if let image = live.image { builder.add(image, of: live.id) }
+            if let image = live.image {
+                builder.add(image, of: live.id, isDraining: drainingListeners.contains(live.id))
+            }
             for endpoint in isLeaving ? live.planned.awayBinds ?? [] : [] { builder.add(away: endpoint, of: live.id) }
             for place in live.places where live.planned.isHeld != true {
                 guard let bind = binds[place] else { continue }

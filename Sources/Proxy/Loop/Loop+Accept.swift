@@ -63,6 +63,7 @@ extension Loop {
         client.pointee.fd = fd
         client.pointee.listener = number
         client.pointee.flags = [.readable]
+        client.pointee.notes.begun = now
         if listening.pointee.flags.contains(.virtual) { client.pointee.flags.insert(.virtual) }
         counters.add(.accepted, listener: number)
         counters.add(.open, listener: number, 1)

@@ -67,6 +67,7 @@ extension Loop {
         }
         var count = receive(source, target, want)
         if count <= 0 { return readEnded(source, count) }
+        (source.pointee.sentLast, sink.pointee.sentLast) = (true, false)
         noteRead(source, count: count, wanted: want)
         if count < want, source.pointee.framing == .untilClose, source.pointee.flags.contains(.hup),
             source.pointee.tls == nil
@@ -267,6 +268,7 @@ extension Loop {
             }
             guard moved > 0 else { return .sinkFailed }
             source.pointee.pipeCount -= Int64(moved)
+            (source.pointee.sentLast, sink.pointee.sentLast) = (true, false)
         }
         releasePipe(source)
         return .done

@@ -250,7 +250,9 @@ extension Loop {
     mutating func endExchange(_ client: SlotPointer) {
         guard client.pointee.flags.contains(.keepAlive) else {
             let isClean = client.pointee.flags.contains(.requestDone) && client.pointee.input.isEmpty
-            return isClean && !mayRead(client) ? closeClient(client) : linger(client)
+            // A drain must see the connection until the client has all of the response.
+            let mayClose: Bool = isClean && !listener(client.pointee.listener).pointee.isDraining
+            return mayClose && !mayRead(client) ? closeClient(client) : linger(client)
         }
         client.pointee.phase = .head
         // The next head may be answered before anything is known of it.

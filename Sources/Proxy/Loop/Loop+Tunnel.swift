@@ -38,6 +38,7 @@ extension Loop {
         first.base?.update(from: scratch, count: count)
         first.end = Int32(count)
         client.pointee.request = first
+        client.pointee.sentLast = true
         return true
     }
 
@@ -87,6 +88,7 @@ extension Loop {
             slot.pointee.phase = .tunnel
             slot.pointee.framing = .untilClose
             slot.pointee.fullReads = 0
+            slot.pointee.sentLast = false
             register(slot)
         }
         // It is a stream from here on, and ends like one of TCP mode.

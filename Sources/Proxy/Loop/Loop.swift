@@ -18,6 +18,8 @@ struct Mailbox: ~Copyable {
     let beaten = Atomic<UInt64>(0)
     /// Whether the loop shall end.
     let stop = Atomic<Bool>(false)
+    /// The request to count what is in flight, and the answer.
+    let census: Mutex<Census> = Mutex(Census())
 }
 
 /// One event loop with all its state: owned by one thread, sharing nothing but its mailbox and counters.
@@ -65,6 +67,8 @@ struct Loop {
     var now: Int64
     var holdsLease = true
     var hasVirtualBinds = false
+    /// Whether the loop was woken in this pass, perhaps for a census.
+    var wasWoken: Bool = false
 
     /// Where reads go: `ProxyLimits.headRoom` bytes in front of it are free for a head.
     let scratch: UnsafeMutablePointer<UInt8>
@@ -154,6 +158,7 @@ struct Loop {
             }
             runQueued()
             while let slot = wheel.next(now: now) { expire(slot) }
+            if wasWoken { takeCensus() }
             slab.recycle()
         }
         destroy()
@@ -212,6 +217,7 @@ struct Loop {
             var count: UInt64 = 0
             _ = haven_read(wakeUp, &count, 8)
             takeHanded()
+            wasWoken = true
             mailbox.pointee.beaten.store(mailbox.pointee.beat.load(ordering: .acquiring), ordering: .releasing)
             // A table that came since this pass began has rung the bell that was just silenced.
             return takeTable()

@@ -119,6 +119,10 @@ struct Slot {
     var peer: SlotPointer?
     /// When it had its last event: the lowest bits of the millisecond.
     var served: UInt32 = 0
+    /// Whether the last bytes that were passed on came from this socket and not from its peer.
+    var sentLast: Bool = false
+    /// Client: `Census.Request.mark` if it uses a draining address, its negative if not. Saves a system call per scan.
+    var drainMark: Int16 = 0
     /// The next in the run queue, the free list or the list of the dead.
     var next: SlotPointer?
 

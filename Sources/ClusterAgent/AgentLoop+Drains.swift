@@ -1,0 +1,42 @@
+import AdminAPI
+import ClusterModel
+import LinuxIO
+import NodeCore
+import Recovery
+
+/// Draining before planned stops.
+extension AgentLoop {
+    /// Drains a virtual IP before its planned stop; false if the operation is to run at once.
+    func drainBefore(_ operation: Operation) -> Bool {
+        guard operation.drainTimeout != nil, proxy.isRunning,
+            plannedStops.intercept(operation, listeners: core.state.configuration.listeners, now: Clock.monotonic())
+        else { return false }
+        proxy.wake()
+        return true
+    }
+
+    /// Runs the stops whose drains are over, and tells the leader which servers are drained.
+    func advanceDrains(now: Instant) {
+        let proxyRuns: Bool = proxy.isRunning
+        for operation in plannedStops.takeDue(now: now, skips: { _ in !proxyRuns }) { operations.run(operation) }
+        if let through = plannedStops.takeReport(proxyRuns: proxyRuns) { feed(.drained(through: through)) }
+    }
+
+    /// Runs waiting stops at once.
+    func skipDrains(where skips: (UInt64) -> Bool = { _ in true }) {
+        for operation in plannedStops.takeDue(now: Clock.monotonic(), skips: skips) { operations.run(operation) }
+    }
+
+    /// Cancels an operation. Of a planned stop only the drain is cancelled.
+    func cancel(_ operation: UInt64) {
+        plannedStops.owns(operation) ? skipDrains { $0 == operation } : operations.cancel(operation)
+    }
+
+    /// Answers `--now`. A cluster that cannot drain has nothing to skip.
+    func skipDrain(_ request: AdminRequest, uid: UInt32, _ reply: @escaping @Sendable (AdminResponse) -> Void) {
+        guard core.state.protocolLevel >= RequestDesk.drainLevel, statusBuilder().isQuorate else {
+            return reply(.done(version: core.state.version, notes: []))
+        }
+        take(request, uid: uid, reply)
+    }
+}

@@ -1,0 +1,132 @@
+import ClusterModel
+import LinuxIO
+import ProxyControl
+import Synchronization
+
+/// The drains of this node, shared by the core thread and the thread that talks to the proxy.
+final class DrainCoordinator: Sendable {
+    /// The interval between queries while a stop waits.
+    private static let interval: Duration = .milliseconds(5)
+    /// The same while a writer on a standby node waits for a replacement.
+    private static let idleInterval: Duration = .seconds(1)
+
+    private struct State {
+        var servers: ServerDrains = ServerDrains()
+        var addresses: AddressDrain = AddressDrain()
+        /// Drained addresses; new connections stay held until they have stopped.
+        var stopping: Set<IPAddress> = []
+        /// The last query that the proxy answered, and when.
+        var answered: DrainQuery = DrainQuery()
+        var answeredAt: Instant = .zero
+        var holdFailure: String?
+
+        var query: DrainQuery {
+            var query: DrainQuery = DrainQuery()
+            (query.listeners, query.addresses) = (servers.listeners, addresses.addresses)
+            (query.hold, query.stopping) = (addresses.hold, stopping)
+            return query
+        }
+    }
+
+    private let state: Mutex<State> = Mutex(State())
+    /// Called when `finishedThrough` or `drained` has changed.
+    private let notify: @Sendable () -> Void
+
+    init(notify: @escaping @Sendable () -> Void = {}) { self.notify = notify }
+
+    // MARK: The core thread
+
+    /// All of the leader's drains up to this one are finished.
+    var finishedThrough: UInt64 { state.withLock { $0.servers.finishedThrough } }
+
+    /// The addresses that may stop.
+    var drained: Set<IPAddress> { state.withLock { $0.stopping } }
+
+    /// What an operator should know.
+    var warnings: [String] {
+        state.withLock { $0.holdFailure }.map { ["a drain could not hold new connections at \($0)"] } ?? []
+    }
+
+    /// Begins to drain a virtual IP.
+    func begin(_ address: IPAddress, timeout: Duration, now: Instant) {
+        state.withLock { $0.addresses.add(address, timeout: timeout, now: now) }
+    }
+
+    /// Cuts the drain of an address short; it is being stopped.
+    func skip(_ address: IPAddress) {
+        state.withLock { state in
+            state.addresses.remove(address)
+            state.stopping.insert(address)
+        }
+    }
+
+    /// The address has stopped: nothing is held for it any more.
+    func end(_ address: IPAddress) { state.withLock { _ = $0.stopping.remove(address) } }
+
+    // MARK: The proxy's thread
+
+    /// Takes the demands of the view that the proxy is about to get.
+    func follow(_ demands: DrainDemands, now: Instant) { update { $0.servers.follow(demands, now: now) } }
+
+    /// The servers that are out of rotation.
+    var withdrawn: Set<ServerKey> { state.withLock { $0.servers.withdrawn } }
+
+    /// The seconds until `advance` is due.
+    func pause(atMost limit: Double) -> Double {
+        nextQuery.map { min(limit, max(0, Double($0.nanoseconds - Clock.monotonic().nanoseconds) / 1e9)) } ?? limit
+    }
+
+    /// When the proxy is to be queried next; nil while nothing drains.
+    private var nextQuery: Instant? {
+        state.withLock { state in
+            let query: DrainQuery = state.query
+            if query != state.answered { return state.answeredAt }
+            if query == DrainQuery() { return nil }
+            if query.hold == .all { return state.answeredAt + AddressDrain.handshakeTime }
+            let isUrgent: Bool = state.servers.isUrgent || !query.addresses.isEmpty || !query.stopping.isEmpty
+            return state.answeredAt + (isUrgent ? Self.interval : Self.idleInterval)
+        }
+    }
+
+    /// Queries the proxy and its predecessors if that is due, and advances all drains. They must have applied `withdrawn`.
+    func advance(_ client: ProxyClient, leaving: [ProxyClient]) throws(ProxyControlError) {
+        guard let due = nextQuery, due <= Clock.monotonic() else { return }
+        var deadline: Instant { Clock.monotonic() + ProxySupervisor.patience }
+        let query: DrainQuery = state.withLock { $0.query }
+        var report: DrainReport = try client.drain(query, deadline: deadline)
+        // The hand-over ends a predecessor that does not answer.
+        for former in leaving { report.add((try? former.drain(query, deadline: deadline)) ?? DrainReport()) }
+        let now: Instant = Clock.monotonic()
+        update { state in
+            (state.answered, state.answeredAt, state.holdFailure) = (query, now, client.holdFailure)
+            state.servers.take(report, now: now)
+            // The core thread may have added or removed an address meanwhile.
+            let isCurrent: Bool = query.addresses == state.addresses.addresses && query.hold == state.addresses.hold
+            guard isCurrent, !query.addresses.isEmpty, state.addresses.take(report.clients, now: now) else { return }
+            for address in query.addresses { state.addresses.remove(address) }
+            state.stopping.formUnion(query.addresses)
+        }
+    }
+
+    private func update(_ change: (inout State) -> Void) {
+        let hasProgressed: Bool = state.withLock { state in
+            let before: (UInt64, Set<IPAddress>) = (state.servers.finishedThrough, state.stopping)
+            change(&state)
+            return before != (state.servers.finishedThrough, state.stopping)
+        }
+        if hasProgressed { notify() }
+    }
+}
+
+extension [PlannedListener] {
+    /// These listeners with some servers out of rotation.
+    func withdrawing(_ servers: Set<ServerKey>) -> [PlannedListener] {
+        if servers.isEmpty { return self }
+        let byListener: [String: [ServerKey]] = Dictionary(grouping: servers, by: \.listener)
+        return map { planned in
+            var planned: PlannedListener = planned
+            for key in byListener[planned.listener.name] ?? [] { planned.withdraw(key.server) }
+            return planned
+        }
+    }
+}

@@ -1,0 +1,69 @@
+import Balancing
+import ClusterModel
+import ProxyControl
+
+extension DrainDemands {
+    /// An assignment that is about to stop.
+    private struct Stop {
+        var node: NodeID
+        var drain: AssignmentDrain?
+        /// Its resource and the later members of its group.
+        var resources: ArraySlice<ResourceName>
+        var isClone: Bool
+    }
+
+    /// Finds the servers to withdraw.
+    ///
+    /// - Parameters:
+    ///   - state: Has the leader's drains.
+    ///   - listeners: The listeners with the conditions of their servers' nodes.
+    ///   - own: This node, where servers at Unix sockets run.
+    init(_ state: ClusterState, _ listeners: [PlannedListener], on own: NodeID) {
+        let stops: [Stop] = Self.stops(in: state)
+        self.init(
+            newest: stops.compactMap(\.drain?.id).max() ?? 0,
+            timeout: state.configuration.properties.effectiveDrainTimeout.duration
+        )
+        for planned in listeners where !stops.isEmpty || planned.listener.sticksTogether {
+            let listener: Listener = planned.listener
+            let hasAvailable: Bool = listener.servers.contains { planned.node(of: $0.name) == .available }
+            for server in listener.servers where !planned.node(of: server.name).isGone {
+                let node: NodeID? = ProxyView.node(of: server, in: state)?.id
+                let causes: [Stop] = stops.filter { Self.isAffected(server, on: node, by: $0, own: own) }
+                let isOnStandby: Bool = planned.node(of: server.name) == .standby
+                guard !causes.isEmpty || (listener.sticksTogether && isOnStandby && hasAvailable) else { continue }
+                servers[ServerKey(listener: listener.name, server: server.name)] = Demand(
+                    drain: causes.compactMap(\.drain?.id).min(),
+                    cuts: listener.cutsOnWithdrawal(server),
+                    needsReplacement: causes.isEmpty
+                )
+            }
+        }
+    }
+
+    /// Assignments that the leader drains, and those of disabled resources, which stop with or without a drain.
+    private static func stops(in state: ClusterState) -> [Stop] {
+        let configuration: ClusterConfiguration = state.configuration
+        let disabled: Set<ResourceName> = Set(configuration.resources.lazy.filter { !$0.enabled }.map(\.name))
+        return state.assignments.compactMap { unit, assignment in
+            guard assignment.drain != nil || !disabled.isEmpty else { return nil }
+            let resource: ResourceName = UnitName.resource(ofCopy: unit) ?? unit
+            let isDisabled: Bool = disabled.contains(resource) && configuration.isManaged(unit, on: assignment.node)
+            guard assignment.drain != nil || isDisabled else { return nil }
+            let members: [ResourceName] = configuration.group(with: resource)?.resources ?? [resource]
+            return Stop(
+                node: assignment.node,
+                drain: assignment.drain,
+                resources: members.drop { $0 != resource },
+                isClone: resource != unit
+            )
+        }
+    }
+
+    private static func isAffected(_ server: Server, on node: NodeID?, by stop: Stop, own: NodeID) -> Bool {
+        if stop.drain?.scope == .node, node == stop.node { return true }
+        guard let resource = server.resource, stop.resources.contains(resource) else { return false }
+        guard let place = server.path == nil ? node : own else { return !stop.isClone }
+        return place == stop.node
+    }
+}

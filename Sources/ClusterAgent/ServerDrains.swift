@@ -1,0 +1,140 @@
+import Balancing
+import ClusterModel
+import ProxyControl
+
+/// A server of a listener.
+struct ServerKey: Hashable, Sendable {
+    var listener: String
+    var server: String
+}
+
+/// The servers that the cluster's state wants out of rotation.
+struct DrainDemands: Equatable, Sendable {
+    /// How one server is to be withdrawn.
+    struct Demand: Equatable, Sendable {
+        /// The oldest of the leader's drains that waits for it; nil where none does.
+        var drain: UInt64?
+        /// See `Listener.cutsOnWithdrawal`.
+        var cuts: Bool = false
+        /// Whether it stays for as long as no other server of its listener is up.
+        var needsReplacement: Bool = false
+    }
+
+    var servers: [ServerKey: Demand] = [:]
+    /// The newest of the leader's drains, also of those that concern no server; 0 for none.
+    var newest: UInt64 = 0
+    /// `drain-timeout`.
+    var timeout: Duration = .zero
+}
+
+/// Decides when servers leave rotation before a planned stop, and when their work is finished.
+struct ServerDrains {
+    /// How long a single writer is kept while its sessions are busy.
+    static let writerWait: Duration = .seconds(2)
+    /// How long busy TCP sessions delay the stop of a withdrawn server.
+    static let sessionWait: Duration = .milliseconds(DrainLimits.answerWait)
+
+    private enum Stage: Equatable {
+        /// Still in rotation, and not reported yet or waiting for a sibling that is starting.
+        case wanted(since: Instant)
+        /// Still in rotation for want of another server.
+        case irreplaceable
+        /// Still in rotation until its sessions pause.
+        case switching(since: Instant)
+        case withdrawn(since: Instant)
+        case finished
+    }
+
+    private var demands: DrainDemands = DrainDemands()
+    private var stages: [ServerKey: Stage] = [:]
+
+    /// The servers that are out of rotation.
+    var withdrawn: Set<ServerKey> {
+        Set(
+            stages.compactMap { key, stage in
+                switch stage {
+                case .withdrawn, .finished: key
+                case .wanted, .irreplaceable, .switching: nil
+                }
+            }
+        )
+    }
+
+    /// The listeners whose reports are needed.
+    var listeners: Set<String> { Set(stages.filter { $0.value != .finished }.map(\.key.listener)) }
+
+    /// Whether a stop waits for the next report.
+    var isUrgent: Bool { stages.values.contains { $0 != .finished && $0 != .irreplaceable } }
+
+    /// All of the leader's drains up to this one are finished.
+    var finishedThrough: UInt64 {
+        let open: [UInt64] = demands.servers.filter { stages[$0.key] != .finished }.compactMap(\.value.drain)
+        return open.min().map { max(1, $0) - 1 } ?? demands.newest
+    }
+
+    /// Takes the current demands; a server that is no longer among them returns to rotation.
+    mutating func follow(_ next: DrainDemands, now: Instant) {
+        if next == demands { return }
+        stages = stages.filter { next.servers[$0.key] != nil }
+        for (key, demand) in next.servers
+        where stages[key] == nil || (stages[key] == .irreplaceable && !demand.needsReplacement) {
+            stages[key] = .wanted(since: now)
+        }
+        demands = next
+    }
+
+    /// Advances by a report on `listeners` from a proxy that has applied `withdrawn`.
+    mutating func take(_ report: DrainReport, now: Instant) {
+        for (key, demand) in demands.servers {
+            guard let stage = stages[key] else { continue }
+            stages[key] = advance(stage, of: key, demand, report.servers[key.listener] ?? [:], now: now)
+        }
+    }
+
+    private func advance(
+        _ stage: Stage,
+        of key: ServerKey,
+        _ demand: DrainDemands.Demand,
+        _ servers: [String: DrainReport.Server],
+        now: Instant
+    ) -> Stage {
+        let load: InFlight = servers[key.server]?.load ?? InFlight()
+        switch stage {
+        case .finished: return stage
+        case .withdrawn(let since):
+            let areSessionsDone: Bool = now - since >= Self.sessionWait || load.isCalm(now - since, of: Self.writerWait)
+            return load.requests == 0 && areSessionsDone ? .finished : stage
+        case .switching(let since):
+            let limit: Duration = min(Self.writerWait, demands.timeout / 4)
+            let isIdle: Bool = load.requests == 0 && load.isCalm(now - since, of: limit)
+            return isIdle || now - since >= limit ? .withdrawn(since: now) : stage
+        case .wanted, .irreplaceable:
+            let staying: [DrainReport.Server] = servers.filter { name, _ in
+                demands.servers[ServerKey(listener: key.listener, server: name)] == nil
+            }.map(\.value)
+            if !staying.contains(where: { $0.status == .up }) {
+                if demand.needsReplacement { return .irreplaceable }
+                let status: ServerStatus? = servers[key.server]?.status
+                let serves: Bool = status == .up || (demand.cuts && status == .drain)
+                if case .wanted(let since) = stage, serves, demand.drain != nil, now - since < demands.timeout / 2,
+                    staying.contains(where: \.isStarting)
+                {
+                    return stage
+                }
+            }
+            guard demand.cuts else { return .withdrawn(since: now) }
+            return advance(.switching(since: now), of: key, demand, servers, now: now)
+        }
+    }
+}
+
+extension InFlight {
+    /// Whether the sessions appear to be between transactions.
+    ///
+    /// The pause that is asked for shrinks to nothing over `limit`. Under steady load the wait then ends in one of the
+    /// longer gaps, not at a random moment.
+    func isCalm(_ waited: Duration, of limit: Duration) -> Bool {
+        let left: Int64 = max(0, (limit - waited).milliseconds)
+        return sessions == 0 && quiet ?? .max >= DrainLimits.activeSession * left / max(1, limit.milliseconds)
+    }
+}

@@ -1,0 +1,48 @@
+import AdminAPI
+import ArgumentParser
+import ClusterModel
+import LinuxIO
+
+extension ResourceCommand {
+    /// `resource restart`.
+    struct Restart: AgentCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Drains, stops and starts a resource, and waits until it runs again.",
+            discussion: """
+                haven resource restart Shop
+                haven resource restart API-clone controller2 --wait 2m
+                The instances of a clone restart one at a time. Resources that are ordered after it restart too.
+                """
+        )
+        private static let pollInterval: Duration = .milliseconds(100)
+
+        @Argument(help: "A resource, a group or a clone.")
+        var name: String
+        @Argument(help: "Only the instance on this node.")
+        var node: NodeName?
+        @OptionGroup var drain: DrainOption
+        @Option(help: ArgumentHelp("How long to wait until it runs again; 0 does not wait.", valueName: "time"))
+        var wait: String = "1h"
+
+        func run(_ session: Session) throws(CommandFailure) {
+            guard let limit = Milliseconds(wait, bare: .seconds), limit <= ConfigurationLimits.orderTime.upperBound
+            else {
+                throw CommandFailure(.usage, "--wait cannot be \"\(wait)\"; give a time up to 30d, such as 2m")
+            }
+            let members: [ResourceName] = try session.configuration().0.members(of: name)
+            var progress: RestartProgress = RestartProgress(of: members, before: try session.status())
+            drain.apply(to: .resources([name]), session)
+            try session.carryOut(.restart(resource: name, node: node))
+            if limit == 0 { return }
+            let deadline: Instant = Clock.monotonic() + limit.duration
+            while try !progress.isComplete(try session.status()) {
+                guard Clock.monotonic() < deadline else {
+                    let text: String = "\(name) has not restarted within \(limit); the cluster continues the restart"
+                    throw CommandFailure(AdminFailure(.timeout, text, remedy: "see haven status"))
+                }
+                Pause.until(Clock.monotonic() + Self.pollInterval)
+            }
+            session.print("\(name) successfully restarted")
+        }
+    }
+}

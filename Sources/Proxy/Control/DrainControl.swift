@@ -1,0 +1,84 @@
+import Balancing
+import CLinux
+import ClusterModel
+import LinuxIO
+import ProxyControl
+import Synchronization
+
+/// Carries out the agent's drain queries on the control thread: ends keep-alive and has the loops count.
+struct DrainControl {
+    /// How long a query stays in force, so that an agent that hangs cannot keep clients out.
+    private static let lifetime: Duration = .seconds(3)
+
+    private var query: DrainQuery = DrainQuery()
+    /// The control session that sent `query`, and when the query expires; nil while nothing has to be undone.
+    private(set) var owner: (session: UInt64, expiry: Instant)?
+    /// The session that waits for the counts.
+    private(set) var asker: UInt64?
+    private var serial: UInt64 = 0
+    private var mark: Int16 = 1
+
+    /// Puts a query in force and asks the loops to count.
+    mutating func begin(_ next: DrainQuery, from session: UInt64, _ supervisor: Supervisor, now: Instant) {
+        if next.addresses != query.addresses { mark = mark % .max + 1 }
+        enforce(next, supervisor)
+        owner = next.addresses.isEmpty && next.stopping.isEmpty ? nil : (session, now + Self.lifetime)
+        asker = session
+        serial += 1
+        let addresses: [ClientAddress] = next.addresses.map { address in
+            var storage: sockaddr_storage = SocketAddress(Endpoint(address: address, port: 0)).storage
+            return ClientAddress(&storage)
+        }
+        supervisor.threads.requestCensus(
+            Census.Request(
+                serial: serial,
+                servers: Set(reportedListeners(supervisor).flatMap { $0.servers.map(\.id) }),
+                addresses: addresses,
+                mark: mark,
+                closesIdle: next.hold != .nothing
+            )
+        )
+    }
+
+    /// Ends the holds that the agent has left behind, and lets clients keep their connections again.
+    mutating func end(_ supervisor: Supervisor) {
+        guard owner != nil else { return }
+        for socket in supervisor.held.flatMap(supervisor.sockets) { SynFilter.detach(from: socket) }
+        enforce(DrainQuery(), supervisor)
+        owner = nil
+    }
+
+    /// The answer for the session that asked, once all loops have counted.
+    mutating func takeReport(_ supervisor: Supervisor) -> (session: UInt64, report: DrainReport)? {
+        guard let session = asker, let counts = supervisor.threads.census(answering: serial) else { return nil }
+        asker = nil
+        var report: DrainReport = DrainReport()
+        for count in counts { report.clients.add(count.clients) }
+        for live in reportedListeners(supervisor) {
+            for server in live.servers {
+                var entry: DrainReport.Server = .init(status: server.condition.status, isStarting: server.isStarting)
+                for count in counts { entry.load.add(count.servers[server.id] ?? InFlight()) }
+                report.servers[live.planned.listener.name, default: [:]][server.configuration.name] = entry
+            }
+        }
+        return (session, report)
+    }
+
+    private func reportedListeners(_ supervisor: Supervisor) -> [LiveListener] {
+        query.listeners.isEmpty
+            ? [] : supervisor.listeners.filter { query.listeners.contains($0.planned.listener.name) }
+    }
+
+    private mutating func enforce(_ next: DrainQuery, _ supervisor: Supervisor) {
+        query = next
+        let draining: [LiveListener] =
+            next.addresses.isEmpty
+            ? []
+            : supervisor.listeners.filter { live in
+                live.planned.listener.binds.contains { next.addresses.contains(where: $0.receives) }
+            }
+        guard Set(draining.map(\.id)) != supervisor.drainingListeners else { return }
+        supervisor.drainingListeners = Set(draining.map(\.id))
+        supervisor.publish()
+    }
+}

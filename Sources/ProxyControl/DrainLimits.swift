@@ -1,0 +1,11 @@
+/// What a proxy counts as in flight during a drain, in milliseconds.
+public enum DrainLimits {
+    /// How long a new connection is expected to send its first request.
+    public static let freshConnection: Int64 = 1000
+    /// How long after a response a keep-alive client is expected to send another request.
+    public static let activeKeepAlive: Int64 = 250
+    /// How long a TCP client that sent last is taken to wait for an answer.
+    public static let answerWait: Int64 = 5000
+    /// How long after any activity a TCP session is taken to be between two steps of one transaction.
+    public static let activeSession: Int64 = 100
+}

@@ -1,0 +1,122 @@
+import Balancing
+import ClusterModel
+import ProxyControl
+import Testing
+
+@testable import ClusterAgent
+
+/// Which servers are withdrawn before a planned stop, and when the stop may go ahead.
+@Suite
+struct ServerDrainsTests {
+    private let a = ServerKey(listener: "l", server: "a")
+
+    private func at(_ milliseconds: Int64) -> Instant { Instant(nanoseconds: milliseconds * 1_000_000) }
+
+    private func drains(_ demand: DrainDemands.Demand, newest: UInt64 = 7) -> ServerDrains {
+        var drains = ServerDrains()
+        drains.follow(DrainDemands(servers: [a: demand], newest: newest, timeout: .seconds(30)), now: at(0))
+        return drains
+    }
+
+    private func report(_ load: InFlight = InFlight(), sibling: DrainReport.Server = .init(status: .up)) -> DrainReport
+    {
+        var report = DrainReport()
+        report.servers["l"] = ["a": .init(status: .up, load: load), "b": sibling]
+        return report
+    }
+
+    @Test
+    func `A drain is finished once a report after the withdrawal shows no request`() {
+        var drains = drains(.init(drain: 5))
+        drains.take(report(), now: at(0))
+        #expect(drains.withdrawn == [a] && drains.finishedThrough == 4)
+        drains.take(report(InFlight(requestAge: 10)), now: at(20_000))
+        #expect(drains.finishedThrough == 4)
+        drains.take(report(), now: at(20_005))
+        #expect(drains.finishedThrough == 7 && drains.withdrawn == [a] && drains.listeners.isEmpty)
+        drains.follow(DrainDemands(), now: at(21_000))
+        #expect(drains.withdrawn.isEmpty)
+    }
+
+    @Test
+    func `Busy sessions delay a stop by five seconds at most`() {
+        var drains = drains(.init(drain: 7))
+        let busy = report(InFlight(sessionQuiet: 1, isBusy: true))
+        for time: Int64 in [0, 4999] { drains.take(busy, now: at(time)) }
+        #expect(drains.finishedThrough == 6)
+        drains.take(busy, now: at(5000))
+        #expect(drains.finishedThrough == 7)
+    }
+
+    @Test(
+        arguments: [
+            (0, 100, false, true), (0, 60, false, false), (1000, 60, false, true), (1999, 500, true, false),
+            (2000, 0, true, true),
+        ] as [(Int64, Int64, Bool, Bool)]
+    )
+    func `A writer is switched in a pause of its sessions`(time: Int64, quiet: Int64, isBusy: Bool, switches: Bool) {
+        var drains = drains(.init(drain: 7, cuts: true))
+        drains.take(report(InFlight(sessionQuiet: 0, isBusy: true)), now: at(0))
+        drains.take(report(InFlight(sessionQuiet: quiet, isBusy: isBusy)), now: at(time))
+        #expect(drains.withdrawn.contains(a) == switches)
+    }
+
+    @Test
+    func `The last server that is up waits for a starting sibling, for half the timeout`() {
+        let starting = report(sibling: .init(status: .down, isStarting: true))
+        var waiting = drains(.init(drain: 7))
+        waiting.take(starting, now: at(14_999))
+        #expect(waiting.withdrawn.isEmpty)
+        for (next, time) in [(starting, 15_000), (report(), 14_999), (report(sibling: .init(status: .down)), 14_999)] {
+            var drains = waiting
+            drains.take(next, now: at(Int64(time)))
+            #expect(drains.withdrawn == [a])
+        }
+    }
+
+    @Test
+    func `A writer on a standby node stays only while no other server is up`() {
+        var drains = drains(.init(cuts: true, needsReplacement: true), newest: 0)
+        drains.take(report(sibling: .init(status: .down)), now: at(60_000))
+        #expect(drains.withdrawn.isEmpty && !drains.isUrgent)
+        drains.take(report(), now: at(61_000))
+        #expect(drains.withdrawn == [a])
+    }
+
+    @Test
+    func `The scope of a drain selects the servers`() throws {
+        let nodes = ["a", "b"].enumerated().map { Node(id: NodeID(UInt8($0 + 1)), name: $1, addresses: []) }
+        var configuration = ClusterConfiguration(name: "c", nodes: nodes)
+        configuration.resources = ["fs", "app", "api"].map {
+            Resource(name: $0, kind: .process(ProcessSpecification(command: ["/bin/x"])))
+        }
+        configuration.groups = [ResourceGroup(name: "g", resources: ["fs", "app"])]
+        configuration.clones = [ResourceClone(of: "api")]
+        let endpoint = try #require(Endpoint("192.0.2.1:80"))
+        var listener = Listener(name: "l", binds: [endpoint], mode: .tcp)
+        for resource in ["fs", "app", "api", nil] {
+            for node in ["a", "b", nil] {
+                var server = Server(name: "\(resource ?? "")@\(node ?? "")", endpoint: endpoint)
+                (server.resource, server.node) = (resource, node)
+                listener.servers.append(server)
+            }
+        }
+        func withdrawn(_ unit: String, _ scope: AssignmentDrain.Scope?, standby: [String] = []) -> Set<String> {
+            var state = ClusterState(configuration: configuration)
+            state.assignments[unit] = Assignment(node: NodeID(1), incarnation: 1, epoch: 1)
+            state.assignments[unit]?.drain = scope.map { AssignmentDrain(id: 3, scope: $0) }
+            let conditions = Dictionary(uniqueKeysWithValues: standby.map { ($0, NodeCondition.standby) })
+            let demands = DrainDemands(state, [PlannedListener(listener, nodes: conditions)], on: NodeID(2))
+            return Set(demands.servers.keys.map(\.server))
+        }
+        #expect(withdrawn("app", nil, standby: ["@a"]).isEmpty)
+        #expect(withdrawn("app", .resource) == ["app@a", "app@"])
+        #expect(withdrawn("fs", .resource) == ["fs@a", "fs@", "app@a", "app@"])
+        #expect(withdrawn("api:a", .resource) == ["api@a"])
+        #expect(withdrawn("api:a", .node) == ["fs@a", "app@a", "api@a", "@a"])
+        listener.stick = Stickiness(.destination)
+        #expect(withdrawn("app", nil, standby: ["@a"]) == ["@a"])
+        configuration.resources[1].enabled = false
+        #expect(withdrawn("app", nil) == ["app@a", "app@"])
+    }
+}

@@ -1,0 +1,64 @@
+import AdminAPI
+import ClusterModel
+import Testing
+
+@testable import HavenCommands
+
+/// `--now`, `resource restart` and the settings that go with draining.
+@Suite
+struct PlannedWorkTests {
+    @Test(
+        arguments: [
+            ("node standby controller2", .nodes(["controller2"])), ("resource move App", .resources(["App"])),
+            ("resource ban App --promoted", .resources(["App"])), ("resource disable App", .resources(["App"])),
+            ("resource restart App --wait 0", .resources(["App"])),
+        ] as [(String, DrainScope)]
+    )
+    func `With --now the drain is skipped just before the request`(line: String, scope: DrainScope) {
+        let cluster = CommandLineHarness()
+        cluster.run("resource create App process command=/bin/a")
+        #expect(cluster.run(line).code == 0 && !cluster.requests.contains(.skipDrain(scope)))
+        let main = cluster.requests.last
+        #expect(cluster.run("\(line) --now").code == 0)
+        #expect(Array(cluster.requests.suffix(2)) == [.skipDrain(scope), main])
+    }
+
+    @Test(arguments: [false, true])
+    func `A restart waits until the resource runs again, or fails with it`(fails: Bool) {
+        let cluster = CommandLineHarness()
+        var running = exampleStatus()
+        running.answeredBy = "controller2"
+        var (marked, starting, failed) = (running, running, running)
+        marked.resources[0].restarting = true
+        starting.resources[0].state = .starting
+        failed.resources[0].failures = [.init(node: "controller1", count: 1, reason: "exit code 1")]
+        var statuses = [running, marked, starting, fails ? failed : running]
+        cluster.answer = { $0 == .status && !statuses.isEmpty ? .status(statuses.removeFirst()) : nil }
+        let result = cluster.run("resource restart VirtualIP controller1 --wait=30")
+        #expect(statuses.isEmpty && cluster.requests.contains(.restart(resource: "VirtualIP", node: "controller1")))
+        #expect(result.code == (fails ? 1 : 0) && result.errors.contains("on controller1: exit code 1") == fails)
+    }
+
+    @Test
+    func `A server names its node, and is drained by that name`() {
+        let cluster = CommandLineHarness()
+        cluster.run("lb listener create web bind=192.168.0.30:80 mode=http cookie='SRV insert'")
+        #expect(cluster.run("lb server add web s1 10.0.0.1:80 cookie node node controller1").errors == "")
+        #expect(cluster.run("lb server add web s2 10.0.0.2:80 node other").errors.contains("no node \"other\""))
+        #expect(cluster.run("lb server add web s2 /run/s node controller1").errors.contains("runs on every node"))
+        #expect(cluster.run("lb listener config web").output.contains("cookie node node controller1"))
+        #expect(cluster.run("lb drain controller1").code == 0)
+        #expect(cluster.configuration.listeners[0].servers.map(\.state) == [.drain])
+        #expect(cluster.run("lb server set web s1 --unset node").code == 0)
+        #expect(cluster.configuration.listeners[0].servers.map(\.node) == [nil])
+    }
+
+    @Test
+    func `The drain timeout is a bounded property`() {
+        let cluster = CommandLineHarness()
+        #expect(cluster.run("property show drain-timeout").output == "drain-timeout=30s (default)")
+        #expect(cluster.run("property set drain-timeout=0").code == 0)
+        #expect(cluster.run("property set drain-timeout=5m").code == 1)
+        #expect(cluster.configuration.properties.drainTimeout == 0)
+    }
+}
