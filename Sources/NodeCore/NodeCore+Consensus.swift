@@ -204,7 +204,6 @@ extension NodeCore {
             execute(.configuration(state.configuration, version: state.version), now: now, into: &effects)
         }
         tellApplied(now: now, into: &effects)
-        stopIfAllDo(now: now, into: &effects)
         // Only now it is known from when on leases of lost nodes are over.
         if becameLeading { tellEverybodysLiveness(now: now, into: &effects) }
         if recovery == nil {
@@ -212,6 +211,8 @@ extension NodeCore {
         } else if isLeading {
             recover(.applied(state), now: now, into: &effects)
         }
+        // After recovery knows that all nodes stop: it would take this node's resources first, out of order.
+        stopIfAllDo(now: now, into: &effects)
     }
 
     /// Whether this node leads, and everything that is in its log is committed.
