@@ -52,6 +52,12 @@ extension NodeExecutor {
             cells[name]?.wanted = nil
             changed = true
         }
+        // A node that cannot write its log never learns that a maintenance has ended; the leader knows.
+        for name in names where new.version > version && orders[name] == nil && circumstances.storageFault != nil {
+            guard let cell = cells[name], cell.isLeaving, cell.epoch > 0, isHandsOff(name, cell) else { continue }
+            cells[name]?.isVoid = true
+            changed = true
+        }
         return changed
     }
 

@@ -5,6 +5,11 @@ import Placement
 struct Standing {
     /// Assigned resources that run, as far as is known, and stay where they are.
     var running: Set<ResourceName> = []
+    /// Those of `running` that a restarted agent has not probed yet: nothing stops for them, and nothing starts after them.
+    var unverified: Set<ResourceName> = []
+
+    /// Whether what starts after a resource may start now.
+    func isVerified(_ resource: ResourceName) -> Bool { running.contains(resource) && !unverified.contains(resource) }
     /// Assigned resources that stay where they are and do not run now: their start is under way, or the next one is.
     var expected: Set<ResourceName> = []
     /// Resources that must not run now, for what starts before them does not, or is about to stop.
@@ -48,6 +53,7 @@ extension RecoveryCore {
             guard let assignment = round.state.assignments[resource] else { continue }
             if round.adoptable.contains(resource) {
                 standing.running.insert(resource)
+                if report(of: resource, on: assignment.node) == nil { standing.unverified.insert(resource) }
                 continue
             }
             if sequence.steps.delaysStarts, !isAtHome(assignment, assignment.node),
@@ -103,7 +109,7 @@ extension RecoveryCore {
         let hasBegun = runState.map { !$0.isDown } ?? false
         return sequence.orders(before: resource).contains { order in
             guard order.kind == .mandatory, order.symmetrical,
-                order.firsts.count(where: standing.running.contains) < order.minimum
+                order.firsts.count(where: hasBegun ? standing.running.contains : standing.isVerified) < order.minimum
             else { return false }
             // Given to one node together: it starts them one after the other.
             guard !hasBegun, let first = order.single, state.assignments[first]?.node == assignment.node else {
@@ -215,7 +221,7 @@ extension RecoveryCore {
     ) -> Bool {
         if let place = underWay[resource] { return place == target && !isOne }
         guard let node = state.assignments[resource]?.node, places[resource] == node else { return false }
-        if standing.running.contains(resource) { return node == target || report(of: node) != nil }
+        if standing.isVerified(resource) { return node == target || report(of: node) != nil }
         return node == target && standing.expected.contains(resource) && !isOne
     }
 

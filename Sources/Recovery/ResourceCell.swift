@@ -118,7 +118,7 @@ struct ResourceCell: Sendable {
     }
 
     /// Whether its dependents may start.
-    var isRunning: Bool { phase == .running && !hasFailedStart }
+    var isRunning: Bool { phase == .running && !hasFailedStart && !isSuspended }
 
     /// The cause of its failures may be gone: the next start is not delayed.
     mutating func endBackOff(now: Instant) {

@@ -107,7 +107,8 @@ public struct Trial: Sendable {
         if !isMixed, mayHaveOrders { options.drawChoice(seed: seed) }
         if mayHaveClone { options.addPolicies(seed: seed) }
         if mayHaveClone, seed >= Self.firstVariedSeed { options.vary(seed: seed) }
-        let hasOrdinaryEvents = seed >= Self.firstOrdinaryEventsSeed
+        // A restart is the entry of the newest level that operators ask for.
+        let hasOrdinaryEvents = seed >= Self.firstOrdinaryEventsSeed || options.faults.ignoreClusterLevel
         if hasOrdinaryEvents, !isMixed {
             options.addPlannedWork(seed: seed)
             options.keepsDisksFull = true

@@ -73,7 +73,8 @@ struct CoreScript {
         answering: UInt64? = nil,
         probed: Bool = true,
         leaving: Bool = false,
-        watchdog: ArmedWatchdog? = nil
+        watchdog: ArmedWatchdog? = nil,
+        hears: [NodeID: Incarnation]? = nil
     ) {
         let id = NodeID(node)
         reports[id, default: 0] += 1
@@ -90,6 +91,7 @@ struct CoreScript {
             resources: resources
         )
         report.watchdog = watchdog
+        report.hears = hears
         give(.report(report))
     }
 

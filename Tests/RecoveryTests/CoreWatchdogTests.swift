@@ -94,6 +94,20 @@ struct CoreWatchdogTests {
     }
 
     @Test
+    func `A reboot that only another node hears shows that the watchdog worked`() {
+        var script = Self.script()
+        script.commit()
+        script.lost(2)
+        script.apply(Self.ordered)
+        script.give(.heardElsewhere([Self.two]))
+        script.report(3, hears: [Self.two: 1])
+        script.wait(60_000)
+        #expect(script.proposed.isEmpty)
+        script.report(3, hears: [Self.two: 2])
+        #expect(script.proposed.contains { if case .fenceEnded(Self.two, 1, nil, _) = $0 { true } else { false } })
+    }
+
+    @Test
     func `Fence devices are tried first, and the watchdog speaks when they fail`() {
         var script = Self.script(devices: true)
         script.commit()

@@ -178,6 +178,12 @@ struct TrialTests {
             2_809_844,
             // A node that had not reported, and that nothing could prove off, was given a promoted role for an old copy.
             70_026_253,
+            // A rebooted node did not know the leader, and what others heard of it was taken for its old incarnation.
+            905_000_683,
+            // A node with a full disk never learned that a maintenance had ended, and kept what was withdrawn from it.
+            1_000_000_072, 1_000_001_333,
+            // A dependent started after a resource that a restarted agent had not probed yet, or that was suspended.
+            1_000_001_125, 1_000_001_269,
         ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }

@@ -21,6 +21,7 @@ extension ObservedHistory {
         for other in hosts where other !== host && other.history == host.history && isSteady(other, at: time) {
             let rival: Operation? = other.operations.values.first { rival in
                 rival.isRequested && rival.resource.copy?.resource == resource
+                    && state.configuration.isUnit(rival.resource.name)
                     && state.configuration.isManaged(rival.resource.name, on: other.id)
             }
             guard let rival else { continue }
