@@ -283,6 +283,11 @@ public struct NodeCore: Sendable {
             step(.actAlone(voters, branchID: branchID), now: now, into: &effects)
         case .leave: beginLeaving(now: now, into: &effects)
         }
+        finishInput(now: now, into: &effects)
+    }
+
+    /// What any input may have made due.
+    private mutating func finishInput(now: Instant, into effects: inout [NodeEffect]) {
         tellHeardElsewhere(now: now, into: &effects)
         recordWhatGaveWay(now: now, into: &effects)
         raiseLevel(now: now, into: &effects)

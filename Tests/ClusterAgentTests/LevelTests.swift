@@ -98,12 +98,12 @@ struct LevelTests {
     func `An older version does not start on what a newer one wrote, and says why`() throws {
         let disk = try #require(LoneLeader()).disk
         let words =
-            "this node speaks level 1 of the protocol at most, while the cluster is at level 2: install the version of "
+            "this node speaks level 1 of the protocol at most, while the cluster is at level 3: install the version of "
             + "Haven that the other nodes have"
         #expect(try #require(LoneLeader(level: 1, disk: disk)).stops == [words])
         #expect(try #require(LoneLeader(disk: disk)).stops.isEmpty)
         // The same from a snapshot.
-        let state = ClusterState(configuration: LoneLeader.configuration, level: 2)
+        let state = ClusterState(configuration: LoneLeader.configuration, level: 3)
         var compacted = DurableState()
         compacted.term = 1
         compacted.snapshot = Snapshot(
@@ -130,7 +130,7 @@ struct LevelTests {
         let undrain = AdminRequest.edit(.undrainServers(named: "s1", listeners: []), expected: nil)
         #expect(RequestDesk.objection(toForwarding: undrain, old)?.remedy.hasPrefix("upgrade every node") == true)
         let new = try #require(LoneLeader()).core
-        try #require(new.state.protocolLevel == 2)
+        try #require(new.state.protocolLevel == ProtocolLevel.newest)
         #expect(RequestDesk.objection(toForwarding: limited, new) == nil)
         #expect(RequestDesk.objection(toForwarding: undrain, new) == nil)
     }
@@ -151,8 +151,8 @@ struct LevelTests {
     func `The status names the cluster's level and that of nodes`() throws {
         let leader = try #require(LoneLeader())
         let view = StatusBuilder(core: leader.core, now: leader.now).status(digest: 0)
-        #expect(view.level == 2)
-        #expect(view.nodes.map(\.level) == [2])
+        #expect(view.level == ProtocolLevel.newest)
+        #expect(view.nodes.map(\.level) == [ProtocolLevel.newest])
         var builder = StatusBuilder(core: leader.core, now: leader.now)
         builder.foreignLevels = ["n3 speaks level 1"]
         #expect(builder.status(digest: 0).warnings.contains("n3 speaks level 1"))

@@ -17,7 +17,7 @@ struct StandingOrderTests {
         let origin = RequestOrigin(id: Random128(high: 1, low: 1), node: NodeID(1), uid: 0)
         leader.feed(.change(.configure(expected: leader.core.state.version, wanted), origin))
         for _ in 0..<200 where leader.core.state.protocolLevel < 2 || !runs(leader) { leader.wait() }
-        try #require(runs(leader) && leader.core.state.protocolLevel == 2)
+        try #require(runs(leader) && leader.core.state.protocolLevel == ProtocolLevel.newest)
         return leader
     }
 

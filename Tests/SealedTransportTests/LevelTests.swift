@@ -28,12 +28,14 @@ struct LevelTests {
         fleet.settle()
         #expect(levels(old) == [1, 1])
         #expect(new.transport.level(of: NodeID(1)) == 1)
-        #expect(new.transport.level(of: NodeID(3)) == 2)
+        #expect(new.transport.level(of: NodeID(3)) == ProtocolLevel.newest)
         fleet.send([9], .consensus, from: new, to: 1)
         fleet.send([8], .consensus, from: new, to: 3)
         fleet.settle()
         #expect(old.events.contains(.message(from: new.own, link: 0, .consensus, level: 1, bytes: [9])))
-        #expect(other.events.contains(.message(from: new.own, link: 0, .consensus, level: 2, bytes: [8])))
+        #expect(
+            other.events.contains(.message(from: new.own, link: 0, .consensus, level: ProtocolLevel.newest, bytes: [8]))
+        )
     }
 
     @Test
@@ -45,7 +47,7 @@ struct LevelTests {
         fleet.run(for: .seconds(3))
         #expect(levels(old).isEmpty)
         #expect(levels(new).isEmpty)
-        #expect(foreign(old) == [.noCommonLevel(NodeID(2), LevelOffer(speaking: 2, cluster: 2))])
+        #expect(foreign(old) == [.noCommonLevel(NodeID(2), LevelOffer(cluster: 2))])
         #expect(foreign(new) == [.noCommonLevel(NodeID(1), LevelOffer(speaking: 1))])
         #expect(new.transport.foreignLevels == [NodeID(1): LevelOffer(speaking: 1)])
         #expect(new.transport.counters[.noCommonLevel] > 1)

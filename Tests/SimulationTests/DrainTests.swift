@@ -12,7 +12,9 @@ struct DrainTests {
         var options = ClusterOptions(ClusterOptions.example(nodes: 3))
         options.machines.clockErrorPercent = 1
         var simulator = ClusterSimulator(options: options, seed: seed)
-        let isReady = try simulator.run(for: .seconds(10)) { $0.unfinished == nil && $0.state.protocolLevel == 2 }
+        let isReady = try simulator.run(for: .seconds(10)) {
+            $0.unfinished == nil && $0.state.protocolLevel == ProtocolLevel.newest
+        }
         #expect(isReady, "\(simulator.unfinished ?? "")")
         let endpoint = try #require(Endpoint("10.0.0.1:80"))
         let bind = try #require(Endpoint("10.0.0.9:80"))
