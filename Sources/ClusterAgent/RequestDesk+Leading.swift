@@ -20,8 +20,8 @@ extension RequestDesk {
             request.stage = .waitsForLeader(nextTry: now + Self.retryInterval)
             return
         }
-        if case .skipDrain(let scope) = request.request {
-            actions += Self.targets(of: scope, core.state.configuration).map { .skipDrain($0) }
+        if case .skipDrain(let scope) = request.request, let target = Self.target(of: scope, core.state.configuration) {
+            actions.append(.skipDrain(target))
         }
         switch changes(for: &request, core: core) {
         case .failure(let failure): respond(&request, id, .failed(failure.failure), &actions)

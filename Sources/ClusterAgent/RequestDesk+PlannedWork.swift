@@ -8,15 +8,19 @@ extension RequestDesk {
     /// The protocol level from which a cluster drains and restarts.
     static let drainLevel: UInt8 = 3
 
-    /// What `--now` applies to. Unknown names are left for the main request to refuse.
-    static func targets(of scope: DrainScope, _ configuration: ClusterConfiguration) -> [DrainTarget] {
-        switch scope {
-        case .cluster: [.all]
-        case .nodes(let names): configuration.nodes.filter { names.contains($0.name) }.map { .node($0.id) }
-        case .resources(let names):
-            Set(names.flatMap(configuration.members)).filter { configuration.resource(named: $0) != nil }.sorted()
-                .map { .resource($0) }
-        }
+    /// What `--now` applies to; nil for unknown names, which the main request refuses.
+    ///
+    /// The core keeps one target and skips the drains of all that stops with it, so several names stand for `.all`.
+    static func target(of scope: DrainScope, _ configuration: ClusterConfiguration) -> DrainTarget? {
+        let targets: [DrainTarget] =
+            switch scope {
+            case .cluster: [.all]
+            case .nodes(let names): configuration.nodes.filter { names.contains($0.name) }.map { .node($0.id) }
+            case .resources(let names):
+                names.filter { configuration.resource(named: configuration.firstMember(of: $0)) != nil }
+                    .map { .resource($0) }
+            }
+        return targets.count > 1 ? .all : targets.first
     }
 
     /// Restarts a resource, or a group by its first member, which the others follow.

@@ -1,3 +1,4 @@
+import AdminAPI
 import Balancing
 import ClusterModel
 import ProxyControl
@@ -81,6 +82,18 @@ struct ServerDrainsTests {
         #expect(drains.withdrawn.isEmpty && !drains.isUrgent)
         drains.take(report(), now: at(61_000))
         #expect(drains.withdrawn == [a])
+    }
+
+    @Test
+    func `The names of --now become one target`() {
+        let nodes = ["a", "b"].enumerated().map { Node(id: NodeID(UInt8($0 + 1)), name: $1, addresses: []) }
+        var configuration = ClusterConfiguration(name: "c", nodes: nodes)
+        configuration.resources = [Resource(name: "app", kind: .process(ProcessSpecification(command: ["/bin/x"])))]
+        configuration.groups = [ResourceGroup(name: "g", resources: ["app"])]
+        let scopes: [DrainScope] = [.nodes(["b"]), .nodes(["a", "b"]), .resources(["g", "x"]), .resources(["x"])]
+        #expect(
+            scopes.map { RequestDesk.target(of: $0, configuration) } == [.node(NodeID(2)), .all, .resource("g"), nil]
+        )
     }
 
     @Test

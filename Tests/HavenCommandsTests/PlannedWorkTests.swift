@@ -34,7 +34,8 @@ struct PlannedWorkTests {
         failed.resources[0].failures = [.init(node: "controller1", count: 1, reason: "exit code 1")]
         var statuses = [running, marked, starting, fails ? failed : running]
         cluster.answer = { $0 == .status && !statuses.isEmpty ? .status(statuses.removeFirst()) : nil }
-        let result = cluster.run("resource restart VirtualIP controller1 --wait=30")
+        let result = cluster.run("resource restart VirtualIP controller1 --wait=30 --now")
+        #expect(cluster.requests.count { $0 == .skipDrain(.resources(["VirtualIP"])) } == 2)
         #expect(statuses.isEmpty && cluster.requests.contains(.restart(resource: "VirtualIP", node: "controller1")))
         #expect(result.code == (fails ? 1 : 0) && result.errors.contains("on controller1: exit code 1") == fails)
     }

@@ -157,6 +157,19 @@ struct PlannedStopTests {
     }
 
     @Test
+    func `A wildcard listener is drained for the one address alone`() throws {
+        let port = try TestNet.freeV6Endpoint().port
+        let (drained, other) = (endpoint.address, try TestNet.freeEndpoint().address)
+        try proxy.apply([PlannedListener(.test(Endpoint(address: .unspecified, port: port), [origins[0]]))])
+        let clients = try [drained, other].map { try TestClient(Endpoint(address: $0, port: port)) }
+        for client in clients { try client.send("GET /hold HTTP/1.1\r\nHost: a\r\n\r\n") }
+        #expect(try eventually { origins[0].desk.present == 2 })
+        #expect(try drain(.all).requests == 1)
+        #expect(try [drained, other].map { try isHeld(Endpoint(address: $0, port: port)) } == [true, false])
+        withExtendedLifetime(clients) {}
+    }
+
+    @Test
     func `The proxy ends a hold whose agent has fallen silent`() throws {
         try proxy.apply([PlannedListener(.test(endpoint, origins))])
         _ = try drain(.all)

@@ -40,6 +40,8 @@ extension ResourceCommand {
                     let text: String = "\(name) has not restarted within \(limit); the cluster continues the restart"
                     throw CommandFailure(AdminFailure(.timeout, text, remedy: "see haven status"))
                 }
+                // A skip covers one stop, and the instances of a clone stop in turn.
+                if progress.pending > 0 { drain.apply(to: .resources([name]), session) }
                 Pause.until(Clock.monotonic() + Self.pollInterval)
             }
             session.print("\(name) successfully restarted")

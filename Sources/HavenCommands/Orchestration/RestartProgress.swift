@@ -8,6 +8,8 @@ struct RestartProgress {
     private let expected: Int
     /// The fail counts of the last status, by unit.
     private var failures: [ResourceName: Int] = [:]
+    /// How many units had still to be stopped in the last status.
+    private(set) var pending: Int = 0
 
     /// Begins with the status before the restart.
     init(of members: [ResourceName], before: StatusView) {
@@ -31,7 +33,8 @@ struct RestartProgress {
         guard units.count(where: \.enabled) >= expected else {
             throw CommandFailure(.failed, "the resource was disabled or deleted during its restart")
         }
-        return !units.contains { $0.restarting == true } && units.count { $0.state == .started } >= expected
+        pending = units.count { $0.restarting == true }
+        return pending == 0 && units.count { $0.state == .started } >= expected
     }
 
     private static func units(of members: Set<ResourceName>, in status: StatusView) -> [ResourceView] {
