@@ -23,7 +23,7 @@ final class DrainCoordinator: Sendable {
         var query: DrainQuery {
             var query: DrainQuery = DrainQuery()
             (query.listeners, query.addresses) = (servers.listeners, addresses.addresses)
-            (query.hold, query.stopping) = (addresses.hold, stopping)
+            (query.hold, query.stopping, query.pausing) = (addresses.hold, stopping, servers.pausing)
             return query
         }
     }

@@ -29,8 +29,8 @@ struct DrainDemands: Equatable, Sendable {
 
 /// Decides when servers leave rotation before a planned stop, and when their work is finished.
 struct ServerDrains {
-    /// How long a single writer is kept while its sessions are busy.
-    static let writerWait: Duration = .seconds(2)
+    /// The limit of each of the two steps in which a single writer is switched.
+    static let writerStep: Duration = .milliseconds(DrainLimits.writerPause)
     /// How long busy TCP sessions delay the stop of a withdrawn server.
     static let sessionWait: Duration = .milliseconds(DrainLimits.answerWait)
 
@@ -39,8 +39,12 @@ struct ServerDrains {
         case wanted(since: Instant)
         /// Still in rotation for want of another server.
         case irreplaceable
-        /// Still in rotation until its sessions pause.
+        /// A writer that serves as usual until the exchanges that are under way have ended.
         case switching(since: Instant)
+        /// A writer that gets no new connections and loses each session when that pauses.
+        ///
+        /// Without this step a transaction could begin between the last report and the withdrawal.
+        case pausing(since: Instant)
         case withdrawn(since: Instant)
         case finished
     }
@@ -54,7 +58,7 @@ struct ServerDrains {
             stages.compactMap { key, stage in
                 switch stage {
                 case .withdrawn, .finished: key
-                case .wanted, .irreplaceable, .switching: nil
+                case .wanted, .irreplaceable, .switching, .pausing: nil
                 }
             }
         )
@@ -62,6 +66,13 @@ struct ServerDrains {
 
     /// The listeners whose reports are needed.
     var listeners: Set<String> { Set(stages.filter { $0.value != .finished }.map(\.key.listener)) }
+
+    /// See `DrainQuery.pausing`.
+    var pausing: [String: Set<String>] {
+        var pausing: [String: Set<String>] = [:]
+        for case (let key, .pausing) in stages { pausing[key.listener, default: []].insert(key.server) }
+        return pausing
+    }
 
     /// Whether a stop waits for the next report.
     var isUrgent: Bool { stages.values.contains { $0 != .finished && $0 != .irreplaceable } }
@@ -99,15 +110,17 @@ struct ServerDrains {
         now: Instant
     ) -> Stage {
         let load: InFlight = servers[key.server]?.load ?? InFlight()
+        let step: Duration = min(Self.writerStep, demands.timeout / 4)
         switch stage {
         case .finished: return stage
         case .withdrawn(let since):
-            let areSessionsDone: Bool = now - since >= Self.sessionWait || load.isCalm(now - since, of: Self.writerWait)
-            return load.requests == 0 && areSessionsDone ? .finished : stage
+            let quiet: Int64 = DrainLimits.requiredQuiet(after: (now - since).milliseconds)
+            let isCalm: Bool = load.sessions == 0 && load.quiet ?? .max >= quiet
+            return load.requests == 0 && (isCalm || now - since >= Self.sessionWait) ? .finished : stage
         case .switching(let since):
-            let limit: Duration = min(Self.writerWait, demands.timeout / 4)
-            let isIdle: Bool = load.requests == 0 && load.isCalm(now - since, of: limit)
-            return isIdle || now - since >= limit ? .withdrawn(since: now) : stage
+            let hasOlder: Bool = load.oldest ?? -1 >= (now - since).milliseconds
+            return hasOlder && now - since < step ? stage : .pausing(since: now)
+        case .pausing(let since): return load == InFlight() || now - since >= step ? .withdrawn(since: now) : stage
         case .wanted, .irreplaceable:
             let staying: [DrainReport.Server] = servers.filter { name, _ in
                 demands.servers[ServerKey(listener: key.listener, server: name)] == nil
@@ -125,16 +138,5 @@ struct ServerDrains {
             guard demand.cuts else { return .withdrawn(since: now) }
             return advance(.switching(since: now), of: key, demand, servers, now: now)
         }
-    }
-}
-
-extension InFlight {
-    /// Whether the sessions appear to be between transactions.
-    ///
-    /// The pause that is asked for shrinks to nothing over `limit`. Under steady load the wait then ends in one of the
-    /// longer gaps, not at a random moment.
-    func isCalm(_ waited: Duration, of limit: Duration) -> Bool {
-        let left: Int64 = max(0, (limit - waited).milliseconds)
-        return sessions == 0 && quiet ?? .max >= DrainLimits.activeSession * left / max(1, limit.milliseconds)
     }
 }

@@ -91,7 +91,7 @@ struct ListenerEntry {
     var isRemoved = false
     /// Whether a client may ask again on its connection.
     var keepsClients = true
-    /// Whether one of its addresses is drained before a planned stop.
+    /// Whether a drain before a planned stop affects it.
     var isDraining: Bool = false
     /// How long the heads of its messages may be.
     var heads = HeadBounds()

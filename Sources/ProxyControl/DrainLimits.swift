@@ -8,4 +8,14 @@ public enum DrainLimits {
     public static let answerWait: Int64 = 5000
     /// How long after any activity a TCP session is taken to be between two steps of one transaction.
     public static let activeSession: Int64 = 100
+    /// How long a writer's listener accepts nothing at most.
+    public static let writerPause: Int64 = 1000
+
+    /// How long a session must have been quiet to count as between transactions, after waiting so long for that.
+    ///
+    /// It shrinks to nothing over `writerPause`. Under steady load the wait then ends in one of the longer gaps, not
+    /// at a random moment.
+    public static func requiredQuiet(after waited: Int64) -> Int64 {
+        activeSession * max(0, writerPause - waited) / writerPause
+    }
 }

@@ -17,6 +17,10 @@ public struct DrainQuery: Hashable, Codable, Sendable {
 
     /// The listeners whose servers are reported.
     public var listeners: Set<String> = []
+    /// Single writers that are about to be withdrawn, by listener.
+    ///
+    /// The listener leaves new connections in its queue, and each session of the server is cut when it pauses.
+    public var pausing: [String: Set<String>] = [:]
     /// The draining addresses; their HTTP listeners answer with `Connection: close`.
     public var addresses: Set<IPAddress> = []
     /// A hold also closes the idle HTTP connections of `addresses`.

@@ -49,17 +49,18 @@ struct ServerDrainsTests {
         #expect(drains.finishedThrough == 7)
     }
 
-    @Test(
-        arguments: [
-            (0, 100, false, true), (0, 60, false, false), (1000, 60, false, true), (1999, 500, true, false),
-            (2000, 0, true, true),
-        ] as [(Int64, Int64, Bool, Bool)]
-    )
-    func `A writer is switched in a pause of its sessions`(time: Int64, quiet: Int64, isBusy: Bool, switches: Bool) {
+    @Test(arguments: [true, false])
+    func `A writer finishes older queries, is paused, and is withdrawn without sessions or in time`(ends: Bool) {
         var drains = drains(.init(drain: 7, cuts: true))
-        drains.take(report(InFlight(sessionQuiet: 0, isBusy: true)), now: at(0))
-        drains.take(report(InFlight(sessionQuiet: quiet, isBusy: isBusy)), now: at(time))
-        #expect(drains.withdrawn.contains(a) == switches)
+        func take(at time: Int64, quiet: Int64?, isBusy: Bool = true) -> String {
+            drains.take(report(quiet.map { InFlight(sessionQuiet: $0, isBusy: isBusy) } ?? InFlight()), now: at(time))
+            return drains.withdrawn == [a] ? "withdrawn" : drains.pausing == ["l": ["a"]] ? "paused" : "serving"
+        }
+        let steps = [
+            take(at: 0, quiet: 5), take(at: 999, quiet: 1004), take(at: 1000, quiet: ends ? 1 : 1005),
+            take(at: 1999, quiet: 0, isBusy: false), ends ? take(at: 1999, quiet: nil) : take(at: 2000, quiet: 2005),
+        ]
+        #expect(steps == ["serving", "serving", "paused", "paused", "withdrawn"] && drains.pausing.isEmpty)
     }
 
     @Test
@@ -80,7 +81,7 @@ struct ServerDrainsTests {
         var drains = drains(.init(cuts: true, needsReplacement: true), newest: 0)
         drains.take(report(sibling: .init(status: .down)), now: at(60_000))
         #expect(drains.withdrawn.isEmpty && !drains.isUrgent)
-        drains.take(report(), now: at(61_000))
+        for time: Int64 in [61_000, 61_001] { drains.take(report(), now: at(time)) }
         #expect(drains.withdrawn == [a])
     }
 

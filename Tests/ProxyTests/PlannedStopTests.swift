@@ -120,6 +120,32 @@ struct PlannedStopTests {
     }
 
     @Test
+    func `A paused writer loses its sessions between queries, and new clients wait for its successor`() throws {
+        var planned = PlannedListener(
+            .test(endpoint, origins, mode: .tcp) { ($0.stick, $0.balance) = (Stickiness(.destination), .first) }
+        )
+        try proxy.apply([planned])
+        func pause() throws -> InFlight? {
+            try ask { ($0.listeners, $0.pausing) = (["raw"], ["raw": ["s1"]]) }.servers["raw"]?["s1"]?.load
+        }
+        let (idle, busy) = (try TestClient(endpoint), try TestClient(endpoint))
+        _ = try idle.get("/x")
+        try busy.send("GET /hold HTTP/1.1\r\nHost: a\r\n\r\n")
+        #expect(try eventually { origins[0].desk.present == 1 })
+        #expect(try eventually { try pause()?.sessions == 1 && proxy.listener("raw").connections == 1 })
+        #expect(idle.isClosed())
+        let late = try TestClient(endpoint)
+        try late.send("GET /x HTTP/1.1\r\nHost: a\r\n\r\n")
+        origins[0].desk.release()
+        #expect(try busy.response()["x-server"] == "s1")
+        #expect(try eventually { try pause() == InFlight() })
+        planned.withdraw("s1")
+        try proxy.apply([planned])
+        _ = try ask { _ in }
+        #expect(try late.response()["x-server"] == "s2")
+    }
+
+    @Test
     func `A drained address finishes its requests, ends keep-alive and closes idle connections`() throws {
         let other = try TestNet.freeEndpoint()
         try proxy.apply([PlannedListener(.test(endpoint, [origins[0]]) { $0.binds.append(other) })])

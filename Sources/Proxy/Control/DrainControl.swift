@@ -17,12 +17,21 @@ struct DrainControl {
     private(set) var asker: UInt64?
     private var serial: UInt64 = 0
     private var mark: Int16 = 1
+    /// Since when each server of `query.pausing` is paused, by its number.
+    private var paused: [Int32: Instant] = [:]
 
     /// Puts a query in force and asks the loops to count.
     mutating func begin(_ next: DrainQuery, from session: UInt64, _ supervisor: Supervisor, now: Instant) {
         if next.addresses != query.addresses { mark = mark % .max + 1 }
         enforce(next, supervisor)
-        owner = next.addresses.isEmpty && next.stopping.isEmpty ? nil : (session, now + Self.lifetime)
+        owner =
+            next.addresses.isEmpty && next.stopping.isEmpty && next.pausing.isEmpty
+            ? nil : (session, now + Self.lifetime)
+        let pausing: [Int32] = reportedListeners(supervisor).flatMap { live in
+            let names: Set<String> = next.pausing[live.planned.listener.name] ?? []
+            return live.servers.filter { names.contains($0.configuration.name) }.map(\.id)
+        }
+        paused = Dictionary(uniqueKeysWithValues: pausing.map { ($0, paused[$0] ?? now) })
         asker = session
         serial += 1
         let addresses: [ClientAddress] = next.addresses.map { address in
@@ -33,6 +42,7 @@ struct DrainControl {
             Census.Request(
                 serial: serial,
                 servers: Set(reportedListeners(supervisor).flatMap { $0.servers.map(\.id) }),
+                cuts: paused.mapValues { DrainLimits.requiredQuiet(after: (now - $0).milliseconds) },
                 addresses: addresses,
                 mark: mark,
                 closesIdle: next.hold != .nothing
@@ -45,7 +55,7 @@ struct DrainControl {
         guard owner != nil else { return }
         for socket in supervisor.held.flatMap(supervisor.sockets) { SynFilter.detach(from: socket) }
         enforce(DrainQuery(), supervisor)
-        owner = nil
+        (owner, paused) = (nil, [:])
     }
 
     /// The answer for the session that asked, once all loops have counted.
@@ -71,14 +81,25 @@ struct DrainControl {
 
     private mutating func enforce(_ next: DrainQuery, _ supervisor: Supervisor) {
         query = next
-        let draining: [LiveListener] =
-            next.addresses.isEmpty
-            ? []
-            : supervisor.listeners.filter { live in
-                live.planned.listener.binds.contains { next.addresses.contains(where: $0.receives) }
+        var modes: [Int32: ListenerDrain] = [:]
+        for live in supervisor.listeners where !next.addresses.isEmpty || !next.pausing.isEmpty {
+            let listener: Listener = live.planned.listener
+            if next.pausing[listener.name] != nil {
+                modes[live.id] = .paused
+            } else if listener.binds.contains(where: { next.addresses.contains(where: $0.receives) }) {
+                modes[live.id] = .closing
             }
-        guard Set(draining.map(\.id)) != supervisor.drainingListeners else { return }
-        supervisor.drainingListeners = Set(draining.map(\.id))
+        }
+        guard modes != supervisor.drainingListeners else { return }
+        supervisor.drainingListeners = modes
         supervisor.publish()
     }
+}
+
+/// What a drain does to a listener.
+enum ListenerDrain {
+    /// It answers with `Connection: close`.
+    case closing
+    /// It also leaves new connections in the kernel's queue.
+    case paused
 }

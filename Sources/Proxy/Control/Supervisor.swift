@@ -38,8 +38,8 @@ final class Supervisor {
     var limited: Set<Int32> = []
     /// Listeners whose servers may be checked in another way since `takeCheckTargets`.
     var unchecked: Set<Int32> = []
-    /// Listeners with an address that is drained before a planned stop.
-    var drainingListeners: Set<Int32> = []
+    /// Listeners that a drain affects.
+    var drainingListeners: [Int32: ListenerDrain] = [:]
     private var tables: [(serial: UInt64, table: UnsafeMutablePointer<RouteTable>)] = []
     private var closing: [(serial: UInt64, sockets: [Int32])] = []
 
@@ -293,7 +293,7 @@ final class Supervisor {
         for (place, live) in listeners.enumerated() {
             giveWay(at: place)
             if let image = live.image {
-                builder.add(image, of: live.id, isDraining: drainingListeners.contains(live.id))
+                builder.add(image, of: live.id, drain: drainingListeners[live.id])
             }
             for endpoint in isLeaving ? live.planned.awayBinds ?? [] : [] { builder.add(away: endpoint, of: live.id) }
             for place in live.places where live.planned.isHeld != true {

@@ -37,15 +37,16 @@ struct TableBuilder {
     }
 
     /// Adds a listener behind those that are there.
-    mutating func add(_ image: ListenerImage, of id: Int32, isDraining: Bool) {
+    mutating func add(_ image: ListenerImage, of id: Int32, drain: ListenerDrain?) {
         var entry = image.entry
         entry.cookieName.start += Int32(text.count)
         entry.firstRow = Int32(rows.count)
         entry.firstInSequence = Int32(sequences.count)
         entry.firstPoint = Int32(points.count)
         // A client that is told so goes on with the other process; to close while it asks would lose a request.
-        entry.keepsClients = !isLeaving && !isDraining
-        entry.isDraining = isDraining
+        entry.keepsClients = !isLeaving && drain == nil
+        entry.isDraining = drain != nil
+        if drain == .paused { entry.maxConnections = 0 }
         listeners[Int(id)] = entry
         for (number, server) in image.servers {
             rowServers.append(number)

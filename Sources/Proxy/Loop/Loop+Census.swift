@@ -8,6 +8,8 @@ struct Census: Sendable {
     struct Request: Sendable {
         var serial: UInt64
         var servers: Set<Int32>
+        /// Servers whose sessions are cut once they have been quiet for so many milliseconds.
+        var cuts: [Int32: Int64]
         /// The draining addresses, with port 0.
         var addresses: [ClientAddress]
         /// Changes with `addresses`, and is never 0; see `Slot.drainMark`.
@@ -37,6 +39,10 @@ extension Loop {
             let slot: SlotPointer = slab.slot(at: index)
             guard slot.pointee.kind == .client else { continue }
             if slot.pointee.notes.isOpen, request.servers.contains(slot.pointee.server), let load = inFlight(slot) {
+                if let least = request.cuts[slot.pointee.server], load.sessions == 0, load.quiet ?? -1 >= least {
+                    cut(slot, .serverLeft)
+                    continue
+                }
                 servers[slot.pointee.server, default: InFlight()].add(load)
             }
             guard usesDrainingAddress(slot, request) else { continue }
