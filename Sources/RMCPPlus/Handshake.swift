@@ -57,10 +57,15 @@ struct Handshake: Sendable {
         _ cryptography: SessionCryptography
     ) throws(Rejection) -> Progress {
         guard payload.count >= 2 else { throw .malformed }
-        guard type == awaited, payload[0] == tag else { throw .foreign }
-        // A refusal may be cut to two bytes, or be followed by noise: the status comes first.
-        if payload.count >= 8, Array(payload[4..<8]) != console.littleBytes { throw .foreign }
         let status = LoginStatus(rawValue: payload[1])
+        // OpenBMC fills in only the status of a refusal, and leaves tag and session id zero.
+        let mayBeBlank: Bool = status != .done
+        guard type == awaited, payload[0] == tag || mayBeBlank && payload[0] == 0 else { throw .foreign }
+        // A refusal may be cut to two bytes, or be followed by noise: the status comes first.
+        if payload.count >= 8 {
+            let session: UInt32 = UInt32(littleBytes: payload[4..<8])
+            guard session == console || mayBeBlank && session == 0 else { throw .foreign }
+        }
         guard status == .done else { return .refused(.refused(step, status), farewell: nil) }
         guard payload.count == awaitedSize else { throw .malformed }
         switch step {

@@ -22,6 +22,8 @@ public struct PowerOperation: PowerDialogue {
     private var resumeAt: Instant?
     /// What the service said when it refused the last command, and of which the readings are no better.
     private var refusal: PowerFailure.Reason?
+    /// Why the newest list of reset types rules the command out. It only explains a refusal; the command is always sent.
+    private var inability: PowerFailure.Reason?
     private var unreadable: Trouble?
     private var isOver = false
     /// Looks at the user's rights once the system is known to be in order.
@@ -99,7 +101,6 @@ public struct PowerOperation: PowerDialogue {
         case (.found(let path), nil): read(path, now: now, into: &effects)
         case (.found(let path), .some(let system)):
             guard let command, let target = system.resetTarget else { return read(path, now: now, into: &effects) }
-            if let failure = system.inability(command) { return fail(failure, into: &effects) }
             if command == .forceOff, course.isWithdrawn { return fail(.withdrawn, into: &effects) }
             ask(Question(path: target, reset: command), now: now, into: &effects)
         }
@@ -211,6 +212,7 @@ public struct PowerOperation: PowerDialogue {
             inquiry = (RightsInquiry(username: login.username), outcome)
             return self.read(login.root, now: now, into: &effects)
         }
+        inability = course.target.map(ResetType.init).flatMap(reading.inability)
         // What was read before the command proves nothing.
         guard command == nil else { return proceed(now: now, into: &effects) }
         // Between the two it is neither off nor on yet.
@@ -252,7 +254,11 @@ public struct PowerOperation: PowerDialogue {
         self.refusal = refusal
         if let refusal {
             // 400, 409 and 500 are what vendors say of a system that is off, or on, already.
-            guard command != .interrupt, [400, 409, 500].contains(status) else { return fail(refusal, into: &effects) }
+            // A service whose list follows the power state may answer an unlisted type with 405 or 422 as well.
+            let isListed: Bool = system?.resetTypes?.contains(command.rawValue) ?? true
+            guard command != .interrupt, [400, 409, 500].contains(status) || !isListed && status < 500 else {
+                return fail(refusal, into: &effects)
+            }
         } else if command == .interrupt, case .found(let path) = search {
             return finish(.done(isOn: nil, identity(path)), into: &effects)
         } else {
@@ -272,7 +278,7 @@ public struct PowerOperation: PowerDialogue {
     }
 
     private var lateness: PowerFailure.Reason {
-        refusal ?? .late(awaited, conversation.trouble ?? unreadable)
+        refusal.map { inability ?? $0 } ?? .late(awaited, conversation.trouble ?? unreadable)
     }
 
     private mutating func fail(_ reason: PowerFailure.Reason, into effects: inout [Effect]) {

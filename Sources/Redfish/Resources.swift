@@ -47,8 +47,12 @@ struct ComputerSystem: Hashable, Sendable {
     }
 
     /// What is wrong if the service says that it cannot do that.
+    ///
+    /// Some services list only what would change the present state. So a missing type counts only in the state that it
+    /// would change: "ForceOff" of a system that is on, "On" of one that is off.
     func inability(_ type: ResetType) -> PowerFailure.Reason? {
-        guard let resetTypes, !resetTypes.contains(type.rawValue) else { return nil }
+        let changed: Power = type == .on ? .off : .on
+        guard power == changed, let resetTypes, !resetTypes.contains(type.rawValue) else { return nil }
         return .unable(type.rawValue, resetTypes)
     }
 }

@@ -32,6 +32,10 @@ public enum Fault: Hashable, Sendable {
     case wrongSession
     /// Answers of the log-in carry another tag.
     case wrongTag
+    /// Refusals of the log-in have nothing but their status; tag and session are zero, as in OpenBMC's RAKP messages.
+    case blankRefusals
+    /// Every answer of the log-in has tag 0.
+    case zeroTag
     /// Answers in a session are signed wrongly.
     case wrongSignature
     /// They are signed, and their padding is not that of the standard.

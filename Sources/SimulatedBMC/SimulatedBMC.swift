@@ -110,6 +110,8 @@ public struct SimulatedBMC: Sendable {
 
     private mutating func login(_ traffic: Fault.Traffic, _ type: UInt8, _ payload: [UInt8]?) -> [[UInt8]] {
         guard var payload, !losesAnswer(traffic) else { return [] }
+        if faults.contains(.blankRefusals), payload[1] != 0 { payload = [0, payload[1]] + Self.zeros(38) }
+        if faults.contains(.zeroTag) { payload[0] = 0 }
         if faults.contains(.wrongTag) { payload[0] ^= 0x80 }
         if faults.contains(.wrongSession), payload.count >= 8 { payload[5] ^= 0x10 }
         return sent([6, 0, 0xFF, 7, 6, type] + Self.zeros(8) + [UInt8(payload.count), 0] + payload)

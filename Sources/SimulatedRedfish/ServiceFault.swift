@@ -42,8 +42,12 @@ public enum ServiceFault: Hashable, Sendable {
     case saysPower(String?)
     /// Once a change of the power was accepted, the system has this UUID.
     case turnsInto(String)
-    /// The service says that it can only do these things.
+    /// The service says that it can only do these things, and refuses the others.
     case knows([String])
+    /// The service lists only the reset types that change the present state, and refuses the others with this status.
+    case listsByState(Int)
+    /// The service lists these reset types, and carries out the others too.
+    case lists([String])
     /// The list of systems comes in pages of one.
     case pages
     /// A system describes itself in that many bytes more.

@@ -155,7 +155,8 @@ public struct SimulatedRedfish: Sendable {
             switch fault {
             case .saysPower(let word): power = word
             case .turnsInto(let other) where !carriedOut.isEmpty: uuid = other
-            case .knows(let known): types = known
+            case .knows(let known), .lists(let known): types = known
+            case .listsByState: types = types.filter { ($0 == "On") != machine.isOn(now: now) }
             case .talks(let count): more = ",\"Oem\":\"" + String(repeating: "x", count: count) + "\""
             default: break
             }
@@ -174,6 +175,8 @@ public struct SimulatedRedfish: Sendable {
             return answer(400, "{}")
         }
         let isOn = machines[index].isOn(now: now)
+        for case .knows(let known) in faults where !known.contains(String(type)) { return answer(400, "{}") }
+        for case .listsByState(let status) in faults where (type == "On") == isOn { return answer(status, "{}") }
         for case .refusesNoChange(let status) in faults where type == (isOn ? "On" : "ForceOff") {
             let details = #"{"Message":"Not possible in the present state.","MessageId":"Base.1.0.X"}"#
             return answer(status, "{\"error\":{\"@Message.ExtendedInfo\":[\(details)]}}")

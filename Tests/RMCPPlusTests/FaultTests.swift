@@ -103,6 +103,17 @@ struct FaultTests {
     }
 
     @Test
+    func `A refusal without tag and session is reported at once, but no such success is taken`() {
+        var controller = SimulatedBMC(faults: [.blankRefusals])
+        controller.users = [:]
+        var refused = Encounter(.off, controller)
+        #expect(refused.run()?.failure?.description.contains("no such user (0Dh)") == true)
+        #expect(refused.now < .zero + .milliseconds(100))
+        var untagged = Encounter(.off, SimulatedBMC(faults: [.zeroTag]))
+        #expect(untagged.run()?.failure?.description.contains("did not answer") == true)
+    }
+
+    @Test
     func `Pieces of datagrams are dropped, whatever they are pieces of`() {
         var encounter = Encounter(.reboot)
         encounter.network = { answer in (0..<answer.count).map { Array(answer[..<$0]) } + [answer] }

@@ -69,6 +69,29 @@ struct TaskTests {
         #expect(on.run()?.isOn == true)
     }
 
+    @Test(arguments: [400, 405, 409])
+    func `A list of reset types that follows the power state refuses no task`(status: Int) {
+        let services = [true: SimulatedRedfish(faults: [.listsByState(status)]), false: .off([.listsByState(status)])]
+        for (wasOn, service) in services {
+            let tasks: [(PowerTask, Bool)] = [
+                (.off, false), (.on, true), (.reboot, true), (.check, wasOn), (.monitor, wasOn),
+            ]
+            for (task, isOn) in tasks {
+                var encounter = Encounter(task, service)
+                #expect(encounter.run()?.isOn == isOn, "\(task) of a system that is \(wasOn ? "on" : "off")")
+            }
+        }
+    }
+
+    @Test
+    func `ForceOff is sent although the list lacks it, and a check reports the list`() {
+        let service = SimulatedRedfish(faults: [.lists(["On"])])
+        var off = Encounter(.off, service)
+        #expect(off.run()?.isOn == false)
+        var check = Encounter(.monitor, service)
+        #expect(check.run()?.failure?.reason == .unable("ForceOff", ["On"]))
+    }
+
     @Test
     func `A reboot proves off before it powers on`() {
         var encounter = Encounter(.reboot)
