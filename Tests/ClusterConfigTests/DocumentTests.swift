@@ -49,7 +49,8 @@ struct DocumentTests {
             errors(yaml) == [
                 "4:17: addresses \"10.0.0.300\" is no IP address; give an IPv4 or IPv6 address; names are not resolved",
                 "5:5: node \"ctl1\" has no key \"standbye\"; did you mean \"standby\"?",
-                "12:7: the virtual IP has no parameter \"lvs_support\"; parameters: ip, cidr_netmask, nic",
+                "12:7: the virtual IP has no parameter \"lvs_support\"; native=false runs the distribution's IPaddr2 "
+                    + "agent, which has more parameters",
                 "14:27: monitor interval \"10\" has no unit; give ms, s, m, h or d, such as 10s",
                 "16:12: this version runs no lsb: resources (lsb:haproxy); use systemd:UNIT, process "
                     + "command=\"/path/to/program …\", or an OCF agent",

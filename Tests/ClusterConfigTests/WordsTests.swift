@@ -230,9 +230,8 @@ struct ResourceWordsTests {
     }
 
     @Test(arguments: [
-        ("IPaddr2", ["ip=10.0.0.1", "cidr_netmask=24", "iflabel=x"], "the virtual IP has no parameter \"iflabel\""),
+        ("IPaddr2", ["ip=10.0.0.1", "cidr_netmask=24", "mac=x"], "the virtual IP has no parameter \"mac\""),
         ("IPaddr2", ["cidr_netmask=24"], "the virtual IP has no address; give ip=ADDRESS"),
-        ("IPaddr2", ["ip=10.0.0.1"], "the virtual IP has no cidr_netmask; give cidr_netmask=BITS, such as 24"),
         ("IPaddr2", ["ip=10.0.0.1", "cidr_netmask=255.0.255.0"], "cidr_netmask cannot be \"255.0.255.0\""),
         ("lsb:haproxy", [], "this version runs no lsb: resources (lsb:haproxy); use systemd:UNIT, process command="),
         ("systemd:a b", [], "\"a b\" is no systemd unit's name"),

@@ -37,18 +37,34 @@ extension Lowering {
         return fields.takeRest()
     }
 
+    /// An operation is a mapping, or a list of them: one monitor for each role.
     private mutating func lower(operation entry: SyntaxEntry, _ resource: inout Resource, _ index: Int) {
-        var reader = MappingReader(entry.value, "operation \"\(entry.key)\"", &diagnostics)
+        guard entry.key == "monitor", case .sequence(let items) = entry.value.content else {
+            return lower(entry.value, of: entry, &resource, index)
+        }
+        for item in items { lower(item, of: entry, &resource, index) }
+    }
+
+    private mutating func lower(_ node: SyntaxNode, of entry: SyntaxEntry, _ resource: inout Resource, _ index: Int) {
+        var reader = MappingReader(node, "operation \"\(entry.key)\"", &diagnostics)
         let fields = reader.takeRest()
         if fields.isEmpty {
             attempt(at: entry.keyPosition) { () throws(WordProblem) in
                 try ResourceWords.set(operation: entry.key, [], of: &resource, .refused)
             }
         }
-        for (field, setting) in zip(fields, settings(fields)) {
-            places.note(field.value.position, .resources, index, field: "\(entry.key)-\(field.key)")
+        let all: [Setting] = settings(fields)
+        let role: [Setting] = entry.key == "monitor" ? all.filter { $0.name == "role" } : []
+        let position: SourcePosition = fields.first { $0.key == "role" }?.value.position ?? entry.keyPosition
+        let isPromoted: Bool? = attempt(at: position) { () throws(WordProblem) in
+            try ResourceWords.namesPromotedRole(role)
+        }
+        guard let isPromoted else { return }
+        for (field, setting) in zip(fields, all) {
+            let name: String = "\(isPromoted ? "promoted-" : "")\(entry.key)-\(field.key)"
+            places.note(field.value.position, .resources, index, field: name)
             attempt(at: field.value.position) { () throws(WordProblem) in
-                try ResourceWords.set(operation: entry.key, [setting], of: &resource, .refused)
+                try ResourceWords.set(operation: entry.key, role + [setting], of: &resource, .refused)
             }
         }
     }

@@ -104,6 +104,14 @@ public enum ClusterYAML {
             for setting in settings { line("\(margin)  \(scalar(setting.name)): \(scalar(setting.value))") }
         }
 
+        /// A mapping as an element of a list.
+        private mutating func item(_ settings: [Setting], indent: Int) {
+            let margin: String = String(repeating: " ", count: indent)
+            for (index, setting) in settings.enumerated() {
+                line("\(margin)\(index == 0 ? "-" : " ") \(scalar(setting.name)): \(scalar(setting.value))")
+            }
+        }
+
         mutating func resource(_ resource: Resource) {
             line("  - name: \(scalar(resource.name))")
             line("    agent: \(scalar(Self.agent(resource.kind)))")
@@ -114,7 +122,11 @@ public enum ClusterYAML {
             }
             if !changed.isEmpty {
                 line("    operations:")
-                for operation in changed { mapping(operation.name, operation.settings, indent: 6) }
+                let monitors: [[Setting]] = changed.filter { $0.name == "monitor" }.map(\.settings)
+                for operation in changed where operation.name != "monitor" || monitors.count == 1 {
+                    mapping(operation.name, operation.settings, indent: 6)
+                }
+                if monitors.count > 1 { list("      monitor", monitors) { $0.item($1, indent: 8) } }
             }
             mapping("meta", ResourceWords.meta(resource), indent: 4)
             mapping("utilization", UtilizationWords.settings(resource.utilization), indent: 4)

@@ -158,7 +158,9 @@ extension Facts {
     }
 
     private static func flat(_ operation: (name: String, settings: [Setting])) -> [Setting] {
-        operation.settings.map { Setting(name: "\(operation.name)-\($0.name)", value: $0.value) }
+        let prefix: String = operation.settings.first?.name == "role" ? "promoted-\(operation.name)" : operation.name
+        return operation.settings.filter { $0.name != "role" }
+            .map { Setting(name: "\(prefix)-\($0.name)", value: $0.value) }
     }
 
     init(_ group: ResourceGroup) {

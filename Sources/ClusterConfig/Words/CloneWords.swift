@@ -51,6 +51,7 @@ public enum CloneWords {
         case "clone-min": clone.minimum = try number(setting)
         case "clone-node-max": clone.maximumPerNode = try number(setting)
         case "promoted-max", "master-max": clone.promoted = try number(setting)
+        case "promoted-node-max", "master-node-max": try checkPromotedPerNode(setting)
         case "notify": clone.notify = try Values.boolean(setting.name, setting.value) ? true : nil
         case "ordered": clone.ordered = try Values.boolean(setting.name, setting.value) ? true : nil
         case "globally-unique": clone.unique = try Values.boolean(setting.name, setting.value) ? true : nil
@@ -64,8 +65,18 @@ public enum CloneWords {
     /// The options that there are, in today's words.
     static let names = [
         "clone-max", "clone-min", "clone-node-max", "globally-unique", "interleave", "notify", "ordered",
-        "promoted-max",
+        "promoted-max", "promoted-node-max",
     ]
+
+    /// Whether a clone has this option, also by a name that Pacemaker used earlier.
+    static func isOption(_ name: String) -> Bool { (names + ["master-max", "master-node-max"]).contains(name) }
+
+    /// A promotable clone has one instance on a node, so every limit from 1 up holds and nothing is stored.
+    private static func checkPromotedPerNode(_ setting: Setting) throws(WordProblem) {
+        if setting.value.isEmpty || Int(setting.value) ?? 0 >= 1 { return }
+        let remedy: String = "give 1 or more; to promote no instance, set target-role=Unpromoted"
+        throw WordProblem(setting.name, "\(setting.name) cannot be \"\(setting.value)\"", remedy: remedy)
+    }
 
     /// Takes an option back to its default; false for one that has none.
     private static func reset(_ name: String, of clone: inout ResourceClone) -> Bool {

@@ -48,61 +48,8 @@ extension ResourceWords {
         }
     }
 
-    static func set(
-        operation: String,
-        _ settings: [Setting],
-        of resource: inout Resource,
-        _ bare: BareTime
-    ) throws(WordProblem) {
-        let known = ["start", "stop", "promote", "demote", "monitor"]
-        guard known.contains(operation) else {
-            let remedy = NearestName.remedy(operation, among: known, what: "operations")
-            throw WordProblem(operation, "this version has no operation \"\(operation)\"", remedy: remedy)
-        }
-        for setting in settings {
-            let what = "\(operation) \(setting.name)"
-            switch (operation, setting.name) {
-            case ("start", "timeout"): resource.operations.startTimeout = try time(what, setting, bare)
-            case ("stop", "timeout"): resource.operations.stopTimeout = try time(what, setting, bare)
-            case ("promote", "timeout"): resource.operations.promoteTimeout = try time(what, setting, bare)
-            case ("demote", "timeout"): resource.operations.demoteTimeout = try time(what, setting, bare)
-            case ("monitor", "timeout"): resource.operations.monitorTimeout = try time(what, setting, bare)
-            case ("monitor", "interval"): resource.operations.monitorInterval = try time(what, setting, bare)
-            case ("monitor", "on-fail"):
-                let wanted = OnFail(rawValue: setting.value)
-                if wanted == nil, !setting.value.isEmpty {
-                    let known = OnFail.allCases.map(\.rawValue).joined(separator: ", ")
-                    throw WordProblem(
-                        setting.name,
-                        "on-fail cannot be \"\(setting.value)\"",
-                        remedy: "give one of \(known)"
-                    )
-                }
-                resource.operations.onFail = wanted
-            case ("monitor", "late"):
-                let wanted = LatePatience(setting.value)
-                if wanted == nil, !setting.value.isEmpty {
-                    let remedy = "give how many late monitors of how many fail it, such as 2/5, or 1"
-                    throw WordProblem(setting.name, "late cannot be \"\(setting.value)\"", remedy: remedy)
-                }
-                resource.operations.latePatience = wanted
-            case ("monitor", "OCF_CHECK_LEVEL"):
-                guard let level = Int(setting.value), (0...100).contains(level) else {
-                    let text = "OCF_CHECK_LEVEL cannot be \"\(setting.value)\""
-                    throw WordProblem(setting.name, text, remedy: "give 0 to 100, as the agent knows it")
-                }
-                resource.operations.checkLevel = level == 0 ? nil : level
-            case (_, "interval") where ["0", "0s"].contains(setting.value): break
-            default:
-                let known =
-                    operation == "monitor" ? "are timeout, interval, late, on-fail and OCF_CHECK_LEVEL" : "is timeout"
-                throw WordProblem(setting.name, "this version has no \"\(what)\"", remedy: "there \(known)")
-            }
-        }
-    }
-
     /// No interval, no monitor: 0 needs no unit.
-    private static func time(_ what: String, _ setting: Setting, _ bare: BareTime) throws(WordProblem) -> Milliseconds {
+    static func time(_ what: String, _ setting: Setting, _ bare: BareTime) throws(WordProblem) -> Milliseconds {
         try Values.time(what, setting.value == "0" ? "0s" : setting.value, bare)
     }
 
@@ -162,15 +109,14 @@ extension ResourceWords {
     /// The parameters as `parse` reads them back.
     public static func parameters(_ kind: ResourceKind) -> [Setting] {
         switch kind {
-        case .virtualIP(let specification):
-            [Setting(name: "ip", value: "\(specification.address)")]
-                + [Setting(name: "cidr_netmask", value: "\(specification.prefixLength)")]
-                + (specification.interface.map { [Setting(name: "nic", value: $0)] } ?? [])
+        case .virtualIP(let specification): VirtualIPWords.settings(specification)
         case .process(let specification):
             [Setting(name: "command", value: CommandWords.join(specification.command))]
                 + (specification.directory.map { [Setting(name: "directory", value: $0)] } ?? [])
                 + (specification.user.map { [Setting(name: "user", value: $0)] } ?? [])
                 + sorted(specification.environment).map { Setting(name: "env." + $0.name, value: $0.value) }
+        case .ocf(let specification) where VirtualIPWords.isDistributionAgent(specification):
+            sorted(specification.parameters) + [Setting(name: VirtualIPWords.native, value: "false")]
         case .ocf(let specification): sorted(specification.parameters)
         case .systemd: []
         }
@@ -202,27 +148,6 @@ extension ResourceWords {
             settings.append(Setting(name: "target-role", value: resource.enabled ? "Unpromoted" : "Stopped"))
         }
         return settings
-    }
-
-    /// The operations' settings, by operation.
-    public static func operations(_ resource: Resource) -> [(name: String, settings: [Setting])] {
-        let operations = resource.operations
-        let roles = [("promote", operations.promoteTimeout), ("demote", operations.demoteTimeout)]
-            .compactMap { name, time in time.map { (name, [Setting(name: "timeout", value: "\($0)")]) } }
-        return [
-            ("start", [Setting(name: "timeout", value: "\(operations.startTimeout)")]),
-            ("stop", [Setting(name: "timeout", value: "\(operations.stopTimeout)")]),
-        ] + roles + [
-            (
-                "monitor",
-                [
-                    Setting(name: "interval", value: "\(operations.monitorInterval)"),
-                    Setting(name: "timeout", value: "\(operations.monitorTimeout)"),
-                ] + (operations.latePatience.map { [Setting(name: "late", value: "\($0)")] } ?? [])
-                    + (operations.onFail.map { [Setting(name: "on-fail", value: $0.rawValue)] } ?? [])
-                    + (operations.checkLevel.map { [Setting(name: "OCF_CHECK_LEVEL", value: "\($0)")] } ?? [])
-            )
-        ]
     }
 
     static func sorted(_ values: [String: String]) -> [Setting] {

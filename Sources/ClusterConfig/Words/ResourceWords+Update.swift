@@ -62,7 +62,7 @@ extension ResourceWords {
         var clone = known
         var rest = ["meta"]
         for word in words {
-            if clone != nil, let setting = Setting(word), CloneWords.names.contains(setting.name) {
+            if clone != nil, let setting = Setting(word), CloneWords.isOption(setting.name) {
                 gathering.attempt { () throws(WordProblem) in
                     if var changed = clone {
                         try CloneWords.set(setting, of: &changed)

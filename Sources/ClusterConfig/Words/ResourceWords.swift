@@ -62,7 +62,7 @@ public enum ResourceWords {
         }
         let specification: ResourceKind? =
             switch kind {
-            case .virtualIP: virtualIP(values, &gathering).map(ResourceKind.virtualIP)
+            case .virtualIP: VirtualIPWords.read(values, &gathering)
             case .process: process(values, &gathering).map(ResourceKind.process)
             case .ocf(let provider, let type):
                 .ocf(OCFSpecification(provider: provider, type: type, parameters: values))
@@ -106,33 +106,6 @@ public enum ResourceWords {
                 throw WordProblem("agent", "there is no agent \"\(agent)\"", remedy: remedy)
             }
         }
-    }
-
-    private static func virtualIP(_ values: [String: String], _ gathering: inout Gathering) -> VirtualIP? {
-        let known = ["ip", "cidr_netmask", "nic"]
-        for name in values.keys.sorted() where !known.contains(name) {
-            let remedy = NearestName.remedy(name, among: known, what: "parameters")
-            gathering.add(name, "the virtual IP has no parameter \"\(name)\"", remedy: remedy)
-        }
-        guard let text = values["ip"] else {
-            gathering.add("ip", "the virtual IP has no address", remedy: "give ip=ADDRESS")
-            return nil
-        }
-        let address = gathering.attempt { () throws(WordProblem) in try Values.address("ip", text) }
-        guard let mask = values["cidr_netmask"] else {
-            let remedy = "give cidr_netmask=BITS, such as \(address?.family == .v6 ? "64" : "24")"
-            gathering.add("cidr_netmask", "the virtual IP has no cidr_netmask", remedy: remedy)
-            return nil
-        }
-        let length = gathering.attempt { () throws(WordProblem) in try prefixLength(mask, address?.bits ?? 128) }
-        guard let address, let length else { return nil }
-        return VirtualIP(address: address, prefixLength: length, interface: values["nic"])
-    }
-
-    /// Bits, or a dotted IPv4 mask as IPaddr2 takes it too.
-    private static func prefixLength(_ text: String, _ bits: Int) throws(WordProblem) -> Int {
-        if bits == 32, text.contains("."), let length = IPAddress(text)?.maskLength { return length }
-        return try Values.integer("cidr_netmask", text, 1...bits)
     }
 
     private static func systemd(

@@ -34,9 +34,15 @@ extension ResourceCommand {
         @Argument(help: "The agent, such as ocf:heartbeat:nginx, nginx or IPaddr2.")
         var agent: String
 
+        @Flag(help: "For IPaddr2: describe the distribution's agent, which native=false runs.")
+        var ocf: Bool = false
+
         func run(_ session: Session) throws(CommandFailure) {
-            let specification = try Words.reading { () throws(WordProblems) in
+            var specification = try Words.reading { () throws(WordProblems) in
                 try ResourceWords.specification(of: agent)
+            }
+            if ocf, specification == nil, agent.hasSuffix("IPaddr2") {
+                specification = OCFSpecification(provider: "heartbeat", type: "IPaddr2")
             }
             if let specification {
                 guard case .resourceAgents(.agent(let view)) = try session.ask(.resourceAgents(.agent(specification)))
@@ -55,8 +61,22 @@ extension ResourceCommand {
             summary: "An address that clients use, kept by the agent itself",
             parameters: [
                 .init(name: "ip", required: true, summary: "The address, IPv4 or IPv6"),
-                .init(name: "cidr_netmask", required: true, summary: "Bits of its network"),
-                .init(name: "nic", summary: "The interface; the one in the same network where it is absent"),
+                .init(name: "cidr_netmask", summary: "Prefix length or dotted mask; by default that of the subnet"),
+                .init(name: "nic", summary: "The interface, or INTERFACE:LABEL; by default the one in the subnet"),
+                .init(name: "iflabel", summary: "IPv4: the label is INTERFACE:IFLABEL"),
+                .init(name: "broadcast", summary: "IPv4: the broadcast address, + (highest) or - (lowest)"),
+                .init(name: "preferred_lft", summary: "IPv6: the preferred lifetime in seconds, or forever"),
+                .init(name: "noprefixroute", summary: "True adds no route for the subnet"),
+                .init(name: "nodad", summary: "IPv6: false runs duplicate address detection"),
+                .init(name: "arp_interval", summary: "Milliseconds between announcements"),
+                .init(name: "arp_count", summary: "The number of announcements after a start"),
+                .init(name: "arp_count_refresh", summary: "The number of announcements at each monitor"),
+                .init(name: "arp_bg", summary: "False makes a start wait for its last announcement"),
+                .init(
+                    name: "native",
+                    defaultValue: "true",
+                    summary: "False runs the distribution's agent: all its parameters, but no kernel lease"
+                ),
             ],
             actions: ["start", "stop", "monitor"]
         ),

@@ -10,17 +10,23 @@ extension ResourceCommand {
             abstract: "Changes an operation of a resource; what is not named stays.",
             discussion: """
                 haven resource op App monitor interval=5s timeout=20s on-fail=standby
+                haven resource op Redis monitor role=Promoted interval=2s on-fail=demote
+                haven resource op Data stop on-fail=block
 
                 on-fail says what is done when the monitor fails: restart, ignore, block, stop, standby or fence, and demote \
                 of promotable clones; an empty value takes the one of haven resource defaults. late=2/5, the default, has a \
                 monitor fail that takes longer than its timeout when two of the newest five do; late=1 has each of them fail.
+
+                role=Promoted sets the monitor of promoted instances; what it does not set is as in the ordinary monitor \
+                (role=Unpromoted). start, promote and demote take on-fail too, by default restart; stop takes fence (the \
+                default), block, ignore or standby.
                 """
         )
 
         @Argument(help: "The resource.")
         var name: String
 
-        @Argument(help: "The operation: start, stop or monitor.")
+        @Argument(help: "The operation: start, stop, promote, demote or monitor.")
         var operation: String
 
         @Argument(help: ArgumentHelp("Its settings.", valueName: "name=value"))

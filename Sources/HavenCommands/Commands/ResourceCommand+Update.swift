@@ -80,7 +80,8 @@ extension ResourceCommand {
     static func validate(_ resource: Resource, _ session: Session) throws(CommandFailure) -> OperationSettings? {
         let answer = try session.ask(.resourceAgents(.validate(resource)))
         guard case .resourceAgents(.objections(let sentences, let advised)) = answer else { throw Session.unexpected }
-        try session.stop(at: sentences, see: "resource describe \(resource.kind.agentName)")
+        let agent: String = resource.kind.agentName
+        try session.stop(at: sentences, see: "resource describe \(agent)\(agent.hasSuffix(":IPaddr2") ? " --ocf" : "")")
         return advised
     }
 }

@@ -83,7 +83,9 @@ extension CIBImport {
             guard clone.promoted != nil else { break }
             let count = Int(pair.value) ?? 0
             if count > 0 { clone.promoted = count } else { reason = "a promotable clone has a copy promoted" }
-        case "promoted-node-max", "master-node-max": if pair.value != "1" { reason = "a node has one copy at most" }
+        case "promoted-node-max", "master-node-max":
+            // A node has one instance of a promotable clone, so every limit from 1 up holds.
+            if Int(pair.value) ?? 0 < 1 { reason = "it must be 1 or more; target-role=Unpromoted promotes no instance" }
         default: return judge(pair, of: owner)
         }
         if let reason { findings.missing(pair.line, "\(Self.shown(pair)) of \(owner)", reason) }

@@ -85,12 +85,10 @@ extension CIBImport {
 
     // MARK: - Virtual IPs
 
-    /// What IPaddr2 has to be told about announcing an address.
-    private static let announcing: Set = [
-        "arp_bg", "arp_count", "arp_count_refresh", "arp_interval", "arp_sender", "broadcast", "flush_routes",
-        "iflabel",
-        "noprefixroute", "preferred_lft", "run_arping", "send_arp_opts",
-    ]
+    /// The parameters that select and tune IPaddr2's helper programs.
+    private static let announcing: Set = ["arp_sender", "flush_routes", "run_arping", "send_arp_opts"]
+    /// The features of IPaddr2 that only the distribution's agent has, and that are off unless they are true.
+    private static let switches: Set<String> = ["lvs_support", "lvs_ipv6_addrlabel", "unique_clone_address"]
 
     private mutating func readAddress(
         _ options: Options,
@@ -104,27 +102,32 @@ extension CIBImport {
             findings.missing(element.line, label, reason, remedy)
             return nil
         }
-        var specification = VirtualIP(address: address, prefixLength: address.bits)
+        var specification: VirtualIP = VirtualIP(detectingPrefixOf: address)
+        // IPaddr2 ignores the parameters of the other address family.
+        let ignored: [String] = address.family == .v4 ? ["nodad", "preferred_lft"] : ["broadcast", "iflabel"]
+        let given: [Pair] = pairs.filter { $0.name != "ip" && !$0.value.isEmpty }
+        for name in VirtualIP.parameterNames where !ignored.contains(name) {
+            guard let pair: Pair = given.last(where: { $0.name == name }) else { continue }
+            do throws(VirtualIPParameterError) { try specification.set(parameter: name, to: pair.value) } catch {
+                let reason: String = name == "cidr_netmask" ? "it is no netmask" : "it is not \(error.expected)"
+                findings.missing(pair.line, "\(name) of \(label)", reason)
+            }
+        }
         var needless: [(name: String, line: Int)] = []
-        for pair in pairs where pair.name != "ip" {
-            let what = "\(pair.name) of \(label)"
+        for pair in given {
+            let what: String = "\(pair.name) of \(label)"
             switch pair.name {
-            case "cidr_netmask":
-                let length = Int(pair.value) ?? IPAddress(pair.value)?.maskLength
-                if length == nil { findings.missing(pair.line, what, "it is no netmask") }
-                specification.prefixLength = length ?? address.bits
-            case "nic":
-                // What follows a colon is a label of ifconfig's days.
-                specification.interface = String(pair.value.prefix { $0 != ":" })
+            case _ where ignored.contains(pair.name):
+                findings.note(pair.line, what, "it has no effect on an address of this family")
+            case _ where VirtualIP.parameterNames.contains(pair.name): break
+            case _ where Self.switches.contains(pair.name) && !Options.isTrue(pair.value): break
             case _ where Self.announcing.contains(pair.name): needless.append((pair.name, pair.line))
-            default: findings.missing(pair.line, what, "a virtual IP has nothing like it here")
+            default:
+                let remedy: String = "add it with native: false, which runs the distribution's IPaddr2 agent"
+                findings.missing(pair.line, what, "a virtual IP has nothing like it here", remedy)
             }
         }
         findings.note(about: needless, "the cluster announces the address of \(label) by itself")
-        if options["cidr_netmask"] == nil {
-            let reason = "without cidr_netmask IPaddr2 took that of the interface; it is \(address.bits) now"
-            findings.note(element.line, label, reason, "clients notice no difference")
-        }
         return specification
     }
 }

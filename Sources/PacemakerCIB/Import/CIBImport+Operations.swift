@@ -27,10 +27,12 @@ extension CIBImport {
                 switch name {
                 case "start", "stop":
                     judge(operation, what)
+                    readFailurePolicy(of: operation, name, &settings)
                     guard let time = timeout(of: operation, what) else { continue }
                     if name == "start" { settings.startTimeout = time } else { settings.stopTimeout = time }
                 case "promote" where hasRoles, "demote" where hasRoles:
                     judge(operation, what)
+                    readFailurePolicy(of: operation, name, &settings)
                     let time = timeout(of: operation, what)
                     if name == "promote" { settings.promoteTimeout = time } else { settings.demoteTimeout = time }
                 case _ where Self.likeStarts.contains(name): untimed.append((name, operation.line))
@@ -51,59 +53,89 @@ extension CIBImport {
         return settings
     }
 
+    private static func onFail(of operation: XMLElement) -> OnFail? {
+        let inside: String? = Options(operation.children("meta_attributes"))["on-fail"]
+        return (operation.attributes["on-fail"] ?? inside).flatMap { OnFail(rawValue: $0.lowercased()) }
+    }
+
+    private func readFailurePolicy(of operation: XMLElement, _ name: String, _ settings: inout OperationSettings) {
+        guard let policy: OnFail = Self.onFail(of: operation),
+            ActionFailurePolicies.choices(for: name).contains(policy)
+        else { return }
+        settings.setFailurePolicy(policy, of: name)
+    }
+
     private mutating func readMonitors(
         _ monitors: [XMLElement],
         _ settings: inout OperationSettings,
         _ label: String
     ) {
         let what = "operation monitor of \(label)"
-        var isRead = false
+        var (ordinary, promoted): (RoleMonitor?, RoleMonitor?) = (nil, nil)
         var probes: [(name: String, line: Int)] = []
         for monitor in monitors {
             let interval = Milliseconds(pacemaker: monitor.attributes["interval"] ?? "0")
             let isOff = monitor.attributes["enabled"].map { !Options.isTrue($0) } ?? false
+            let role: String? = monitor.attributes["role"]?.lowercased()
+            let isPromoted: Bool = hasRoles && (role == "promoted" || role == "master")
+            let isOrdinary: Bool = Self.isPlain(role) || hasRoles && (role == "unpromoted" || role == "slave")
             if interval == 0 || isOff {
                 probes.append(("monitor", monitor.line))
-                continue
-            }
-            let inside = Options(monitor.children("meta_attributes"))["on-fail"]
-            let onFail = (monitor.attributes["on-fail"] ?? inside).flatMap { OnFail(rawValue: $0.lowercased()) }
-            if isRead, hasRoles {
-                // What becomes of a promoted copy is said of the monitor of that role.
-                if onFail == .demote { settings.onFail = .demote }
-                findings.note(monitor.line, what, "both roles are looked at as often as the first says")
-                continue
-            }
-            if isRead || !Self.isPlain(monitor.attributes["role"]) && !hasRoles {
-                let reason = "a resource has one monitor, of where it runs"
-                findings.missing(monitor.line, what, reason)
-                continue
-            }
-            isRead = true
-            judge(monitor, what)
-            if let text = Options(monitor.children("instance_attributes"), areNodes: true)[Self.depth] {
-                if let level = Int(text), (0...100).contains(level) {
-                    settings.checkLevel = level == 0 ? nil : level
-                } else {
-                    findings.missing(monitor.line, "\(Self.depth)=\(text) of \(what)", "it is no number up to 100")
-                }
-            }
-            if let interval {
-                settings.monitorInterval = interval
+            } else if isPromoted, promoted == nil {
+                promoted = readMonitor(monitor, interval: interval, what)
+            } else if isOrdinary, ordinary == nil {
+                ordinary = readMonitor(monitor, interval: interval, what)
             } else {
-                findings.missing(monitor.line, what, "its interval is no time")
+                let reason: String =
+                    hasRoles ? "each role has one monitor" : "a resource has one monitor, of where it runs"
+                findings.missing(monitor.line, what, reason)
             }
-            if let time = timeout(of: monitor, what) { settings.monitorTimeout = time }
-            if onFail == .demote, !hasRoles { continue }
-            // Said where it is not the default of all.
-            settings.onFail = onFail == .restart && operationDefaults["on-fail"] == nil ? nil : onFail
         }
-        if isRead {
-            findings.note(about: probes, "a first look at \(label) is taken as every other")
-        } else {
+        guard ordinary != nil || promoted != nil else {
             // Somebody did not want it to be looked at again and again.
             settings.monitorInterval = 0
+            return
         }
+        findings.note(about: probes, "a first look at \(label) is taken as every other")
+        take(ordinary, promoted, into: &settings)
+        if ordinary == nil, let line: Int = monitors.first?.line {
+            findings.note(line, what, "unpromoted instances are monitored too, every \(settings.monitorInterval)")
+        }
+    }
+
+    /// In Pacemaker the monitors of two roles inherit nothing from each other, so every difference is stated.
+    private func take(_ ordinary: RoleMonitor?, _ promoted: RoleMonitor?, into settings: inout OperationSettings) {
+        let defaults: OperationSettings = settings
+        let usual: OnFail = operationDefaults["on-fail"].flatMap { OnFail(rawValue: $0.lowercased()) } ?? .restart
+        settings.monitorInterval = ordinary?.interval ?? defaults.monitorInterval
+        settings.monitorTimeout = ordinary?.timeout ?? defaults.monitorTimeout
+        settings.checkLevel = ordinary?.checkLevel
+        let isImplied: Bool = ordinary?.onFail == .restart && operationDefaults["on-fail"] == nil
+        settings.onFail = isImplied || ordinary?.onFail == .demote && !hasRoles ? nil : ordinary?.onFail
+        guard let promoted else { return }
+        func differing<Value: Equatable>(_ own: Value, from other: Value) -> Value? { own == other ? nil : own }
+        var monitor: RoleMonitor = RoleMonitor()
+        monitor.interval = differing(promoted.interval ?? defaults.monitorInterval, from: settings.monitorInterval)
+        monitor.timeout = differing(promoted.timeout ?? defaults.monitorTimeout, from: settings.monitorTimeout)
+        monitor.checkLevel = differing(promoted.checkLevel ?? 0, from: settings.checkLevel ?? 0)
+        monitor.onFail = differing(promoted.onFail ?? usual, from: settings.onFail ?? usual)
+        settings.promotedMonitor = monitor == RoleMonitor() ? nil : monitor
+    }
+
+    private mutating func readMonitor(_ element: XMLElement, interval: Milliseconds?, _ what: String) -> RoleMonitor {
+        judge(element, what)
+        var monitor: RoleMonitor = RoleMonitor()
+        if let text = Options(element.children("instance_attributes"), areNodes: true)[Self.depth] {
+            if let level = Int(text), (0...100).contains(level) {
+                monitor.checkLevel = level == 0 ? nil : level
+            } else {
+                findings.missing(element.line, "\(Self.depth)=\(text) of \(what)", "it is no number up to 100")
+            }
+        }
+        if interval == nil { findings.missing(element.line, what, "its interval is no time") }
+        (monitor.interval, monitor.timeout) = (interval, timeout(of: element, what))
+        monitor.onFail = Self.onFail(of: element)
+        return monitor
     }
 
     private mutating func timeout(of operation: XMLElement, _ what: String) -> Milliseconds? {
@@ -148,16 +180,10 @@ extension CIBImport {
         case "start-delay" where Milliseconds(pacemaker: value) == 0, "record-pending": break
         case "on-fail":
             switch operation {
-            case "stop":
-                if value == "fence" { break }
-                let reason = "what a failed stop has left is killed, and its node is powered off if that fails"
-                findings.missing(pair.line, what, reason)
-            case "promote", "demote":
-                if value == "restart" { break }
-                findings.missing(pair.line, what, "it is tried again, and elsewhere after some failures")
-            case "start":
-                if value == "restart" { break }
-                findings.missing(pair.line, what, "a failed start is tried again, and elsewhere after some failures")
+            case let name? where name != "monitor":
+                let choices: [String] = ActionFailurePolicies.choices(for: name).map(\.rawValue)
+                if choices.contains(value) { break }
+                findings.missing(pair.line, what, "on-fail of \(name) is one of \(choices.joined(separator: ", "))")
             default:
                 if value == "demote", !hasRoles {
                     let remedy = "say it of promotable clones"

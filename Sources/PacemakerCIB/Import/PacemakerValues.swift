@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 
 extension Score {
     /// Reads a score as Pacemaker does: INFINITY in any case, whole numbers of any length, and of decimal ones what
@@ -34,7 +34,7 @@ extension Int {
 
 extension Milliseconds {
     /// Reads a time as Pacemaker does: a number of seconds, one with a unit, or an ISO 8601 duration up to days.
-    init?(pacemaker text: String) {
+    package init?(pacemaker text: String) {
         let plain = text.filter { !$0.isWhitespace }.lowercased()
         if plain.hasPrefix("p") {
             guard let time = Self.duration(plain) else { return nil }
