@@ -95,6 +95,25 @@ struct AgentToolTests {
     }
 
     @Test
+    func `The rarer forms of installed agents work`() {
+        let cluster = CommandLineHarness()
+        Self.check(
+            cluster,
+            [
+                ("crm_attribute -N CONTROLLER1 -t status -l forever -n a -v 1", 0, ""),
+                ("crm_attribute -N controller1 -n a -G", 0, "scope=nodes  name=a value=1"),
+                ("attrd_updater -n ping -U 1 -d 2500msec -VV", 0, ""), ("attrd_updater -n ping -U 2 -d PT1M", 0, ""),
+                ("crm_attribute -t nodes -N controller1 -n standby -v on --lifetime=forever", 0, ""),
+            ]
+        )
+        #expect(cluster.configuration.nodes[0].standby)
+        #expect(cluster.requests.contains { if case .note(_, delay: 2500) = $0 { true } else { false } })
+        let cib = cluster.tool("cibadmin -Q")
+        #expect(cib.code == 0 && cib.errors.isEmpty && cib.output.hasPrefix("<cib "))
+        #expect(cib.output.contains(#"<nvpair id="status-1-ping" name="ping" value="2"/>"#))
+    }
+
+    @Test
     func `crm_node names the nodes`() {
         let cluster = CommandLineHarness(nodes: ["controller1", "controller2", "controller3"])
         Self.check(
@@ -125,10 +144,10 @@ struct AgentToolTests {
         Self.check(
             cluster,
             [
-                ("crm_resource -Q -r vm -z -g cpu", 105, ""), ("crm_resource -r vm -z -p cpu -v 2", 0, ""),
+                ("crm_resource -Q -r vm -z -g cpu", 0, ""), ("crm_resource -r vm -z -p cpu -v 2", 0, ""),
                 ("crm_resource -Q -r vm -z -g cpu", 0, "2"),
                 ("crm_resource --resource=vm --utilization --delete-parameter=cpu", 0, ""),
-                ("crm_resource -Q -r vm -z -g cpu", 105, ""), ("crm_resource -r x -z -g cpu", 105, ""),
+                ("crm_resource -Q -r vm -z -g cpu", 0, ""), ("crm_resource -r x -z -g cpu", 105, ""),
             ]
         )
         let (text, result) = (cluster.tool("crm_mon -1X").output, cluster.tool("crm_mon -1 --output-as=xml").output)

@@ -116,7 +116,9 @@ struct ToolCall {
     /// The node of that name, or the one on which the tool was called.
     func node(_ name: String?, in facts: ClusterFacts) throws(ToolFailure) -> ClusterFacts.Node {
         let wanted = name == nil || name == "localhost" ? facts.node : name
-        guard let node = facts.nodes.first(where: { $0.name == wanted }) else {
+        // Pacemaker ignores the case of node names.
+        let alike: [ClusterFacts.Node] = facts.nodes.filter { $0.name.lowercased() == wanted?.lowercased() }
+        guard let node = facts.nodes.first(where: { $0.name == wanted }) ?? alike.first else {
             throw ToolFailure(.missing, "Could not map name=\(wanted ?? "") to a UUID")
         }
         return node

@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import PacemakerCIB
 
 /// `crm_attribute`, `crm_master` and `attrd_updater`.
 extension ToolCall {
@@ -10,6 +11,8 @@ extension ToolCall {
     private static let common: [ToolOptions.Option] = [
         .init("quiet", "-q -Q --quiet"), .init("verbose", "-V --verbose"),
         .init("node", "-N --node -U --uname", .required), .init("lifetime", "-l --lifetime", .required),
+        // A name has one value here, whatever its XML id.
+        .init("id", "-i --id --attr-id", .required),
     ]
 
     /// What an attribute belongs to, and Pacemaker's word for where it keeps such ones.
@@ -56,6 +59,7 @@ extension ToolCall {
 
     private func scope(_ options: ToolOptions) throws(ToolFailure) -> Scope {
         let isRoom = options.has("utilization")
+        if !isRoom, let scope = try lifetime(options) { return scope }
         if let type = options.value("type") {
             guard let scope = Scope(rawValue: type), scope != .utilization, !isRoom || scope == .forever else {
                 throw tool.unsupported("--type \(type)\(isRoom ? " --utilization" : "")")
@@ -63,7 +67,6 @@ extension ToolCall {
             return isRoom ? .utilization : scope
         }
         if isRoom { return .utilization }
-        if let scope = try lifetime(options) { return scope }
         if options.has("promotion") { return .reboot }
         return options.has("node") ? .forever : .cluster
     }
@@ -82,6 +85,9 @@ extension ToolCall {
         let facts = try facts()
         let node = try scope == .cluster ? nil : self.node(options.value("node"), in: facts)
         let command = options.last(of: ["query", "delete", "update"]) ?? "query"
+        if scope == .forever, let node, name == "standby" || name == "maintenance" {
+            return try nodeMode(name, of: node.name, command, options)
+        }
         guard command == "query" else {
             if scope == .cluster, facts.properties[name] != nil {
                 throw ToolFailure(.usage, "\(name) is a property that operators set: haven property set \(name)=VALUE")
@@ -105,6 +111,24 @@ extension ToolCall {
         session.print(options.has("quiet") ? value : "scope=\(scope.text)  name=\(name) value=\(value)")
     }
 
+    /// Pacemaker keeps standby and maintenance as node attributes, and agents such as azure-events set them.
+    private func nodeMode(_ name: String, of node: NodeName, _ command: String, _ options: ToolOptions)
+        throws(ToolFailure)
+    {
+        if command == "query" {
+            let view: NodeView? = try status().nodes.first { $0.name == node }
+            let value: String = (name == "standby" ? view?.standby : view?.maintenance) == true ? "on" : "off"
+            return session.print(options.has("quiet") ? value : "scope=nodes  name=\(name) value=\(value)")
+        }
+        guard let isOn: Bool = command == "delete" ? false : Bool(word: options.value("update") ?? "") else {
+            throw ToolFailure(.usage, "\(name) is on or off")
+        }
+        let edit: ConfigurationEdit =
+            name == "standby"
+            ? .setStandby(nodes: [node], standby: isOn) : .setMaintenance(nodes: [node], maintenance: isOn)
+        _ = try ask(.edit(edit, expected: nil))
+    }
+
     private func note(_ change: AttributeChange, delay: Milliseconds = 0) throws(ToolFailure) {
         _ = try ask(.note([change], delay: delay))
     }
@@ -126,7 +150,7 @@ extension ToolCall {
         )
         guard let name = options.value("name") else { throw ToolFailure(.usage, "Command requires --name argument") }
         let delay = options.value("delay") ?? "0"
-        guard let time = Milliseconds(delay, bare: .seconds) else {
+        guard let time = delay.isEmpty ? 0 : Milliseconds(pacemaker: delay) else {
             throw ToolFailure(.usage, "\(delay) is no time; give for example 5s")
         }
         let facts = try facts()

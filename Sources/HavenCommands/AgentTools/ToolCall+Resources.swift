@@ -28,7 +28,10 @@ extension ToolCall {
             throw tool.unsupported("--utilization without --get-parameter, --set-parameter and --delete-parameter")
         }
         if command == "get" {
-            guard let value = resource.utilization?[kind] else { throw ToolFailure.noAttribute }
+            // crm_resource succeeds for a missing attribute.
+            guard let value = resource.utilization?[kind] else {
+                return session.printError("Attribute '\(kind)' not found for '\(name)'")
+            }
             return session.print("\(value)")
         }
         let text = command == "set" ? options.value("value") ?? "" : "0"

@@ -75,7 +75,7 @@ extension ToolCall {
         }
     }
 
-    private func status() throws(ToolFailure) -> StatusView {
+    func status() throws(ToolFailure) -> StatusView {
         guard case .status(let view) = try ask(.status) else {
             throw ToolFailure(.failed, Session.unexpected.message)
         }
@@ -138,9 +138,8 @@ extension ToolCall {
             [.init("query", "-Q --query"), .init("path", "-A --xpath", .required), .init("verbose", "-V --verbose")],
             of: tool
         )
-        guard options.has("query"), let path = options.value("path") else {
-            throw tool.unsupported("without --query and --xpath")
-        }
+        guard options.has("query") else { throw tool.unsupported("without --query") }
+        guard let path = options.value("path") else { return session.print(NodeCIB(facts: try facts()).text) }
         guard let (start, isHeard) = Self.paths.first(where: { path.hasPrefix($0.0) }), path.hasSuffix("']") else {
             throw tool.unsupported("--xpath \(path)")
         }
@@ -180,7 +179,7 @@ extension StatusView {
 }
 
 /// The parts of crm_mon's XML that agents look at, with the names and values of Pacemaker 2.1.
-private struct MonitorXML {
+struct MonitorXML {
     let status: StatusView
     let facts: ClusterFacts
 
