@@ -134,6 +134,7 @@ extension AgentLoop {
         guard core.knowsItsPeers else { return }
         let nodes = core.state.configuration.nodes
         links.follow(nodes, in: &poller)
+        followOwnAddress(in: nodes)
         record.keep(nodes)
     }
 

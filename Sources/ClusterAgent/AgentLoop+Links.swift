@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import ClusterSetup
 import Consensus
 import LinuxIO
 import Logging
@@ -12,15 +13,23 @@ extension AgentLoop {
         log.notice("link \(link) to \(name(of: peer)) is \(isUp ? "up" : "down")")
     }
 
+    /// Moves the socket for joining nodes to this node's first address.
+    func followOwnAddress(in nodes: [Node]) {
+        guard let address: IPAddress = nodes.first(where: { $0.id == core.id })?.addresses.first else { return }
+        do throws(SystemError) { try joins.move(to: address, in: &poller, token: Token.joins) } catch {
+            log.error("nodes cannot join at \(address): \(error)")
+        }
+    }
+
     /// Every link of this node, for `haven link status` and the status.
     func linkViews() -> [LinkView] {
         let now = Clock.monotonic()
-        return links.facts(now: now).map { peer, local, facts in
+        return links.facts(now: now).map { peer, path, facts in
             var view = LinkView(
                 node: name(of: peer),
                 link: facts.link,
-                local: local,
-                remote: facts.endpoint.address,
+                local: path.local,
+                remote: path.remote,
                 state: !facts.isUp ? .down : facts.heldUntil == nil ? .up : .held
             )
             view.isChosen = facts.isChosen

@@ -155,7 +155,7 @@ final class AgentLoop {
         try poller.add(inbox.wakeUp.descriptor.number, .read, token: Token.inbox)
         try poller.add(signals.descriptor.number, .read, token: Token.signals)
         try poller.add(joins.descriptor, .read, token: Token.joins)
-        try links.register(in: &poller, base: Token.links)
+        links.openMissing(in: &poller, now: Clock.monotonic())
     }
 
     /// Runs until the node has left or must stop.
@@ -254,7 +254,10 @@ final class AgentLoop {
         case .foreignLevels(let text, let cluster):
             log.error("\(text)")
             feed(.clusterLevel(cluster))
-        case .message(.core(let message), let peer): feed(.message(message, from: peer))
+        case .message(.core(let message), let peer):
+            // The leader may have a new address that this node missed while it was stopped.
+            if case .contacts(let list) = message { links.offer(list.nodes) }
+            feed(.message(message, from: peer))
         case .message(.request(let id, let request, let uid), let peer):
             handleForwarded(request, id: id, uid: uid, from: peer)
         case .message(.answer(let id, let response), let peer):

@@ -21,6 +21,7 @@ struct ForecastAnswer {
         } catch {
             return .failed(AdminFailure(.refused, "\(error)"))
         }
+        if let refusal = AddressCheck(core).objection(to: wanted) { return .failed(refusal.failure) }
         var lost: Set<NodeID> = []
         for name in supposition.lost {
             guard let node = wanted.node(named: name) else {

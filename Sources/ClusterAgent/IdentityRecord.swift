@@ -22,7 +22,10 @@ final class IdentityRecord {
     /// These are the nodes now.
     func keep(_ nodes: [Node]) {
         // A newcomer does not find itself before it has heard of its own addition.
-        guard nodes != identity.known, nodes.contains(where: { $0.id == identity.node }) else { return }
+        guard nodes.contains(where: { $0.id == identity.node }) else { return }
+        let pending: [NodeName: [IPAddress]]? = identity.pendingAddresses(after: nodes)
+        guard nodes != identity.known || pending != identity.pendingAddresses else { return }
+        identity.pendingAddresses = pending
         identity.members = nodes
         let (newest, path, log) = (identity, path, log)
         writer.async {

@@ -23,41 +23,24 @@ enum PeerNews {
     case refused(String)
 }
 
-/// The sockets to all peers, and what is sealed and opened on them.
-///
-/// Each peer has connected sockets of its own, one a link, each with its own buffer, so that what strangers send, or
-/// another peer does, fills another one.
+/// The links to all peers, and what is sealed and opened on them.
 final class PeerLinks {
     /// The one port of Haven.
     static let port: UInt16 = 5480
     /// Datagrams taken from one socket in one pass of the loop.
     static let budget = 64
-    /// How often a link is tried again whose socket could not be opened.
-    static let retryInterval: Duration = .milliseconds(250)
 
     private let own: NodeID
-    private let ownAddresses: [IPAddress]
     private let log: Logger
     private var transport: Transport
     /// The cluster's secret as it seals now.
     private(set) var sealingSecret: SecretBytes?
-    /// By peer, one a link; nil while its address or route is missing.
-    private var links: [NodeID: [Link?]] = [:]
+    private let sockets: LinkSockets
     private var output = TransportOutput()
     private var buffer = [UInt8](repeating: 0, count: DatagramSocket.largest)
-    private var base: UInt64 = 0
     /// Everybody whom this node talks to, and itself.
     private(set) var nodes: [Node] = []
     private var malformed: UInt64 = 0
-    /// When missing links are tried again; nil while none is missing.
-    private var nextRetry: Instant?
-
-    /// A socket to one address of a peer; a class, because a dictionary cannot hold the socket itself.
-    private final class Link {
-        let socket: DatagramSocket
-
-        init(_ socket: consuming DatagramSocket) { self.socket = socket }
-    }
 
     /// - Parameters:
     ///   - identity: Who this node is, with the secret that it joined with.
@@ -79,7 +62,7 @@ final class PeerLinks {
             throw AgentFailure("the identity of this node names no address")
         }
         own = identity.node
-        ownAddresses = node.addresses
+        sockets = LinkSockets(own: identity.node, log: log)
         self.log = log
         let local = LocalIdentity(
             cluster: identity.cluster,
@@ -111,98 +94,45 @@ final class PeerLinks {
         for generation in 0...keys.retired where generation > 0 { transport.retire(generation: generation) }
     }
 
-    /// Nodes came or went: opens sockets to new ones and closes those to others.
+    /// Nodes came or went, or their addresses changed.
     func follow(_ nodes: [Node], in poller: inout Poller) {
         guard nodes != self.nodes, nodes.contains(where: { $0.id == own }) else { return }
-        let before = Dictionary(uniqueKeysWithValues: self.nodes.map { ($0.id, $0) })
-        let stays = Set(nodes.filter { before[$0.id]?.addresses == $0.addresses }.map(\.id))
-        for (peer, list) in links where !stays.contains(peer) {
-            for link in list { if let link { poller.remove(link.socket.descriptor.number) } }
-            links[peer] = nil
-        }
         connect(nodes)
-        for peer in nodes.map(\.id) where !stays.contains(peer) {
-            do throws(SystemError) { try register(peer, in: &poller) } catch {
-                log.error("the links to \(peer) are not listened to: \(error)")
-            }
-        }
+        openMissing(in: &poller, now: Clock.monotonic())
     }
 
-    /// Opens the sockets to all peers that have none.
-    ///
-    /// Link n of a pair joins the nth addresses of both.
     private func connect(_ nodes: [Node]) {
         self.nodes = nodes
-        var endpoints: [NodeID: [Endpoint]] = [:]
-        for node in nodes where node.id != own {
-            let pairs = zip(ownAddresses, node.addresses).prefix(TransportLimit.links)
-            endpoints[node.id] = pairs.map { Endpoint(address: $1, port: Self.port) }
-            if links[node.id] == nil { links[node.id] = pairs.map { link(from: $0, to: $1, of: node.name) } }
-        }
-        transport.setPeers(endpoints)
+        sockets.configure(nodes)
+        transport.setPeers(sockets.links.mapValues { $0.map(Self.endpoint) })
     }
 
-    private func link(from: IPAddress, to: IPAddress, of name: NodeName) -> Link? {
-        guard from.family == to.family else {
-            log.error("no link from \(from) to \(name) at \(to): one is IPv4, the other IPv6")
-            return nil
-        }
-        do throws(SystemError) {
-            return try Self.open(from: from, to: to)
-        } catch {
-            log.warning("no link from \(from) to \(name) at \(to) yet: \(error); it is retried until it exists")
-            nextRetry = Clock.monotonic() + Self.retryInterval
-            return nil
+    /// The transport knows a link by its configured address, whichever path a datagram takes.
+    private static func endpoint(of link: LinkPaths) -> Endpoint {
+        Endpoint(address: link.configured.remote, port: port)
+    }
+
+    /// Tries these addresses of known nodes too, until the nodes are heard at their configured ones.
+    func offer(_ nodes: [Node]) { sockets.offer(nodes) }
+
+    /// Opens and closes sockets, where that is due.
+    func openMissing(in poller: inout Poller, now: Instant) { sockets.update(in: &poller, now: now) }
+
+    /// The links to all peers as this node sees them, each with the path that works.
+    func facts(now: Instant) -> [(peer: NodeID, path: LinkPath, facts: LinkFacts)] {
+        sockets.links.sorted { $0.key < $1.key }.flatMap { peer, links in
+            zip(links, transport.links(to: peer, now: now)).map { (peer, $0.working, $1) }
         }
     }
 
-    private static func open(from: IPAddress, to: IPAddress) throws(SystemError) -> Link {
-        let socket: DatagramSocket = try DatagramSocket(binding: from, port: Self.port, shared: true, isLink: true)
-        try socket.connect(to: to, port: Self.port)
-        return Link(socket)
-    }
-
-    /// Opens the links whose address or route has appeared since the last try.
-    ///
-    /// An open socket needs no such care: it works again when an address that was removed comes back.
-    func openMissing(in poller: inout Poller, now: Instant) {
-        guard let due = nextRetry, now >= due else { return }
-        nextRetry = nil
-        for node in nodes {
-            for (index, link) in (links[node.id] ?? []).enumerated() where link == nil {
-                let (from, to): (IPAddress, IPAddress) = (ownAddresses[index], node.addresses[index])
-                guard from.family == to.family else { continue }
-                do throws(SystemError) {
-                    let opened: Link = try Self.open(from: from, to: to)
-                    try poller.add(opened.socket.descriptor.number, .read, token: token(node.id, index))
-                    links[node.id]?[index] = opened
-                } catch { nextRetry = now + Self.retryInterval }
+    /// A warning for each link that is up, but not between its configured addresses.
+    func warnings(now: Instant) -> [String] {
+        facts(now: now).compactMap { peer, path, facts in
+            guard facts.isUp, let wanted: LinkPath = sockets.links[peer]?[facts.link].configured, wanted != path else {
+                return nil
             }
-        }
-    }
-
-    private func token(_ peer: NodeID, _ link: Int) -> UInt64 {
-        base + UInt64(peer.rawValue) * Self.tokensPerPeer + UInt64(link)
-    }
-
-    func register(in poller: inout Poller, base: UInt64) throws(SystemError) {
-        self.base = base
-        for peer in links.keys { try register(peer, in: &poller) }
-    }
-
-    private func register(_ peer: NodeID, in poller: inout Poller) throws(SystemError) {
-        for (index, link) in (links[peer] ?? []).enumerated() {
-            guard let link else { continue }
-            try poller.add(link.socket.descriptor.number, .read, token: token(peer, index))
-        }
-    }
-
-    private static let tokensPerPeer = UInt64(TransportLimit.links)
-
-    /// The links to all peers, as this node sees them.
-    func facts(now: Instant) -> [(peer: NodeID, local: IPAddress, facts: LinkFacts)] {
-        links.keys.sorted().flatMap { peer in
-            transport.links(to: peer, now: now).map { (peer, ownAddresses[$0.link], $0) }
+            return "link \(facts.link) to \(name(of: peer)) runs from \(path.local) to \(path.remote), not yet "
+                + "between the configured addresses \(wanted.local) and \(wanted.remote)"
         }
     }
 
@@ -220,7 +150,7 @@ final class PeerLinks {
 
     private func name(of peer: NodeID) -> NodeName { nodes.first { $0.id == peer }?.name ?? peer.description }
 
-    var nextDeadline: Instant? { [transport.nextDeadline, nextRetry].compactMap(\.self).min() }
+    var nextDeadline: Instant? { [transport.nextDeadline, sockets.nextDeadline].compactMap(\.self).min() }
 
     /// Sends a message; what cannot be sent now is lost, as on any network, and whoever needs it sends it again.
     func send(_ envelope: PeerEnvelope, to peer: NodeID, now: Instant) {
@@ -237,17 +167,21 @@ final class PeerLinks {
 
     /// Takes what waits in one socket, up to a budget.
     func receive(token: UInt64, now: Instant) -> [PeerNews] {
-        guard token >= base, let peer = UInt8(exactly: (token - base) / Self.tokensPerPeer) else { return [] }
-        let index = Int((token - base) % Self.tokensPerPeer)
-        guard let links = links[NodeID(peer)], links.indices.contains(index), let link = links[index] else { return [] }
+        guard let socket: LinkSockets.Socket = sockets.socket(token) else { return [] }
+        let link: Int? = sockets.link(of: socket)
+        let endpoint: Endpoint? = link.flatMap { sockets.links[socket.peer]?[$0] }.map(Self.endpoint)
+        let before: UInt64 = heardCount
         for _ in 0..<Self.budget {
-            guard let received = link.socket.receive(into: &buffer) else { break }
-            guard let from = received.from.endpoint else { continue }
-            let endpoint = Endpoint(address: from.address, port: from.port)
+            guard let received = socket.socket.receive(into: &buffer) else { break }
+            guard let endpoint, received.from.endpoint?.address == socket.path.remote else { continue }
             transport.receive(&buffer, count: received.count, from: endpoint, now: now, into: &output)
         }
+        if let link, heardCount != before { sockets.heard(socket, link: link, now: now) }
         return flush()
     }
+
+    /// Duplicates count too: on the slower of two paths every datagram is one.
+    private var heardCount: UInt64 { transport.counters.received &+ transport.counters[.replayed] }
 
     /// Does what is due at `nextDeadline`.
     func tick(now: Instant) -> [PeerNews] {
@@ -256,10 +190,7 @@ final class PeerLinks {
     }
 
     private func sendDatagrams() {
-        for datagram in output.datagrams {
-            guard let links = links[datagram.node], links.indices.contains(datagram.link) else { continue }
-            links[datagram.link]?.socket.send(datagram.bytes)
-        }
+        for datagram in output.datagrams { sockets.send(datagram.bytes, to: datagram.node, link: datagram.link) }
         output.datagrams.removeAll(keepingCapacity: true)
     }
 

@@ -60,17 +60,17 @@ extension RequestDesk {
                 }
                 continue
             }
-            if after.name != node.name || after.addresses != node.addresses {
+            if after.name != node.name {
                 return Refusal(
-                    "name and addresses of \(node.name) cannot be changed while it is a node",
-                    remedy: "take it out with haven node remove, and add it anew"
+                    "the name of \(node.name) cannot be changed while it is a node",
+                    remedy: "take it out with haven node remove, and add it again"
                 )
             }
         }
-        return nil
+        return AddressCheck(core).objection(to: changed)
     }
 
-    private static func isAlive(_ node: NodeID, _ core: NodeCore) -> Bool {
+    static func isAlive(_ node: NodeID, _ core: NodeCore) -> Bool {
         switch core.consensus.peer(node)?.state {
         case .alive: true
         // Never heard since this agent started.
@@ -133,6 +133,7 @@ extension ConfigurationEdit {
     fileprivate var leadersLevel: UInt8 {
         switch self {
         case .setProperty(.drainTimeout): RequestDesk.drainLevel
+        case .setAddresses: 3
         case .drainServers, .undrainServers, .setAttributes, .addLocationRule, .setNodeUtilization,
             .setResourceUtilization, .addOrderSet, .addColocationSet, .replaceResources,
             .addColocation(_, _, _, _, _?, _, _), .addColocation(_, _, _, _, _, _?, _),

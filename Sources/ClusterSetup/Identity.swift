@@ -29,6 +29,8 @@ public struct Identity: Codable, Sendable {
     /// The newest incarnation that an earlier life of this node is known to have had: a machine that joins again with an
     /// empty store starts above it, so that nobody takes it for an old copy of its former self; nil for a first life.
     public var formerIncarnation: Incarnation?
+    /// Heartbeat addresses from `haven node address --local` that the configuration does not have yet; nil for none.
+    public var pendingAddresses: [NodeName: [IPAddress]]?
 
     /// The newest format that this version reads; a file without the key `format` has format 1.
     private static let newestFormat: Int = 1
@@ -52,12 +54,31 @@ public struct Identity: Codable, Sendable {
     /// This node as it is known; nil in an identity that nobody could have made.
     public var own: Node? { known.first { $0.id == node } }
 
+    /// The nodes with their pending addresses in place of the configured ones.
+    public func withPendingAddresses(_ nodes: [Node]) -> [Node] {
+        nodes.map { node in
+            var changed: Node = node
+            changed.addresses = pendingAddresses?[node.name] ?? node.addresses
+            return changed
+        }
+    }
+
+    /// The addresses that are still pending once these are the nodes: any new configured address replaces them.
+    public func pendingAddresses(after nodes: [Node]) -> [NodeName: [IPAddress]]? {
+        let rest: [NodeName: [IPAddress]] = (pendingAddresses ?? [:]).filter { name, addresses in
+            guard let configured: [IPAddress] = nodes.first(where: { $0.name == name })?.addresses else { return false }
+            return configured != addresses && configured == known.first { $0.name == name }?.addresses
+        }
+        return rest.isEmpty ? nil : rest
+    }
+
     /// The same identity as another node of the cluster has it at its set-up.
     public func forNode(_ other: NodeID) -> Identity {
         var copy = self
         copy.node = other
         copy.formerIncarnation = nil
         copy.isNewcomer = nil
+        copy.pendingAddresses = nil
         return copy
     }
 

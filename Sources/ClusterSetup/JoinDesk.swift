@@ -1,6 +1,6 @@
 public import ClusterModel
 import Glibc
-import LinuxIO
+public import LinuxIO
 import SealedTransport
 import TransportCore
 
@@ -15,8 +15,8 @@ public final class JoinDesk {
     /// The cluster's level of the protocol: a machine that speaks less is refused.
     public var clusterLevel = ProtocolLevel.first
     private var identity: Identity
-    private let socket: DatagramSocket
-    private let endpoint: Endpoint
+    private var socket: DatagramSocket
+    private var endpoint: Endpoint
     private var issuer = JoinIssuer()
     private var documents: [Random128: (Identity) -> Identity] = [:]
     private var buffer = [UInt8](repeating: 0, count: DatagramSocket.largest)
@@ -35,6 +35,16 @@ public final class JoinDesk {
         endpoint = Endpoint(address: address, port: Self.port)
         // An agent starts before its addresses exist, so it binds as its links do.
         socket = try DatagramSocket(binding: address, port: Self.port, shared: shared, isLink: shared)
+    }
+
+    /// Listens at another address from now on. Open tokens name the former one, so they stop working.
+    public func move(to address: IPAddress, in poller: inout Poller, token: UInt64) throws(SystemError) {
+        guard address != endpoint.address else { return }
+        let moved: DatagramSocket = try DatagramSocket(binding: address, port: Self.port, shared: true, isLink: true)
+        try poller.add(moved.descriptor.number, .read, token: token)
+        poller.remove(descriptor)
+        socket = moved
+        endpoint = Endpoint(address: address, port: Self.port)
     }
 
     /// For registering with a poller.

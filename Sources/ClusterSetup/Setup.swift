@@ -96,7 +96,7 @@ public struct Setup: Sendable {
     }
 
     /// Whether the machine has the address: only then can it be bound.
-    private static func isLocal(_ address: IPAddress) -> Bool {
+    static func isLocal(_ address: IPAddress) -> Bool {
         (try? DatagramSocket(binding: address, port: 0).descriptor.number) != nil
     }
 

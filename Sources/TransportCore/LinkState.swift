@@ -2,7 +2,7 @@ public import ClusterModel
 
 /// One network path to a peer.
 struct LinkState: Sendable {
-    let endpoint: Endpoint
+    var endpoint: Endpoint
     var quality = LinkQuality()
     var path = PathProbe()
     var damping = FlapDamping()

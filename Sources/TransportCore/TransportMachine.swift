@@ -75,8 +75,15 @@ public struct TransportMachine: ~Copyable, Sendable {
         var next: [NodeID: PeerState] = [:]
         for (node, endpoints) in links where node != local.own.node {
             var state = peers[node] ?? PeerState()
-            state.links = endpoints.prefix(TransportLimit.links).map { endpoint in
-                state.links.first { $0.endpoint == endpoint } ?? LinkState(endpoint)
+            state.links = endpoints.prefix(TransportLimit.links).enumerated().map { index, endpoint in
+                if let known = state.links.first(where: { $0.endpoint == endpoint }) { return known }
+                guard state.links.indices.contains(index), !endpoints.contains(state.links[index].endpoint) else {
+                    return LinkState(endpoint)
+                }
+                // The peer goes on counting its heartbeats on a link whose address changed, so this side must too.
+                var moved: LinkState = state.links[index]
+                moved.endpoint = endpoint
+                return moved
             }
             // A link that is gone must not swallow what is sent before the peer is heard on another.
             if let link = state.current?.link, link >= state.links.count { state.current?.link = 0 }

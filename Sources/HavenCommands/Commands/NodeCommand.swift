@@ -11,7 +11,7 @@ struct NodeCommand: ParsableCommand {
         abstract: "Machines.",
         subcommands: [
             Add.self, Remove.self, Role.self, Standby.self, Unstandby.self, Maintenance.self, Unmaintenance.self,
-            Attribute.self, Utilization.self, Health.self,
+            Attribute.self, Utilization.self, Health.self, Address.self,
         ]
     )
 

@@ -1,0 +1,103 @@
+import ClusterModel
+import NodeCore
+
+/// The leader's check of new virtual IPs and heartbeat addresses against the addresses that the nodes really have.
+struct AddressCheck {
+    typealias Refusal = RequestDesk.Refusal
+
+    /// The protocol level from which all nodes keep a link's former path after an address has changed.
+    private static let changeLevel: UInt8 = 3
+
+    let present: ClusterConfiguration
+    let level: UInt8
+    /// The nodes whose agents run.
+    let running: Set<NodeID>
+    /// The own addresses of the nodes, where they are known.
+    let own: [NodeID: [IPAddress]]
+
+    /// Why the configuration must not become this one; nil if it may.
+    func objection(to changed: ClusterConfiguration) -> Refusal? {
+        for node in changed.nodes where present.node(node.id).map({ $0.addresses != node.addresses }) == true {
+            if let refusal: Refusal = objection(toAddressesOf: node, in: changed) { return refusal }
+        }
+        let known: Set<IPAddress> = Set(present.resources.compactMap(Self.virtualAddress))
+        for resource in changed.resources {
+            guard let address: IPAddress = Self.virtualAddress(resource), !known.contains(address),
+                let node: Node = changed.nodes.first(where: { has($0, address) })
+            else { continue }
+            let when: String = running.contains(node.id) ? "" : " and start its agent"
+            return Refusal(
+                "resource \"\(resource.name)\": \(address) is an address of node \(node.name), which would lose it",
+                remedy: "give a free address, or first remove this one from \(node.name)\(when)"
+            )
+        }
+        return nil
+    }
+
+    private func has(_ node: Node, _ address: IPAddress) -> Bool {
+        node.addresses.contains(address) || own[node.id]?.contains(address) == true
+    }
+
+    /// The address of a virtual IP, also of one that the distribution's agent runs.
+    private static func virtualAddress(_ resource: Resource) -> IPAddress? {
+        switch resource.kind {
+        case .virtualIP(let specification): specification.address
+        case .ocf(let agent) where agent.provider == "heartbeat" && ["IPaddr", "IPaddr2"].contains(agent.type):
+            // In another network namespace the same address is a different one.
+            (agent.parameters["network_namespace"] ?? "").isEmpty
+                ? agent.parameters["ip"].flatMap { IPAddress($0) } : nil
+        case .ocf, .process, .systemd: nil
+        }
+    }
+
+    private func objection(toAddressesOf node: Node, in changed: ClusterConfiguration) -> Refusal? {
+        guard level >= Self.changeLevel else {
+            return Refusal(
+                "changing the addresses of \(node.name) needs protocol level \(Self.changeLevel), and the cluster is at "
+                    + "level \(level)",
+                remedy: "upgrade every node first"
+            )
+        }
+        for other in changed.nodes where other.id != node.id {
+            guard let (mine, theirs) = zip(node.addresses, other.addresses).first(where: { $0.family != $1.family })
+            else { continue }
+            return Refusal(
+                "\(mine) of \(node.name) and \(theirs) of \(other.name) cannot make a link: one is IPv4, the other IPv6",
+                remedy: "change all nodes in one command"
+            )
+        }
+        let former: [IPAddress] = present.node(node.id)?.addresses ?? []
+        return node.addresses.filter { !former.contains($0) }.lazy.compactMap { objection(to: $0, of: node) }.first
+    }
+
+    private func objection(to address: IPAddress, of node: Node) -> Refusal? {
+        let isLoopback: Bool = address.family == .v4 ? address.bytes[0] == 127 : address == IPAddress("::1")
+        if isLoopback { return Refusal("\(address) is a loopback address, which other nodes cannot reach") }
+        guard running.contains(node.id) else {
+            let other: Node? = present.nodes.first { running.contains($0.id) && own[$0.id]?.contains(address) == true }
+            return other.map {
+                Refusal("\(address) is an address of node \($0.name)", remedy: "give one of \(node.name)")
+            }
+        }
+        guard let addresses: [IPAddress] = own[node.id] else {
+            return Refusal("\(node.name) has not reported its addresses yet", remedy: "try again in a moment")
+        }
+        // A full list may lack some.
+        if addresses.contains(address) || addresses.count >= ConfigurationLimits.nodeAddresses { return nil }
+        return Refusal(
+            "\(node.name) does not have the address \(address)",
+            remedy: "add it there first, and remove the old one after the change"
+        )
+    }
+}
+
+extension AddressCheck {
+    /// A running node's report is newer than what the log has recorded.
+    init(_ core: NodeCore) {
+        let nodes: [NodeID] = core.state.configuration.nodes.map(\.id)
+        let running: Set<NodeID> = Set(nodes.filter { $0 == core.id || RequestDesk.isAlive($0, core) })
+        var own: [NodeID: [IPAddress]] = core.state.addresses ?? [:]
+        for node in running { own[node] = core.reports[node]?.addresses ?? own[node] }
+        self.init(present: core.state.configuration, level: core.state.protocolLevel, running: running, own: own)
+    }
+}

@@ -1,0 +1,48 @@
+import ArgumentParser
+import ClusterModel
+import ClusterSetup
+
+extension NodeCommand {
+    /// `node address`.
+    struct Address: AgentCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Changes the heartbeat addresses of nodes.",
+            discussion: """
+                haven node address controller2=192.168.1.11
+
+                Add the new address to the node first. Remove the old one when haven link status on that node shows the \
+                new one on every link. Nothing is stopped or moved.
+
+                If the node got its new address while it was stopped, run the command on a running node, and with \
+                --local on the stopped one.
+                """
+        )
+
+        @Argument(help: ArgumentHelp("NODE=ADDRESS[,ADDRESS], one address for each link.", valueName: "node=address"))
+        var words: [String]
+
+        @Flag(help: "Only tell this stopped node to try the addresses at its next start.")
+        var local: Bool = false
+
+        func run(_ session: Session) throws(CommandFailure) {
+            var addresses: [NodeName: [IPAddress]] = [:]
+            for word in words {
+                guard word.contains("=") else { throw CommandFailure(.usage, "\"\(word)\": give NODE=ADDRESS") }
+                let node: PlannedNode
+                do throws(SetupError) { node = try PlannedNode(parsing: word) } catch {
+                    throw CommandFailure(.usage, error.description)
+                }
+                if addresses.updateValue(node.addresses, forKey: node.name) != nil {
+                    throw CommandFailure(.usage, "\(node.name) is given twice")
+                }
+            }
+            guard local else { return try session.edit(.setAddresses(addresses)) }
+            do throws(SetupError) { try PendingAddresses.store(addresses, paths: .standard) } catch {
+                throw CommandFailure(.failed, error.description)
+            }
+            session.print(
+                "this node tries the addresses at its next start; the cluster needs the command without --local"
+            )
+        }
+    }
+}

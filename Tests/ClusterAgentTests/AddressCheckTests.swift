@@ -1,0 +1,57 @@
+import AdminAPI
+import ClusterModel
+import Testing
+
+@testable import ClusterAgent
+
+@Suite
+struct AddressCheckTests {
+    private static func addresses(_ texts: String...) -> [IPAddress] { texts.compactMap { IPAddress($0) } }
+
+    private var present = ClusterConfiguration(
+        name: "c",
+        nodes: (1...3).map { Node(id: NodeID($0), name: "n\($0)", addresses: addresses("10.1.0.\($0)")) }
+    )
+
+    /// n3 is stopped.
+    private func refusal(_ edit: ConfigurationEdit, level: UInt8 = 3) throws -> String? {
+        let own = (UInt8(1)...3).map { (NodeID($0), Self.addresses("10.1.0.\($0)", "10.2.0.\($0)", "fd00::\($0)")) }
+        let check = AddressCheck(
+            present: present,
+            level: level,
+            running: [NodeID(1), NodeID(2)],
+            own: Dictionary(uniqueKeysWithValues: own)
+        )
+        return check.objection(to: try present.applying(edit))?.failure.message
+    }
+
+    private func virtualIP(_ text: String) throws -> Resource {
+        Resource(name: "VIP", kind: .virtualIP(VirtualIP(address: try #require(IPAddress(text)), prefixLength: 24)))
+    }
+
+    @Test
+    mutating func `A node's own address is refused as a new virtual IP, but an existing one can be changed`() throws {
+        let expected = "resource \"VIP\": 10.2.0.3 is an address of node n3, which would lose it"
+        #expect(try refusal(.createResource(virtualIP("10.2.0.3"))) == expected)
+        let agent = OCFSpecification(provider: "heartbeat", type: "IPaddr2", parameters: ["ip": "10.2.0.3"])
+        #expect(try refusal(.createResource(Resource(name: "VIP", kind: .ocf(agent)))) == expected)
+        #expect(try refusal(.createResource(virtualIP("10.2.0.30"))) == nil)
+        present.resources = [Resource(name: "VIP", kind: .ocf(agent))]
+        #expect(try refusal(.replaceResource(virtualIP("10.2.0.3"))) == nil)
+        #expect(try refusal(.replaceResource(virtualIP("10.2.0.1")))?.contains("of node n1") == true)
+    }
+
+    @Test
+    func `A running node must have its new heartbeat address`() throws {
+        func change(_ node: String, _ text: String) -> ConfigurationEdit { .setAddresses([node: Self.addresses(text)]) }
+        #expect(try refusal(change("n2", "10.2.0.2")) == nil)
+        #expect(try refusal(change("n2", "10.2.0.9")) == "n2 does not have the address 10.2.0.9")
+        #expect(try refusal(change("n3", "10.2.0.9")) == nil)
+        #expect(try refusal(change("n3", "10.2.0.1")) == "10.2.0.1 is an address of node n1")
+        #expect(try refusal(change("n3", "127.0.0.1"))?.contains("loopback") == true)
+        #expect(try refusal(change("n2", "fd00::2"))?.contains("one is IPv4, the other IPv6") == true)
+        #expect(try refusal(change("n2", "10.2.0.2"), level: 2)?.contains("needs protocol level 3") == true)
+        let all = Dictionary(uniqueKeysWithValues: (1...3).map { ("n\($0)", Self.addresses("fd00::\($0)")) })
+        #expect(try refusal(.setAddresses(all)) == nil)
+    }
+}
