@@ -1,6 +1,9 @@
 public import ClusterModel
 
 extension AgentMetadata {
+    /// The parameters that ocf-shellfuncs reads for every agent, and that no agent declares.
+    private static let traceParameters: Set<String> = ["trace_ra", "trace_file", "trace_dir"]
+
     /// Looks for everything that is wrong with parameters that an operator gave.
     ///
     /// - Parameters:
@@ -9,12 +12,14 @@ extension AgentMetadata {
     /// - Returns: One sentence each; empty when they are fine.
     public func violations(of given: [String: String], supplied: Set<String> = []) -> [String] {
         var sentences: [String] = []
+        // Pacemaker checks no types, so some agents declare wrong ones: paths as booleans, names as integers.
+        let hasReliableTypes: Bool = parameters.allSatisfy { $0.violation(of: $0.defaultValue ?? "") == nil }
         for (name, value) in given.sorted(by: { $0.key < $1.key }) {
             guard let parameter = parameter(name) else {
-                sentences.append(unknown(name))
+                if !Self.traceParameters.contains(name) { sentences.append(unknown(name)) }
                 continue
             }
-            if let sentence = parameter.violation(of: value) { sentences.append(sentence) }
+            if hasReliableTypes, let sentence = parameter.violation(of: value) { sentences.append(sentence) }
         }
         for parameter in parameters where parameter.required && (parameter.defaultValue ?? "").isEmpty {
             let names = alternatives(to: parameter)
@@ -95,13 +100,18 @@ extension AgentParameter {
         if value.isEmpty { return nil }
         switch type {
         case "integer":
-            return Int(value) == nil ? "\"\(name)\" is a whole number, not \"\(value)\"" : nil
+            // Agents declare times and sizes as integers too: 5s, 512M.
+            let first: Character? = value.drop { $0 == "+" || $0 == "-" }.first
+            let isNumber: Bool = first.map { $0.isASCII && $0.isNumber } == true || Score(value) != nil
+            return isNumber ? nil : "\"\(name)\" is a whole number, not \"\(value)\""
         case "boolean":
-            let words: Set<String> = ["1", "0", "yes", "no", "true", "false", "on", "off"]
-            return words.contains(value.lowercased()) ? nil : "\"\(name)\" is true or false, not \"\(value)\""
+            // "ja" is true for ocf_is_true.
+            let isBoolean: Bool = Bool(word: value) != nil || value == "ja"
+            return isBoolean ? nil : "\"\(name)\" is true or false, not \"\(value)\""
         case "select" where !options.isEmpty:
-            let words = options.joined(separator: ", ")
-            return options.contains(value) ? nil : "\"\(name)\" is one of \(words), not \"\(value)\""
+            // The fencing library ignores case.
+            if options.contains(where: { $0.lowercased() == value.lowercased() }) { return nil }
+            return "\"\(name)\" is one of \(options.joined(separator: ", ")), not \"\(value)\""
         default: return nil
         }
     }

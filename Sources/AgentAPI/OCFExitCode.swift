@@ -111,21 +111,8 @@ public enum OCFVerdict: Hashable, Sendable {
     }
 }
 
-/// Finds what an agent says about its failure.
+/// How an agent marks the line that explains its failure.
 public enum OCFExitReason {
     /// The prefix that the environment tells agents to use.
     public static let prefix = "ocf-exit-reason:"
-
-    /// The last line that carries the prefix; nil when there is none.
-    public static func find(in errorOutput: [UInt8]) -> String? {
-        for line in errorOutput.split(separator: UInt8(ascii: "\n")).reversed() {
-            let text = String(decoding: line, as: UTF8.self)
-            guard let range = text.firstRange(of: prefix) else { continue }
-            return String(text[range.upperBound...].prefix(longest))
-        }
-        return nil
-    }
-
-    /// The longest reason that is kept, in characters.
-    public static let longest = 512
 }

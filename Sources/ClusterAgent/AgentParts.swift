@@ -1,4 +1,5 @@
 import AdminAPI
+import AgentAPI
 import Bytes
 import ClusterModel
 import ClusterSetup
@@ -76,9 +77,11 @@ struct AgentParts {
             session: session,
             log: log
         )
+        // The snapshot, the identity and the end of the log may name different addresses; any may be in use.
+        for nodes in [identity.known, contacts, identity.withPendingAddresses(links.nodes)] { links.offer(nodes) }
         joins = try JoinDesk(identity: identity, shared: true)
         operations = try OperationDesk(
-            settings: Self.runnerSettings(identity, options),
+            settings: Self.runnerSettings(identity, options, log),
             realtimePriority: options.realtime ? AgentOptions.realtimePriority : nil,
             inbox: inbox,
             log: log
@@ -228,11 +231,20 @@ struct AgentParts {
         return all.values.sorted { $0.id < $1.id }
     }
 
-    private static func runnerSettings(_ identity: Identity, _ options: AgentOptions) -> RunnerSettings {
+    private static func runnerSettings(_ identity: Identity, _ options: AgentOptions, _ log: Logger) -> RunnerSettings {
         let name = identity.own?.name ?? identity.node.description
         var settings = RunnerSettings(node: name, nodeNumber: identity.node)
         settings.stateDirectory = options.paths.resources
         settings.agentSocket = options.paths.socket
+        settings.agentLog = { resource, action, line in
+            let level: Logger.Level =
+                switch line.severity {
+                case .info: .info
+                case .warning: .warning
+                case .error, .exitReason: .error
+                }
+            log.log(level: level, "\(resource) (\(action.rawValue)): \(line.text)")
+        }
         settings.tools = options.toolProgram.map {
             AgentTools(program: $0, directory: options.paths.tools, names: AgentTool.allCases.map(\.rawValue))
         }

@@ -13,9 +13,11 @@ final class OCFAgents {
     private let calls: ProcessRecords
     /// The resources for which nothing of an earlier agent goes on.
     private var settled: Set<ResourceName> = []
+    private let output: AgentOutput
 
     init(loop: EventLoop, settings: RunnerSettings) {
         self.loop = loop
+        output = AgentOutput(log: settings.agentLog)
         var environment = OCFEnvironment(
             node: settings.node,
             nodeNumber: settings.nodeNumber,
@@ -129,6 +131,7 @@ final class OCFAgents {
                 ? OCFEnvironment.variables(of: notification) : OCFEnvironment.variables(listing: notification)
             variables.merge(lists) { _, fixed in fixed }
         }
+        variables.merge(AgentOutput.variables(for: program)) { _, fixed in fixed }
         variables[ProcessMark.variable] = operation.resource.instance
         endEarlierCall(of: operation.resource.instance) { [self] trouble in
             if let trouble { return finish(.failed(trouble), nil) }
@@ -168,10 +171,12 @@ final class OCFAgents {
                 return nil
             }
         }
-        let run = call(program, action, variables, deadline: Clock.monotonic() + operation.timeout) { [calls] outcome in
+        let deadline: Instant = Clock.monotonic() + operation.timeout
+        let run = call(program, action, variables, deadline: deadline) { [calls, output] outcome in
             if isChange { calls.remove(resource) }
             watch(outcome)
-            let (ended, code) = Self.judge(operation, action, outcome)
+            let reason: String? = output.take(outcome, of: operation.resource, action)
+            let (ended, code) = Self.judge(operation, action, outcome, reason: reason)
             finish(ended, code)
         }
         if isChange, let pid = run.pid, let facts = ProcessFacts(of: pid) {
@@ -253,11 +258,12 @@ final class OCFAgents {
     private static func judge(
         _ operation: Operation,
         _ action: OCFAction,
-        _ outcome: ProgramOutcome
+        _ outcome: ProgramOutcome,
+        reason: String?
     ) -> (OperationOutcome, Int32?) {
+        let detail: String = reason.map { " (\($0))" } ?? ""
         switch outcome {
-        case .ended(.exited(let code), _, let errors):
-            let reason = OCFExitReason.find(in: errors.bytes)
+        case .ended(.exited(let code), _, _):
             let verdict = OCFVerdict(
                 action: action,
                 code: OCFExitCode(rawValue: code),
@@ -272,7 +278,10 @@ final class OCFAgents {
             case .failed(let words): return (.failed(words), code)
             }
         case .ended(.killed(let signal), _, _):
-            return (.failed("\(action.rawValue) failed: the agent was killed by signal \(signal)"), nil)
+            return (.failed("\(action.rawValue) failed: the agent was killed by signal \(signal)\(detail)"), nil)
+        // Only for a monitor does a timeout mean something else than a failure.
+        case .timedOut where reason != nil && action != .monitor:
+            return (.failed("\(action.rawValue) timed out\(detail)"), nil)
         case .timedOut: return (.timedOut, nil)
         case .cancelled: return (.cancelled, nil)
         case .notStarted(let error): return (.failed("\(action.rawValue) failed: \(error)"), nil)

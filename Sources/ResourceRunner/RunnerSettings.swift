@@ -1,3 +1,4 @@
+public import AgentAPI
 public import ClusterModel
 
 /// Where a runner keeps things, and whose node it works for.
@@ -23,6 +24,8 @@ public struct RunnerSettings: Sendable {
     public var tools: AgentTools?
     /// The socket on which that program reaches this node's agent; nil for the usual one.
     public var agentSocket: String?
+    /// Takes the lines of OCF agents that are to be logged, on the runner's thread.
+    public var agentLog: @Sendable (ResourceName, OCFAction, AgentLogLine) -> Void = { _, _, _ in }
 
     /// The standard places.
     public init(node: NodeName, nodeNumber: NodeID) {

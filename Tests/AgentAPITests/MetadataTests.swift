@@ -95,6 +95,8 @@ struct MetadataTests {
             agent.violations(of: ["root": "/srv", "ip": "::1", "port": "8080", "mode": "safe", "tls": "Yes"]) == []
         )
         #expect(agent.violations(of: ["root": "/srv", "ipaddr": "::1"]) == [])
+        let loose = ["root": "/", "ip": "::1", "port": "5s", "mode": "Safe", "tls": "y", "trace_ra": "1"]
+        #expect(agent.violations(of: loose) == [])
         #expect(agent.violations(of: ["root": ""], supplied: ["ip"]) == [])
         #expect(
             agent.violations(of: ["prot": "80", "port": "x", "mode": "slow", "tls": "maybe", "ip": "::1"]) == [
@@ -127,14 +129,6 @@ struct OCFTests {
         #expect(verdict(.monitor, 77) == .failed("monitor failed: exit code 77, which the OCF API does not know"))
         let explained = OCFVerdict(action: .start, code: OCFExitCode(rawValue: 6), reason: "no ip")
         #expect(explained == .failed("start failed: not configured (no ip)"))
-    }
-
-    @Test
-    func `The last exit reason counts, wherever it stands in its line`() {
-        func find(_ text: String) -> String? { OCFExitReason.find(in: Array(text.utf8)) }
-        #expect(find("noise\nocf-exit-reason:first\nx: ocf-exit-reason:second cause\nend") == "second cause")
-        #expect(find("nothing") == nil)
-        #expect(find("ocf-exit-reason:" + String(repeating: "x", count: 9000))?.count == OCFExitReason.longest)
     }
 
     @Test

@@ -30,6 +30,8 @@ struct DistributionTests {
             }
             switch result {
             case .success(let metadata):
+                let defaults = Dictionary(metadata.parameters.map { ($0.name, $0.defaultValue ?? "") }) { $1 }
+                #expect(metadata.violations(of: defaults) == [], "\(name)")
                 let actions = ["off", "status"].filter { metadata.action($0) != nil }
                 let lack = actions.count == 2 ? "" : ", which lacks off or status and so cannot fence"
                 print("\(name): \(metadata.parameters.count) parameters, \(metadata.actions.count) actions\(lack)")
