@@ -155,7 +155,7 @@ struct RequestDeskTests {
     }
 
     @Test
-    func `A new node gets a number that nobody had, and a known one keeps its address`() throws {
+    func `A new node gets a number that nobody had, and a running one gets no unverified address`() throws {
         var leader = try #require(LoneLeader())
         var desk = RequestDesk(id: NodeID(1))
         leader.feed(
@@ -180,7 +180,7 @@ struct RequestDeskTests {
             Issue.record("an address was changed: \(refused.actions)")
             return
         }
-        #expect(failure.message.contains("addresses of ctl1"), "\(failure)")
+        #expect(failure.message.contains("ctl1 has not reported its addresses"), "\(failure)")
     }
 
     @Test

@@ -243,7 +243,7 @@ struct ResourceWordsTests {
         ("process", ["command='x"], "the command has no closing '; close the quote"),
         ("process", ["command=/x", "comand=y"], "a process has no parameter \"comand\"; did you mean \"command\"?"),
         ("Dummy", ["op", "notify", "timeout=1s"], "this version has no operation \"notify\""),
-        ("Dummy", ["op", "start", "on-fail=block"], "this version has no \"start on-fail\"; there is timeout"),
+        ("Dummy", ["op", "start", "late=1"], "this version has no \"start late\"; there are timeout and on-fail"),
         ("Dummy", ["op", "monitor", "late=0"], "late cannot be \"0\"; give how many late monitors of how many"),
         ("Dummy", ["op", "monitor", "on-fail=pray"], "on-fail cannot be \"pray\"; give one of restart, ignore, block"),
         ("Dummy", ["op", "timeout=1s"], "\"timeout=1s\" follows no operation; give op monitor timeout=1s"),

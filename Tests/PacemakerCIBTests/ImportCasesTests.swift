@@ -79,7 +79,7 @@ struct ImportCasesTests {
         "clone-node-max=1", "collocated=true", "enable-acl=false", "globally-unique=false", "have-watchdog=false",
         "interleave=1", "interleave=true", "maintenance=false", "maintenance-mode=false", "notify=false",
         "ordered=false", "promoted-max=1", "promoted-node-max=1",
-        "node-health-strategy=none",
+        "node-health-strategy=none", "is-managed=1",
         "ordered=true", "pcmk_host_check=static-list", "record-pending=false", "standby=false", "standby=off",
         "start-failure-is-fatal=false", "stonith-action=reboot", "stonith-enabled=1", "stonith-enabled=true",
         "stonith-timeout=60s", "stop-all-resources=false", "stop-orphan-actions=true", "stop-orphan-resources=true",
@@ -91,6 +91,7 @@ struct ImportCasesTests {
     private static let needless = [
         "interval=\"5s\" name=\"monitor\"", "timeout=\"20\"", "timeout=\"20s\"", "name=\"timeout\"", "name=\"promote\"",
         "name=\"demote\"", "name=\"start\" timeout=\"120\"", "name=\"stop\" timeout=\"120\"",
+        "name=\"monitor\" interval=\"5s\"", "name=\"start\" interval=\"0\" id=",
         "<meta_attributes", "<instance_attributes", "target-role\" value=\"Promoted\"",
     ]
 

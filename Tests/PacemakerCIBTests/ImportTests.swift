@@ -75,12 +75,15 @@ struct ImportTests {
             )
         )
         let address = try #require(IPAddress("10.0.0.9"))
-        let expected = VirtualIP(address: address, prefixLength: bits, interface: "eth0")
+        var expected = VirtualIP(address: address, prefixLength: bits, interface: "eth0")
+        expected.options = VirtualIPOptions()
+        expected.options?.label = "1"
+        expected.options?.arpInterval = 200
         #expect(cluster.configuration.resources.map(\.kind) == [.virtualIP(expected)])
         #expect(
             cluster.told == [
-                "4 note: arp_interval: the cluster announces the address of primitive \"vip\" by itself",
-                "7 not carried over: lvs_support of primitive \"vip\": a virtual IP has nothing like it here",
+                "7 not carried over: lvs_support of primitive \"vip\": a virtual IP has nothing like it here; "
+                    + "add it with native: false, which runs the distribution's IPaddr2 agent"
             ]
         )
     }
@@ -120,7 +123,8 @@ struct ImportTests {
             """
         let clone = "<clone id=\"c\">\(ImportText.meta("promotable", "true"))\(ImportText.dummy("x", monitors))</clone>"
         let cluster = try ImportText.imported(ImportText.cib(clone))
-        #expect(cluster.configuration.resources.map(\.operations.onFail) == [.demote] && cluster.lost.isEmpty)
+        let operations = try #require(cluster.configuration.resources.first).operations
+        #expect(operations.onFail == nil && operations.whilePromoted.onFail == .demote && cluster.lost.isEmpty)
     }
 
     @Test
@@ -329,7 +333,8 @@ struct ImportTests {
         #expect(cluster.configuration.colocations.first?.withRole == .promoted)
         #expect(cluster.configuration.resources.map(\.staysUnpromoted) == [true, nil])
         let operations = cluster.configuration.resources[0].operations
-        #expect(operations.monitorInterval == 5000 && operations.promoteTimeout == 90_000)
+        #expect(operations.monitorInterval == 6000 && operations.whilePromoted.monitorInterval == 5000)
+        #expect(operations.promoteTimeout == 90_000)
     }
 
     @Test
@@ -353,7 +358,7 @@ struct ImportTests {
         )
         #expect(
             cluster.told == [
-                "5 to be corrected: resource \"vip\": cidr_netmask 99 is not within 1 to 32",
+                "5 not carried over: cidr_netmask of primitive \"vip\": it is no netmask",
                 "5 to be corrected: resource \"vip\": address 10.0.0.1 is that of node \"n1\" too",
                 """
                 9 to be corrected: colocation constraint "c2": it closes a circle: a already follows vip; delete one \

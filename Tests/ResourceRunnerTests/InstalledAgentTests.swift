@@ -1,6 +1,7 @@
 import AgentAPI
 import CLinux
 import ClusterModel
+import Processes
 import Recovery
 import Synchronization
 import Testing
@@ -21,9 +22,12 @@ struct InstalledAgentTests {
         #expect(names.count > 50)
         for name in names {
             let parts = name.split(separator: ":").map(String.init)
-            let metadata = try await withCheckedThrowingContinuation { done in
-                stand.runner.describe(provider: parts[1], type: parts[2]) { done.resume(with: $0) }
-            }
+            // Not through the runner, whose limit a Python agent exceeds at the low priority of this test.
+            let environment = OCFEnvironment(node: "n1", nodeNumber: NodeID(1))
+            var call = Invocation(environment.program(provider: parts[1], type: parts[2]), ["meta-data"])
+            call.environment = environment.variables(describing: OCFSpecification(provider: parts[1], type: parts[2]))
+            call.output = .capture(limit: RunnerLimits.metadata)
+            let metadata = try AgentMetadata(parsing: ChildProcess.run(call, timeout: .seconds(120)).output.bytes)
             let defaults = Dictionary(metadata.parameters.map { ($0.name, $0.defaultValue ?? "") }) { $1 }
             #expect(metadata.violations(of: defaults) == [], "\(name)")
             var resource = ocf("r", parts[1], parts[2], defaults)
