@@ -20,13 +20,16 @@ extension AgentLoop {
                 snapshots.async { [inbox] in inbox.put(.snapshot(upTo: index, WireCodec.codec.encodeState(state))) }
             case .lease(let end):
                 leaseWord.end = end
+                if end != nil, !operations.hasHadLease { needsRefresh = true }
                 operations.renewLease(until: end)
-                if end != nil { guarding.leaseBegan() }
             case .contacts(let nodes): meet(nodes)
-            case .dropAllVirtualIPs, .suspendVirtualIPs:
+            case .dropAllVirtualIPs:
                 operations.dropAllVirtualIPs(of: core.state.configuration)
                 skipDrains()
-            case .retain: break
+            case .suspendVirtualIPs:
+                operations.suspendVirtualIPs()
+                skipDrains()
+            case .retain(let end): leaseWord.retention = end
             case .keepAnnouncing(let keeps): operations.keepAnnouncing(keeps)
             case .run(let operation): run(operation)
             case .cancel(let operation): cancel(operation)
@@ -107,7 +110,7 @@ extension AgentLoop {
         joins.clusterLevel = core.state.protocolLevel
         links.setSilence(core.consensus.timing.suspectAfter)
         followListeners()
-        operations.manage(core.state.configuration)
+        followVirtualIPs()
         followArbiters()
         if watchedVersion != core.state.version {
             watchedVersion = core.state.version

@@ -35,7 +35,7 @@ extension AgentLoop {
         case .status:
             let own = counters.view(of: core.state.configuration.node(core.id)?.name ?? "", now: Clock.monotonic())
             let links = linkViews()
-            let notices = notices + arbiterWarnings + self.links.warnings(now: Clock.monotonic())
+            let notices = notices + arbiterWarnings + conflictWarnings + self.links.warnings(now: Clock.monotonic())
             take(request, uid: uid) { reply(Self.adding(own, links, notices, to: $0)) }
         case .stopNode(let node): stop(node, uid: uid, reply)
         case .confirmOff(let node) where !core.consensus.isQuorate: confirmWithoutQuorum(node, uid: uid, reply)

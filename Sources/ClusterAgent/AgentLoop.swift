@@ -8,6 +8,7 @@ import LinuxIO
 import Logging
 import NodeCore
 import Recovery
+import ResourceRunner
 import Store
 
 /// The core thread: takes what sockets, timers and workers bring to the node's core, and carries out what it decides.
@@ -135,6 +136,7 @@ final class AgentLoop {
         sticks = parts.sticks
         plannedStops = PlannedStops(parts.proxy.drains)
         core = parts.core
+        core.retainsAddresses = parts.operations.canRetainAddresses
         attributes = AttributeDesk(
             node: parts.identity.node,
             life: try AgentParts.machineLife(parts.paths),
@@ -240,6 +242,7 @@ final class AgentLoop {
         case .debugStart(let resource, let status, let reply): debugStart(resource, status, reply)
         case .touched(let resource): feed(.touched(resource))
         case .recalled(let response, let asker): takeHistory(response, for: asker)
+        case .network(let event): handle(event)
         case .rival(let text): log.warning("\(text)")
         case .remark(let text): log.info("\(text)")
         }
@@ -249,6 +252,7 @@ final class AgentLoop {
         switch news {
         case .session(let peer, let incarnation, let session, let level):
             feed(.peerSession(peer, incarnation, session, level: level))
+            operations.runner.resendConnections()
             sticks.restart(peer)
             sendSticks()
         case .foreignLevels(let text, let cluster):
@@ -264,6 +268,7 @@ final class AgentLoop {
             desk.takeAnswer(id, response)
             takeRoundAnswer(id, response, from: peer)
         case .message(.stalled(let time), let peer): note(stall: .milliseconds(Int64(time)), of: peer)
+        case .message(.network(let message), let peer): handle(message, from: peer)
         case .message(.sticks(let batch), let peer): take(batch, from: peer)
         case .message(.sticksTaken(let listener, let upTo), let peer):
             sticks.taken(listener, upTo: upTo, by: peer)
@@ -327,6 +332,8 @@ final class AgentLoop {
 
     private func shutDown() {
         leaseWord.end = nil
+        // The next agent adopts what is retained.
+        if case .anew? = ending {} else { leaseWord.retention = nil }
         disk.close()
         let hasLeft = if case .left? = ending { true } else { false }
         operations.shutDown(hasLeft: hasLeft)

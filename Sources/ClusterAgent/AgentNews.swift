@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import Recovery
+import ResourceRunner
 
 /// What other threads tell the core thread.
 enum AgentNews: Sendable {
@@ -26,6 +27,8 @@ enum AgentNews: Sendable {
     case deviceAsked(FenceDevice, CheckResult)
     /// Another machine answers for an address of this node, as a sentence.
     case rival(String)
+    /// Something about this node's network or its virtual IPs.
+    case network(NetworkEvent)
     /// The proxy has said something new of where clients go.
     case sticks
     /// A drain has begun or finished.

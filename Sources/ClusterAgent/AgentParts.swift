@@ -94,6 +94,7 @@ struct AgentParts {
             realtime: options.realtime,
             log: log
         )
+        operations.inherit(guarding.inheritedAddresses)
         fences = try FenceDesk(searchPath: options.fenceAgentPath, memory: paths.controllers, inbox: inbox)
         sticks = StickDesk { inbox.put(.sticks) }
         proxy = ProxySupervisor(

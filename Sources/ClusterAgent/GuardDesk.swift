@@ -52,8 +52,11 @@ final class GuardDesk {
         if case .list(let former) = GuardList.read(paths.list) { inherited = former }
     }
 
-    /// The node holds a lease: it knows all that the cluster may run here.
-    func leaseBegan() { inherited = nil }
+    /// The virtual IPs that an earlier agent of this boot listed.
+    var inheritedAddresses: Set<IPAddress> { inherited?.addresses ?? [] }
+
+    /// The node has had a lease and has replayed its log: it knows all that the cluster may run here.
+    func forgetInherited() { inherited = nil }
 
     /// Writes down what must end with the lease; before anything of it is started.
     ///

@@ -20,7 +20,15 @@ extension OperationDesk {
                 }
             }
         case .validate(let resource):
-            runner.objections(to: resource) { reply(.resourceAgents(.objections($0, advised: $1))) }
+            runner.objections(to: resource) { [runner] objections, advised in
+                guard case .virtualIP(let virtual) = resource.kind, objections.isEmpty else {
+                    return reply(.resourceAgents(.objections(objections, advised: advised)))
+                }
+                runner.findConflicts(with: virtual) { conflicts in
+                    let warnings: [String]? = conflicts.isEmpty ? nil : conflicts.map(AddressConflicts.warning)
+                    reply(.resourceAgents(.objections([], advised: advised, warnings: warnings)))
+                }
+            }
         }
     }
 }

@@ -16,7 +16,16 @@ final class OperationDesk {
     /// Every address that was ordered here since the agent started, so that one whose resource is deleted meanwhile is
     /// dropped with the rest; as many as a configuration may hold resources.
     private(set) var ordered: Set<IPAddress> = []
+    /// The other hosts that answer for virtual IPs.
+    var conflicts: AddressConflicts = AddressConflicts()
+    /// Whether this agent has had a lease.
+    private(set) var hasHadLease: Bool = false
+    private var inherited: InheritedAddresses = InheritedAddresses([])
+    /// The configuration whose virtual IPs the runner has.
+    private var followed: ConfigurationVersion?
 
+    /// OCF agents that move the address in their parameter `ip` or `ipv6addr` between nodes.
+    private static let addressAgents: Set<String> = ["IPaddr", "IPaddr2", "IPv6addr"]
     /// The most addresses that are remembered beyond the configuration's.
     private static let mostOrdered = 4096
 
@@ -38,6 +47,7 @@ final class OperationDesk {
                 inbox.put(.processExited(resource, startedBy: startedBy, reason: reason))
             case .rival(let resource, let address, let hardwareAddress):
                 inbox.put(.rival("\(resource): another machine (\(hardwareAddress)) answers for \(address)"))
+            case .network(let event): inbox.put(.network(event))
             }
         }
         dropper = try AddressDropper(for: runner)
@@ -59,11 +69,49 @@ final class OperationDesk {
         }
     }
 
-    /// The node's lease now ends then; nil: there is none.
-    func renewLease(until end: Instant?) { keeper?.renew(until: end) }
+    /// Whether the kernel silences virtual IPs when the lease ends, so that they can stay configured.
+    var canRetainAddresses: Bool { keeper != nil }
 
-    /// These are the virtual IPs of the cluster now.
+    /// The node's lease now ends then; nil: there is none.
+    func renewLease(until end: Instant?) {
+        hasHadLease = hasHadLease || end != nil
+        keeper?.renew(until: end)
+    }
+
+    /// These are the virtual IPs of the cluster, as far as the log has been replayed.
     func manage(_ configuration: ClusterConfiguration) { keeper?.manage(configuration.virtualAddresses) }
+
+    /// An earlier agent of this boot may have left these addresses on the interfaces.
+    func inherit(_ addresses: Set<IPAddress>) { inherited = InheritedAddresses(addresses) }
+
+    /// Takes the state once the log has been replayed.
+    ///
+    /// - Returns: Whether no address of an earlier agent is left that the configuration does not have.
+    func follow(_ state: ClusterState) -> Bool {
+        guard followed != state.version else { return true }
+        let configured: Set<IPAddress> = state.configuration.virtualAddresses
+        // Before the kernel is told: it stops silencing what is not configured.
+        let isPruned: Bool = inherited.prune(configured: configured, started: ordered) { obsolete in
+            let failures: [SystemError] = dropper.remove(obsolete)
+            return report(failures)
+        }
+        keeper?.manage(configured.union(inherited.remaining))
+        var virtual: [ResourceName: VirtualIP] = [:]
+        var floating: Set<IPAddress> = ordered.union(inherited.remaining)
+        for resource in state.configuration.resources {
+            switch resource.kind {
+            case .virtualIP(let address): virtual[resource.name] = address
+            case .ocf(let agent) where Self.addressAgents.contains(agent.type):
+                floating.formUnion(["ip", "ipv6addr"].compactMap { agent.parameters[$0].flatMap { IPAddress($0) } })
+            case .ocf, .process, .systemd: break
+            }
+        }
+        if runner.follow(virtual, floating: floating), isPruned { followed = state.version }
+        return isPruned
+    }
+
+    /// Lets the kernel forget the virtual IPs that only an earlier agent knew.
+    func forgetInherited() { keeper?.forgetInherited() }
 
     /// What an operator should know.
     var warnings: [String] {
@@ -87,12 +135,27 @@ final class OperationDesk {
     /// Repeats that until told otherwise, and looks for others who answer for them.
     func keepAnnouncing(_ keeps: Bool) { runner.keepAnnouncing(keeps) }
 
+    /// Silences every virtual IP and leaves it configured.
+    func suspendVirtualIPs() {
+        // In this order: a start that has passed the gate is released, and a later one is refused.
+        dropper.cancelStarts()
+        keeper?.releaseAll()
+    }
+
     /// Takes every virtual IP from this node's interfaces, now.
     func dropAllVirtualIPs(of configuration: ClusterConfiguration) {
-        keeper?.releaseAll()
-        let addresses = ordered.union(configuration.virtualAddresses)
+        suspendVirtualIPs()
+        let addresses = ordered.union(configuration.virtualAddresses).union(inherited.remaining)
         if addresses.isEmpty { return }
-        for failure in dropper.drop(addresses) { log.error("a virtual IP could not be removed: \(failure)") }
+        let failures: [SystemError] = dropper.drop(addresses)
+        report(failures)
+    }
+
+    /// Logs failed removals; returns whether there were none.
+    @discardableResult
+    private func report(_ failures: [SystemError]) -> Bool {
+        for failure in failures { log.error("a virtual IP could not be removed: \(failure)") }
+        return failures.isEmpty
     }
 
     /// Ends the runner.
@@ -114,6 +177,7 @@ final class OperationDesk {
         case (.start, .succeeded), (.stop, .succeeded), (.kill, .succeeded), (.reload, .succeeded):
             return "\(end.resource): \(end.kind.rawValue) done in \(took)"
         case (_, .failed(let reason)): return "\(end.resource): \(end.kind.rawValue) failed after \(took): \(reason)"
+        case (_, .obstructed(let reason)): return "\(end.resource): \(end.kind.rawValue) is obstructed: \(reason)"
         case (_, .timedOut): return "\(end.resource): \(end.kind.rawValue) took too long (\(took))"
         default: return nil
         }

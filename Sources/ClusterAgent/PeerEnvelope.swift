@@ -20,6 +20,9 @@ enum PeerEnvelope {
     /// All entries of a listener's stick table up to there were taken.
     case sticksTaken(String, upTo: UInt64)
 
+    /// From the holder of a virtual IP.
+    case network(NetworkMessage)
+
     /// The sender did not run for so many milliseconds, although it should have.
     case stalled(UInt32)
 
@@ -33,6 +36,7 @@ enum PeerEnvelope {
         case sticks = 7
         case sticksTaken = 8
         case stalled = 16
+        case network = 32
     }
 
     /// Whether it belongs to membership or the replicated log.
@@ -55,6 +59,7 @@ enum PeerEnvelope {
         switch self {
         case .core(let message): message.level
         case .sticks, .sticksTaken: AgentLoop.stickLevel
+        case .network: NetworkMessage.level
         case .request, .answer, .stalled: ProtocolLevel.first
         }
     }
@@ -83,6 +88,9 @@ enum PeerEnvelope {
         case .stalled(let time):
             writer.write(Kind.stalled.rawValue)
             writer.write(time)
+        case .network(let message):
+            writer.write(Kind.network.rawValue)
+            message.encode(into: &writer)
         case .sticks(let batch):
             writer.write(Kind.sticks.rawValue)
             batch.encode(into: &writer)
@@ -114,6 +122,9 @@ enum PeerEnvelope {
             let batch = try StickBatch(parsing: &reader)
             try reader.finish()
             self = kind == .sticks ? .sticks(batch) : .sticksTaken(batch.listener, upTo: batch.upTo)
+        case .network:
+            self = .network(try NetworkMessage(parsing: &reader))
+            try reader.finish()
         case .stalled:
             self = .stalled(try reader.readUInt32())
             try reader.finish()

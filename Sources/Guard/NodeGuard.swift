@@ -14,6 +14,8 @@ public struct NodeGuard: ~Copyable {
     private let session: String
     private let say: (String) -> Void
     private var route: RouteSocket
+    /// Nil where the kernel has no nf_tables.
+    private var filter: SilencedAddresses?
     private let lastResort: LastResort
     private var cache = GuardList.Cache()
     private var list: GuardList?
@@ -61,6 +63,7 @@ public struct NodeGuard: ~Copyable {
         let route = try RouteSocket()
         self.word = word
         self.route = route
+        filter = try? SilencedAddresses()
         listPath = list
         self.lastResort = lastResort
         self.session = session
@@ -129,7 +132,7 @@ public struct NodeGuard: ~Copyable {
 
     /// Whether anything was there that should not be.
     private mutating func endLease(_ list: GuardList, since: Instant, now: Instant) -> Bool {
-        var found = removeAddresses(list.addresses)
+        var found = removeAddresses(list.addresses, now: now)
         let survives = kill(list.leased)
         found = survives || found
         if survives, now > since + Self.lastResortDelay { takeLastResort(list, because: "processes survive the lease") }
@@ -142,11 +145,12 @@ public struct NodeGuard: ~Copyable {
         return found
     }
 
-    private mutating func removeAddresses(_ addresses: Set<IPAddress>) -> Bool {
+    private mutating func removeAddresses(_ addresses: Set<IPAddress>, now: Instant) -> Bool {
         guard !addresses.isEmpty else { return false }
         do throws(SystemError) {
             let held = try route.addresses().filter { addresses.contains($0.address) }
-            for address in held {
+            let retained: Set<IPAddress> = held.isEmpty ? [] : retainedAddresses(now: now)
+            for address in held where !retained.contains(address.address) {
                 // The agent may have a lease again since the list was made.
                 guard leaseEnd(after: Clock.monotonic()) == nil else { return true }
                 if try route.remove(address) == .made { say("\(address) is taken from this node") }
@@ -156,6 +160,12 @@ public struct NodeGuard: ~Copyable {
             say("addresses cannot be removed: \(error)")
             return true
         }
+    }
+
+    /// The addresses that may stay on their interfaces for now: the agent retains them and the kernel silences them.
+    private mutating func retainedAddresses(now: Instant) -> Set<IPAddress> {
+        guard let retention = word.retention, retention + Self.delay > now else { return [] }
+        return (try? filter?.read()) ?? []
     }
 
     private func kill(_ resources: Set<ResourceName>) -> Bool {

@@ -37,7 +37,7 @@ public final class LeaseWord: Sendable {
         guard let address = haven_map_shared(number, size, writable ? 1 : 0) else {
             throw SystemError(call: "mmap", subject: path, code: haven_errno())
         }
-        return LeaseWord(page: address.bindMemory(to: Atomic<Int64>.self, capacity: 2))
+        return LeaseWord(page: address.bindMemory(to: Atomic<Int64>.self, capacity: 3))
     }
 
     /// The end of the lease, or nil for none; only a process that mapped for writing may set it.
@@ -56,4 +56,18 @@ public final class LeaseWord: Sendable {
         get { Instant(nanoseconds: page[1].load(ordering: .acquiring)) }
         set { page[1].store(newValue.nanoseconds, ordering: .releasing) }
     }
+
+    /// Until when virtual IPs stay configured and their connections open without a lease; nil for no such time.
+    ///
+    /// It grants nothing: the kernel silences the addresses at `end`. Only a process that mapped for writing may set it.
+    public var retention: Instant? {
+        get {
+            let value: Int64 = page[2].load(ordering: .acquiring)
+            return value == 0 ? nil : Instant(nanoseconds: value)
+        }
+        set { page[2].store(newValue?.nanoseconds ?? 0, ordering: .releasing) }
+    }
+
+    /// When connections to virtual IPs must end: the later of `end` and `retention`.
+    public var connectionsEnd: Instant { max(end ?? .zero, retention ?? .zero) }
 }

@@ -46,7 +46,7 @@ public enum Announcement {
         var message: [UInt8] = [136, 0, 0, 0, 0x20, 0, 0, 0]
         message += address.bytes
         message += [2, 1] + hardwareAddress
-        let sum = checksum(source: address.bytes, destination: allNodes, message: message)
+        let sum = InternetChecksum.of(message, protocol: 58, from: address.bytes, to: allNodes)
         message[2] = UInt8(sum >> 8)
         message[3] = UInt8(sum & 0xFF)
         var bytes: [UInt8] = [0x33, 0x33, 0, 0, 0, 1] + hardwareAddress + [0x86, 0xDD]
@@ -54,18 +54,6 @@ public enum Announcement {
         bytes += [0x60, 0, 0, 0, 0, UInt8(message.count), 58, 255]
         bytes += address.bytes + allNodes + message
         return padded(bytes)
-    }
-
-    /// The Internet checksum over pseudo-header and message (RFC 8200 §8.1).
-    private static func checksum(source: [UInt8], destination: [UInt8], message: [UInt8]) -> UInt16 {
-        let all = source + destination + [0, 0, 0, UInt8(message.count), 0, 0, 0, 58] + message
-        var sum: UInt32 = 0
-        for index in stride(from: 0, to: all.count, by: 2) {
-            let low = index + 1 < all.count ? all[index + 1] : 0
-            sum += UInt32(all[index]) << 8 | UInt32(low)
-        }
-        while sum > 0xFFFF { sum = sum & 0xFFFF + sum >> 16 }
-        return ~UInt16(sum)
     }
 
     private static func padded(_ bytes: [UInt8]) -> Frame {

@@ -14,6 +14,10 @@ public struct Link: Hashable, Sendable {
     public var hardwareAddress: [UInt8]
     /// The largest packet.
     public var mtu: UInt32
+    /// The index of the bond or bridge that it is a port of.
+    public var master: UInt32?
+    /// The index of the link that a VLAN or macvlan sits on, if that is in the same network namespace.
+    public var parent: UInt32?
 
     /// Joins the parts.
     public init(
@@ -67,16 +71,20 @@ public struct Link: Hashable, Sendable {
             hardwareAddress: [],
             mtu: 0
         )
+        var hasForeignParent: Bool = false
         while let attribute = reader.nextAttribute() {
+            var value: NativeReader = NativeReader(attribute.value)
             switch attribute.type {
             case Int(IFLA_IFNAME): name = String(decoding: attribute.value.prefix { $0 != 0 }, as: UTF8.self)
             case Int(IFLA_ADDRESS): hardwareAddress = Array(attribute.value)
-            case Int(IFLA_MTU):
-                var value = NativeReader(attribute.value)
-                mtu = value.read() ?? 0
+            case Int(IFLA_MTU): mtu = value.read() ?? 0
+            case Int(IFLA_MASTER): master = value.read(UInt32.self)
+            case Int(IFLA_LINK): parent = value.read(UInt32.self)
+            case Int(IFLA_LINK_NETNSID): hasForeignParent = true
             default: break
             }
         }
+        if hasForeignParent { parent = nil }
         guard !name.isEmpty else { return nil }
     }
 }

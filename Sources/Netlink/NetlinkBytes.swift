@@ -100,3 +100,8 @@ struct NetlinkAnswer {
         return answers
     }
 }
+
+extension FixedWidthInteger {
+    /// The bytes in the host's order.
+    var nativeBytes: [UInt8] { withUnsafeBytes(of: self) { Array($0) } }
+}

@@ -26,7 +26,8 @@ public struct RouteMonitor: ~Copyable, Sendable {
 
     /// Begins listening in the calling thread's network namespace.
     public init() throws(SystemError) {
-        descriptor = try RouteSocket.open(
+        descriptor = try NetlinkSocket.open(
+            NETLINK_ROUTE,
             groups: UInt32(RTMGRP_LINK) | UInt32(RTMGRP_IPV4_IFADDR) | UInt32(RTMGRP_IPV6_IFADDR)
         )
     }

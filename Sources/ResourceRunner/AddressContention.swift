@@ -50,10 +50,10 @@ extension AddressOperations {
     private func contend() {
         guard let contention else { return }
         tellOfRivals()
-        for (name, entry) in held {
-            announceIfHere(name)
+        for entry in held.values {
+            announceIfActive(entry)
             // What cannot be asked now is asked the next time; the announcement is what matters.
-            try? network.askForRivals(of: entry.address.address, on: entry.link)
+            try? network.askForRivals(of: entry.virtual.address, on: entry.link)
         }
         let now = Clock.monotonic()
         self.contention?.timer = loop.schedule(at: now + contention.interval(now: now)) { [weak self] in
@@ -67,16 +67,18 @@ extension AddressOperations {
         // A machine with two cables to one network may answer by the other one.
         let own = Set(links.map(\.hardwareAddress))
         for (address, rivals) in answers {
-            guard let name = held.first(where: { $0.value.address.address == address })?.key else { continue }
+            guard let name = held.first(where: { $0.value.virtual.address == address })?.key else { continue }
             for rival in rivals.subtracting(own)
             where contention?.told.contains(.init(address: address, hardwareAddress: rival)) == false {
                 contention?.told.insert(.init(address: address, hardwareAddress: rival))
-                sink(.rival(name, address, hardwareAddress: Self.text(rival)))
+                sink(
+                    .rival(
+                        name,
+                        address,
+                        hardwareAddress: AddressConflict(address: address, hardwareAddress: rival).host
+                    )
+                )
             }
         }
-    }
-
-    private static func text(_ hardwareAddress: [UInt8]) -> String {
-        hardwareAddress.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(separator: ":")
     }
 }

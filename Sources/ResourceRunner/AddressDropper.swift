@@ -23,6 +23,14 @@ public struct AddressDropper: ~Copyable {
     /// - Returns: What could not be removed, and why; empty when none of the addresses is here any more.
     public mutating func drop(_ addresses: Set<IPAddress>) -> [SystemError] {
         gate.close()
+        return remove(addresses)
+    }
+
+    /// Cancels the starts that were requested until now, and leaves the addresses where they are.
+    public func cancelStarts() { gate.close() }
+
+    /// Removes addresses that no start under way has; returns the failures.
+    public mutating func remove(_ addresses: Set<IPAddress>) -> [SystemError] {
         var failures: [SystemError] = []
         do throws(SystemError) {
             for held in try route.addresses() where addresses.contains(held.address) {

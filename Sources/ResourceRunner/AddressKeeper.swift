@@ -53,15 +53,20 @@ public final class AddressKeeper: Sendable {
     public func renew(until end: Instant?) {
         let matters = kernel.change { wish in
             wish.end = end
-            // A node with a lease knows the configuration: what an earlier agent knew is not needed any more.
-            if end != nil, !wish.isWhole {
-                wish.isWhole = true
-                wish.version += 1
-                return true
-            }
             return !wish.held.isEmpty
         }
         if matters { nudge() }
+    }
+
+    /// Stops silencing addresses that only an earlier agent knew; they must be off the interfaces.
+    public func forgetInherited() {
+        let isNew: Bool = kernel.change { wish in
+            guard !wish.isWhole else { return false }
+            wish.isWhole = true
+            wish.version += 1
+            return true
+        }
+        if isNew { nudge() }
     }
 
     /// These are the virtual IPs of the cluster: nobody but a holder answers for them.
@@ -94,12 +99,19 @@ public final class AddressKeeper: Sendable {
     private func nudge() { _ = worker.post(.look) }
 
     /// Lets this node answer for an address from when this returns, until the lease ends.
-    func admit(_ address: IPAddress) throws(SystemError) {
-        kernel.change { wish in
+    ///
+    /// `isAllowed` is asked under the lock that `releaseAll` takes, so a late call cannot undo a release.
+    ///
+    /// - Returns: False if it was not allowed.
+    func admit(_ address: IPAddress, provided isAllowed: () -> Bool) throws(SystemError) -> Bool {
+        let isAdmitted: Bool = kernel.change { wish in
+            guard isAllowed() else { return false }
             wish.held.insert(address)
             wish.lingering.remove(address)
             wish.version += 1
+            return true
         }
+        guard isAdmitted else { return false }
         do throws(SystemError) {
             guard try kernel.write() else {
                 throw SystemError(call: "hold", subject: "\(address) longer than the lease", code: ETIME)
@@ -108,6 +120,7 @@ public final class AddressKeeper: Sendable {
             silence(address)
             throw error
         }
+        return true
     }
 
     /// Lets this node answer for it no more; it stays silent should it still be on an interface.

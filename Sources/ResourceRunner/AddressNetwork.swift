@@ -7,7 +7,12 @@ internal import Netlink
 final class AddressNetwork {
     private var route: RouteSocket?
     private var announcer: Announcer?
-    private var questions: [Link: Question] = [:]
+    private var questions: [Channel: Question] = [:]
+
+    private struct Channel: Hashable {
+        let link: Link
+        let family: IPAddress.Family
+    }
 
     /// A class, because a dictionary cannot hold the socket itself.
     private final class Question {
@@ -17,16 +22,16 @@ final class AddressNetwork {
     }
 
     /// All interfaces and addresses now.
-    func list() throws(SystemError) -> (links: [Link], addresses: [InterfaceAddress]) {
+    func list() throws(SystemError) -> NetworkSnapshot {
         if route == nil { route = try RouteSocket() }
         let links = try route?.links() ?? []
-        return (links, try route?.addresses() ?? [])
+        return NetworkSnapshot(links: links, addresses: try route?.addresses() ?? [])
     }
 
     /// Adds an address; one that is there already is a success.
-    func add(_ address: InterfaceAddress) throws(SystemError) {
+    func add(_ address: InterfaceAddress, _ settings: AddressSettings) throws(SystemError) {
         if route == nil { route = try RouteSocket() }
-        try route?.add(address)
+        try route?.add(address, settings)
     }
 
     /// Removes an address; one that is not there is a success.
@@ -43,8 +48,11 @@ final class AddressNetwork {
 
     /// Asks a link who else has an address.
     func askForRivals(of address: IPAddress, on link: Link) throws(SystemError) {
-        if questions[link] == nil { questions[link] = Question(rivals: try RivalQuestion(on: link)) }
-        questions[link]?.rivals.ask(address)
+        let channel: Channel = Channel(link: link, family: address.family)
+        if questions[channel] == nil {
+            questions[channel] = Question(rivals: try RivalQuestion(on: link, family: address.family))
+        }
+        questions[channel]?.rivals.ask(address)
     }
 
     /// Who else has answered since the last call.
@@ -60,9 +68,12 @@ final class AddressNetwork {
     /// Lets an IPv4 address stay when another one of its subnet, added before it, is removed.
     ///
     /// Without this the kernel removes both. Where the setting cannot be made it stays the operator's.
-    func keepSecondaries(on link: Link) {
+    ///
+    /// - Returns: Whether the setting was made.
+    @discardableResult
+    func keepSecondaries(on link: Link) -> Bool {
         let path = "/proc/sys/net/ipv4/conf/\(link.name)/promote_secondaries"
-        guard let file = try? Descriptor.open(path, O_WRONLY) else { return }
-        _ = try? file.write(Array("1".utf8))
+        guard let file = try? Descriptor.open(path, O_WRONLY) else { return false }
+        return (try? file.write(Array("1".utf8))) != nil
     }
 }

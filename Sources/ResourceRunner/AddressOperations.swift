@@ -1,3 +1,4 @@
+internal import CLinux
 internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
@@ -8,171 +9,349 @@ internal import Supervision
 final class AddressOperations {
     let loop: EventLoop
     let network: AddressNetwork
+    let sink: @Sendable (RunnerEvent) -> Void
     private let gate: AddressGate
     /// Nil where the kernel cannot hold leases.
     private let keeper: AddressKeeper?
-    let sink: @Sendable (RunnerEvent) -> Void
-    private(set) var held: [ResourceName: Held] = [:]
+    private let tracker: ConnectionTracker?
+    private var reset: ConnectionReset = ConnectionReset()
+    private(set) var held: [ResourceName: HeldAddress] = [:]
+    /// Every address that the cluster moves between nodes, now or earlier.
+    private(set) var allVirtual: Set<IPAddress> = []
     /// Announcements that are repeated because somebody else may answer too; nil while nobody is expected to.
     var contention: AddressContention?
-
-    /// An address that was started here.
-    struct Held {
-        let address: InterfaceAddress
-        let link: Link
-        var announcements: [EventLoop.Token]
-    }
+    private lazy var watch: AddressWatch = AddressWatch(loop: loop, operations: self) { [sink] in sink(.network($0)) }
+    private lazy var conflicts: ConflictProbes = ConflictProbes(loop: loop, network: network)
 
     /// When the neighbours are told after a start: at once, and again because a switch or host may lose the first ones.
     static let announcements: [Duration] = [0, 50, 200, 500, 1000].map { .milliseconds($0) }
+    /// How often an address is checked during duplicate address detection.
+    private static let detectionInterval: Duration = .milliseconds(50)
 
     init(
         loop: EventLoop,
         network: AddressNetwork,
         gate: AddressGate,
         keeper: AddressKeeper?,
+        tracker: ConnectionTracker? = nil,
         sink: @escaping @Sendable (RunnerEvent) -> Void = { _ in }
     ) {
         self.loop = loop
         self.network = network
         self.gate = gate
         self.keeper = keeper
+        self.tracker = tracker
         self.sink = sink
     }
 
-    /// Runs an operation; none takes longer than a few exchanges with the kernel.
+    /// Takes the cluster's virtual IPs, and further addresses that are not this node's own.
+    func follow(_ configured: [ResourceName: VirtualIP], floating: Set<IPAddress>) {
+        allVirtual = floating.union(configured.values.map(\.address)).union(held.values.map(\.virtual.address))
+        watch.follow(configured)
+    }
+
+    /// Runs an operation. Only a start with `nodad=false` or `arp_bg=false` can end after this returns.
     ///
     /// - Parameters:
     ///   - operation: What to do.
-    ///   - address: The resource's address.
-    ///   - drops: The gate's count when the operation was ordered.
-    /// - Returns: How it ended.
-    func run(_ operation: Operation, _ address: VirtualIP, drops: UInt64) -> OperationOutcome {
-        let name = operation.resource.name
+    ///   - virtual: The resource's address.
+    ///   - drops: The gate's count when the operation was requested.
+    ///   - finish: Called once with the outcome.
+    /// - Returns: What cancels an operation that has not ended.
+    func run(
+        _ operation: Operation,
+        _ virtual: VirtualIP,
+        drops: UInt64,
+        finish: @escaping (OperationOutcome) -> Void
+    ) -> (() -> Void)? {
+        let name: ResourceName = operation.resource.name
+        let end: (OperationOutcome) -> Void = { [watch] outcome in
+            if case .obstructed(let reason) = outcome { watch.met(reason, name) }
+            finish(outcome)
+        }
+        watch.readEvents()
         do throws(SystemError) {
             switch operation.kind {
-            case .probe: return try isPresent(address) ? .succeeded : .notRunning
-            case .monitor: return try monitor(address)
-            case .start: return try start(name, address, drops: drops)
-            case .notify: return .succeeded
-            case .reload: return .failed(OperationKind.onlyAtStart)
+            case .probe: end(try network.list().binding(of: virtual.address) == nil ? .notRunning : .succeeded)
+            case .monitor: end(try monitor(name, virtual))
+            case .start: return try start(operation, virtual, drops: drops, finish: end)
+            case .notify: end(.succeeded)
+            case .reload: end(.failed(OperationKind.onlyAtStart))
             case .stop, .kill:
-                forget(name)
-                keeper?.silence(address.address)
-                try remove(address.address)
-                keeper?.forget(address.address)
-                return .succeeded
+                try stop(name, virtual.address)
+                end(.succeeded)
             }
-        } catch { return .failed(error.description) }
+        } catch { end(outcome(of: error, virtual)) }
+        return nil
     }
 
-    /// Tells the neighbours again of everything that is held.
-    func announceAgain() {
-        for name in held.keys { announce(name, after: Self.announcements) }
+    /// Asks the network whether another host has an address that is to become a virtual IP.
+    func findConflicts(with virtual: VirtualIP, completion: @escaping ([AddressConflict]) -> Void) {
+        guard !allVirtual.contains(virtual.address), case .usable(let binding)? = try? network.list().choose(virtual)
+        else { return completion([]) }
+        conflicts.probe(virtual.address, on: binding.link, completion: completion)
     }
 
-    private func isPresent(_ address: VirtualIP) throws(SystemError) -> Bool {
-        try network.list().addresses.contains { $0.address == address.address }
+    /// Whether this node may answer for the address now.
+    ///
+    /// A process that was frozen for a while continues without knowing that its lease is over.
+    func isActive(_ entry: HeldAddress) -> Bool {
+        gate.count == entry.drops && keeper?.holds(entry.virtual.address) ?? true
     }
 
-    private func monitor(_ address: VirtualIP) throws(SystemError) -> OperationOutcome {
-        let (links, addresses) = try network.list()
-        guard let present = addresses.first(where: { $0.address == address.address }) else { return .notRunning }
-        guard let link = links.first(where: { $0.index == present.link }) else { return .notRunning }
+    /// Records that a link was down, gone or without carrier.
+    func noteOutage(of link: UInt32) {
+        for entry in held.values where entry.link.index == link { entry.hadOutage = true }
+    }
+
+    /// Attends to a held address on a working link after netlink events.
+    func keep(_ entry: HeldAddress, at binding: NetworkSnapshot.Binding, in snapshot: NetworkSnapshot, announces: Bool)
+    {
+        entry.link = binding.link
+        entry.hadOutage = false
+        guard entry.finishStart == nil else { return }
+        if announces { announceAfterLinkEvent(entry) }
+        // Without promotion, removing the primary address would remove the node's own as well.
+        guard snapshot.displacesOwnAddress(binding.address, allVirtual: allVirtual),
+            network.keepSecondaries(on: binding.link)
+        else { return }
+        do throws(SystemError) {
+            try network.remove(binding.address)
+            _ = try add(entry.virtual, at: binding, in: snapshot, drops: entry.drops)
+        } catch { sink(.network(.warning("\(binding.address) could not be made a secondary address: \(error)"))) }
+    }
+
+    /// A link can fail between the listing and the call that needs it.
+    private func outcome(of error: SystemError, _ virtual: VirtualIP) -> OperationOutcome {
+        guard [ENETDOWN, ENODEV, ENXIO, ENOBUFS].contains(error.code),
+            let obstacle = try? network.list().obstacle(to: virtual, isHeld: false)
+        else { return .failed(error.description) }
+        return .obstructed(obstacle)
+    }
+
+    private func monitor(_ name: ResourceName, _ virtual: VirtualIP) throws(SystemError) -> OperationOutcome {
+        let snapshot: NetworkSnapshot = try network.list()
+        // The event of a link that went down precedes the loss of its addresses, so it has arrived by now.
+        watch.readEvents()
+        guard let binding = snapshot.binding(of: virtual.address) else { return try restore(name, in: snapshot) }
         if let trouble = keeper?.trouble { return .failed("the kernel does not renew its lease: \(trouble)") }
-        return Self.trouble(with: link).map { .failed($0) } ?? .succeeded
-    }
-
-    private static func trouble(with link: Link) -> String? {
-        if !link.isUp { return "the interface \(link.name) is down" }
-        return link.hasCarrier ? nil : "the interface \(link.name) has no carrier"
-    }
-
-    private func start(
-        _ name: ResourceName,
-        _ address: VirtualIP,
-        drops: UInt64
-    ) throws(SystemError) -> OperationOutcome {
-        let (links, addresses) = try network.list()
-        let place: (link: Link, address: InterfaceAddress)
-        do throws(InterfaceChoice.Failure) {
-            place = try InterfaceChoice.find(
-                address.address,
-                prefix: address.prefixLength,
-                named: address.interface,
-                links: links,
-                addresses: addresses
-            )
-        } catch { return .failed(error.description) }
-        if let trouble = Self.trouble(with: place.link) { return .failed(trouble) }
-        // Left on another interface or with another length by an earlier configuration.
-        for stale in addresses where stale.address == address.address && stale != place.address {
-            try network.remove(stale)
-        }
-        if address.address.family == .v4 { network.keepSecondaries(on: place.link) }
-        guard gate.count == drops else { return .cancelled }
-        // First the permission: an address that is here before it would be told of, and then not answer.
-        try keeper?.admit(address.address)
-        do throws(SystemError) {
-            try network.add(place.address)
-            guard gate.count == drops else {
-                try takeBack(place.address)
-                return .cancelled
-            }
-            return try tellNeighbours(name, place)
-        } catch {
-            keeper?.silence(address.address)
-            throw error
-        }
-    }
-
-    private func takeBack(_ address: InterfaceAddress) throws(SystemError) {
-        keeper?.silence(address.address)
-        try network.remove(address)
-        keeper?.forget(address.address)
-    }
-
-    /// An address that nobody is told of does not serve: the start failed.
-    private func tellNeighbours(
-        _ name: ResourceName,
-        _ place: (link: Link, address: InterfaceAddress)
-    ) throws(SystemError) -> OperationOutcome {
-        do throws(SystemError) {
-            try network.announce(place.address.address, on: place.link)
-        } catch {
-            try takeBack(place.address)
-            throw error
-        }
-        forget(name)
-        held[name] = Held(address: place.address, link: place.link, announcements: [])
-        announce(name, after: Array(Self.announcements.dropFirst()))
+        if let obstacle = binding.link.obstacle { return .obstructed(obstacle) }
+        if binding.address.isDuplicate { return .failed(Self.duplicate(virtual)) }
+        if let entry = held[name], entry.timer == nil { announce(entry, after: virtual.refreshAnnouncements) }
         return .succeeded
     }
 
-    private func announce(_ name: ResourceName, after delays: [Duration]) {
-        for token in held[name]?.announcements ?? [] { loop.remove(token) }
-        let now = Clock.monotonic()
-        held[name]?.announcements = delays.map { delay in
-            loop.schedule(at: now + delay) { [weak self] in self?.announceIfHere(name) }
+    /// Adds a held address again that went with its link.
+    private func restore(_ name: ResourceName, in snapshot: NetworkSnapshot) throws(SystemError) -> OperationOutcome {
+        guard let entry = held[name], entry.hadOutage, isActive(entry) else { return .notRunning }
+        switch snapshot.choose(entry.virtual) {
+        case .obstructed(let reason): return .obstructed(reason)
+        case .invalid(let reason): return .failed(reason)
+        case .usable(let binding):
+            guard try add(entry.virtual, at: binding, in: snapshot, drops: entry.drops) else { return .notRunning }
+            entry.link = binding.link
+            entry.hadOutage = false
+            announce(entry, after: entry.virtual.announcements)
+            return .succeeded
         }
     }
 
-    /// The address may have been dropped meanwhile, and another node may own it: then silence.
-    func announceIfHere(_ name: ResourceName) {
-        guard let entry = held[name] else { return }
-        // A process that was stopped for a while goes on here without knowing that its time is over.
-        guard keeper?.holds(entry.address.address) ?? true else { return }
-        guard let (_, addresses) = try? network.list(), addresses.contains(entry.address) else { return forget(name) }
-        // One of several repetitions: what fails now is made good by the next or by the monitor.
-        try? network.announce(entry.address.address, on: entry.link)
+    private func start(
+        _ operation: Operation,
+        _ virtual: VirtualIP,
+        drops: UInt64,
+        finish: @escaping (OperationOutcome) -> Void
+    ) throws(SystemError) -> (() -> Void)? {
+        let name: ResourceName = operation.resource.name
+        let snapshot: NetworkSnapshot = try network.list()
+        // An address that was kept stays as it is, even without carrier: it must work as soon as that returns.
+        let kept: NetworkSnapshot.Binding? = operation.resumes ? snapshot.binding(of: virtual.address) : nil
+        let binding: NetworkSnapshot.Binding
+        switch kept.map({ .usable($0) }) ?? snapshot.choose(virtual) {
+        case .usable(let chosen): binding = chosen
+        case .invalid(let reason):
+            finish(.failed(reason))
+            return nil
+        case .obstructed(let reason):
+            finish(.obstructed(reason))
+            return nil
+        }
+        if let outcome = try activate(operation, virtual, at: binding, isKept: kept != nil, snapshot, drops: drops) {
+            finish(outcome)
+            return nil
+        }
+        forget(name)
+        let entry: HeldAddress = HeldAddress(virtual, on: binding.link, drops: drops)
+        entry.hadOutage = binding.link.obstacle != nil
+        entry.finishStart = finish
+        entry.startTimer = loop.schedule(at: Clock.monotonic() + operation.timeout) { [weak self] in
+            self?.abortStart(name, .timedOut)
+        }
+        held[name] = entry
+        if virtual.address.family == .v6, virtual.options?.noDAD == false, kept == nil {
+            awaitDetection(name, entry, resumes: operation.resumes)
+        } else {
+            serve(name, entry, resumes: operation.resumes)
+        }
+        return { [weak self] in self?.abortStart(name, .cancelled) }
+    }
+
+    /// Has the kernel admit the address, and adds it unless it was kept; returns the outcome of a start that ends here.
+    private func activate(
+        _ operation: Operation,
+        _ virtual: VirtualIP,
+        at binding: NetworkSnapshot.Binding,
+        isKept: Bool,
+        _ snapshot: NetworkSnapshot,
+        drops: UInt64
+    ) throws(SystemError) -> OperationOutcome? {
+        if let label = snapshot.settings(for: virtual, at: binding, allVirtual: allVirtual).label,
+            label.utf8.count > AddressSettings.longestLabel
+        {
+            return .failed("the label \(label) is longer than \(AddressSettings.longestLabel) bytes: shorten iflabel")
+        }
+        allVirtual.insert(virtual.address)
+        guard gate.count == drops else { return .cancelled }
+        // First the permission: an address that is here before it would be announced, and then not answer.
+        do throws(SystemError) {
+            guard try keeper?.admit(virtual.address, provided: { gate.count == drops }) ?? true else {
+                return .cancelled
+            }
+        } catch {
+            guard operation.resumes, error.code == ETIME else { throw error }
+            return .cancelled
+        }
+        guard !isKept else { return nil }
+        let isUnchanged: Bool = held[operation.resource.name]?.virtual == virtual
+        do throws(SystemError) {
+            // Left on another interface, or with other settings, by an earlier definition.
+            for stale in snapshot.addresses
+            where stale.address == virtual.address && !(isUnchanged && stale == binding.address) {
+                try remove(stale, in: snapshot)
+            }
+            return try add(virtual, at: binding, in: snapshot, drops: drops) ? nil : .cancelled
+        } catch {
+            keeper?.silence(virtual.address)
+            throw error
+        }
+    }
+
+    /// Adds an admitted address; false if the gate was closed meanwhile, and then the address is gone again.
+    private func add(
+        _ virtual: VirtualIP,
+        at binding: NetworkSnapshot.Binding,
+        in snapshot: NetworkSnapshot,
+        drops: UInt64
+    ) throws(SystemError) -> Bool {
+        if virtual.address.family == .v4 { network.keepSecondaries(on: binding.link) }
+        try network.add(binding.address, snapshot.settings(for: virtual, at: binding, allVirtual: allVirtual))
+        if gate.count == drops { return true }
+        try withdraw(virtual.address)
+        return false
+    }
+
+    private func awaitDetection(_ name: ResourceName, _ entry: HeldAddress, resumes: Bool) {
+        entry.timer = loop.schedule(at: Clock.monotonic() + Self.detectionInterval) { [weak self] in
+            guard let self else { return }
+            entry.timer = nil
+            guard isActive(entry) else { return abortStart(name, .cancelled) }
+            guard let snapshot = try? network.list() else { return awaitDetection(name, entry, resumes: resumes) }
+            if let obstacle = snapshot.obstacle(to: entry.virtual, isHeld: true) {
+                return abortStart(name, .obstructed(obstacle))
+            }
+            switch snapshot.binding(of: entry.virtual.address)?.address {
+            case nil: abortStart(name, .failed("\(entry.virtual.address) was removed during its start"))
+            case let address? where address.isDuplicate: abortStart(name, .failed(Self.duplicate(entry.virtual)))
+            case let address? where address.isTentative: awaitDetection(name, entry, resumes: resumes)
+            default: serve(name, entry, resumes: resumes)
+            }
+        }
+    }
+
+    private static func duplicate(_ virtual: VirtualIP) -> String {
+        "duplicate address detection found another host with \(virtual.address)"
+    }
+
+    /// The last part of a start: the address works, and neighbours and former clients learn of it.
+    private func serve(_ name: ResourceName, _ entry: HeldAddress, resumes: Bool) {
+        let address: IPAddress = entry.virtual.address
+        let delays: [Duration] = entry.virtual.announcements
+        do throws(SystemError) {
+            if !delays.isEmpty { try network.announce(address, on: entry.link) }
+        } catch {
+            // Neighbours would keep sending to the former holder.
+            if !resumes { return abortStart(name, outcome(of: error, entry.virtual)) }
+        }
+        tracker?.hold(address, link: entry.link.index, tickles: !resumes) { [gate, keeper, drops = entry.drops] in
+            gate.count == drops && keeper?.holds(address) ?? true
+        }
+        watchForConflicts(name, entry, after: ConflictProbes.firstDelay)
+        watch.evaluate(at: Clock.monotonic())
+        let waits: Bool = entry.virtual.options?.arpBackground == false && !resumes
+        if !waits { endStart(entry, .succeeded) }
+        announce(entry, after: Array(delays.dropFirst())) { [weak self] in self?.endStart(entry, .succeeded) }
+    }
+
+    private func watchForConflicts(_ name: ResourceName, _ entry: HeldAddress, after delay: Duration) {
+        loop.schedule(at: Clock.monotonic() + delay) { [weak self] in
+            guard let self, held[name] === entry, isActive(entry) else { return }
+            conflicts.probe(entry.virtual.address, on: entry.link) { [weak self] found in
+                // After a stop, the host that answers is the next holder.
+                guard let self, held[name] === entry, isActive(entry), let conflict = found.first else { return }
+                sink(.network(.conflict(conflict)))
+                watchForConflicts(name, entry, after: AddressConflict.interval)
+            }
+        }
+    }
+
+    private func endStart(_ entry: HeldAddress, _ outcome: OperationOutcome) {
+        loop.remove(entry.startTimer)
+        entry.finishStart.take()?(outcome)
+    }
+
+    /// Undoes a start that has not ended.
+    private func abortStart(_ name: ResourceName, _ outcome: OperationOutcome) {
+        guard let entry = held[name], let finish = entry.finishStart.take() else { return }
+        do throws(SystemError) {
+            try stop(name, entry.virtual.address)
+            finish(outcome)
+        } catch { finish(.failed(error.description)) }
+    }
+
+    private func stop(_ name: ResourceName, _ address: IPAddress) throws(SystemError) {
+        forget(name)
+        let warn: (String) -> Void = { [sink] in sink(.network(.warning($0))) }
+        // Resets leave the node only while the address works.
+        var ended: [TrackedConnection] = reset.connections(of: address, warn: warn)
+        if try withdraw(address) {
+            // Connections that arrived meanwhile are left to the next holder's tickle ACKs.
+            ended = reset.connections(of: address, warn: warn) + ended
+        }
+        tracker?.release(address, connections: ended)
+        watch.evaluate(at: Clock.monotonic())
+    }
+
+    /// Silences an address and removes it from every interface; returns whether it was on one.
+    @discardableResult
+    private func withdraw(_ address: IPAddress) throws(SystemError) -> Bool {
+        keeper?.silence(address)
+        let snapshot: NetworkSnapshot = try network.list()
+        let present: [InterfaceAddress] = snapshot.addresses.filter { $0.address == address }
+        for entry in present { try remove(entry, in: snapshot) }
+        keeper?.forget(address)
+        return !present.isEmpty
+    }
+
+    private func remove(_ address: InterfaceAddress, in snapshot: NetworkSnapshot) throws(SystemError) {
+        if address.address.family == .v4, let link = snapshot.links.first(where: { $0.index == address.link }) {
+            network.keepSecondaries(on: link)
+        }
+        try network.remove(address)
     }
 
     private func forget(_ name: ResourceName) {
         guard let entry = held.removeValue(forKey: name) else { return }
-        for token in entry.announcements { loop.remove(token) }
-    }
-
-    private func remove(_ address: IPAddress) throws(SystemError) {
-        for present in try network.list().addresses where present.address == address { try network.remove(present) }
+        loop.remove(entry.timer)
+        endStart(entry, .cancelled)
     }
 }

@@ -12,6 +12,7 @@ internal import Supervision
 public final class ResourceRunner: Sendable {
     private let worker: Worker<ResourceWorker.Message>
     private let sink: @Sendable (RunnerEvent) -> Void
+    private let tracker: ConnectionTracker
     let gate: AddressGate
 
     /// Starts the thread.
@@ -19,7 +20,7 @@ public final class ResourceRunner: Sendable {
     /// - Parameters:
     ///   - settings: Where things are kept.
     ///   - keeper: Has the kernel hold the lease of virtual IPs; nil where it cannot.
-    ///   - sink: Called with every event, on the runner's thread; it must return soon.
+    ///   - sink: Called with every event, on one of the runner's threads; it must return soon.
     /// - Throws: when the kernel has no thread or descriptor left, the directories cannot be made, or /proc is not that
     ///   of this process's pid namespace.
     public init(
@@ -32,8 +33,17 @@ public final class ResourceRunner: Sendable {
         try ProcessTable.check()
         let gate = AddressGate()
         self.gate = gate
+        let tracker: ConnectionTracker = try ConnectionTracker { sink(.network($0)) }
+        self.tracker = tracker
         worker = try Worker(name: "resources", limit: RunnerLimits.mailbox) { loop in
-            let resources = ResourceWorker(loop: loop, settings: settings, gate: gate, keeper: keeper, sink: sink)
+            let resources = ResourceWorker(
+                loop: loop,
+                settings: settings,
+                gate: gate,
+                keeper: keeper,
+                tracker: tracker,
+                sink: sink
+            )
             return { resources.receive($0) }
         }
     }
@@ -48,6 +58,27 @@ public final class ResourceRunner: Sendable {
     ///
     /// One that has ended already is left alone.
     public func cancel(_ operation: UInt64) { _ = worker.post(.cancel(operation)) }
+
+    /// Watches the network for these virtual IPs, and reports `NetworkEvent`s from now on.
+    ///
+    /// - Parameters:
+    ///   - configured: The cluster's virtual IPs.
+    ///   - floating: Further addresses that are not this node's own, such as former virtual IPs.
+    /// - Returns: False when too many requests wait.
+    public func follow(_ configured: [ResourceName: VirtualIP], floating: Set<IPAddress>) -> Bool {
+        worker.post(.follow(configured, floating: floating))
+    }
+
+    /// Probes for other hosts that have an address which is not a virtual IP yet.
+    public func findConflicts(with virtual: VirtualIP, completion: @escaping @Sendable ([AddressConflict]) -> Void) {
+        if !worker.post(.findConflicts(virtual, completion)) { completion([]) }
+    }
+
+    /// Takes a part of a peer's connection list, for the tickle ACKs after a takeover.
+    public func learn(_ bucket: ConnectionBucket, from peer: NodeID) { tracker.learn(bucket, from: peer) }
+
+    /// Reports this node's whole connection list again, for a peer with a new session.
+    public func resendConnections() { tracker.resend() }
 
     /// Tells the neighbours again which addresses are here: after a partition healed, some may have heard another owner.
     public func announceAgain() { _ = worker.post(.announceAgain) }
@@ -96,7 +127,10 @@ public final class ResourceRunner: Sendable {
     }
 
     /// Ends the thread; operations under way are cut short and not told, processes and addresses stay.
-    public func shutDown() { _ = worker.post(.shutDown) }
+    public func shutDown() {
+        _ = worker.post(.shutDown)
+        tracker.shutDown()
+    }
 }
 
 extension Operation {

@@ -14,6 +14,8 @@ final class ResourceWorker {
     enum Message: Sendable {
         case run(Operation, drops: UInt64)
         case cancel(UInt64)
+        case follow([ResourceName: VirtualIP], floating: Set<IPAddress>)
+        case findConflicts(VirtualIP, @Sendable ([AddressConflict]) -> Void)
         case announceAgain
         case keepAnnouncing(Bool)
         case describe(OCFSpecification, @Sendable (Result<AgentMetadata, AgentFailure>) -> Void)
@@ -44,6 +46,7 @@ final class ResourceWorker {
         settings: RunnerSettings,
         gate: AddressGate,
         keeper: AddressKeeper?,
+        tracker: ConnectionTracker,
         sink: @escaping @Sendable (RunnerEvent) -> Void
     ) {
         self.loop = loop
@@ -56,6 +59,7 @@ final class ResourceWorker {
             network: AddressNetwork(),
             gate: gate,
             keeper: keeper,
+            tracker: tracker,
             sink: sink
         )
     }
@@ -64,6 +68,8 @@ final class ResourceWorker {
         switch message {
         case .run(let operation, let drops): run(operation, drops: drops)
         case .cancel(let number): underWay[number]?.cancel?()
+        case .follow(let configured, let floating): addresses.follow(configured, floating: floating)
+        case .findConflicts(let virtual, let completion): addresses.findConflicts(with: virtual, completion: completion)
         case .announceAgain: addresses.announceAgain()
         case .keepAnnouncing(let keeps): addresses.keepAnnouncing(keeps)
         case .describe(let specification, let completion): agents.describe(specification) { completion($0) }
@@ -95,9 +101,7 @@ final class ResourceWorker {
             return nil
         }
         switch operation.resource.kind {
-        case .virtualIP(let address):
-            finish(addresses.run(operation, address, drops: drops), nil)
-            return nil
+        case .virtualIP(let address): return addresses.run(operation, address, drops: drops) { finish($0, nil) }
         case .process(let specification): return processes.run(operation, specification, finish)
         case .ocf(let specification): return agents.run(operation, specification, finish)
         case .systemd(let unit): return units.run(operation, unit, finish)

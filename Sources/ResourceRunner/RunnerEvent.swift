@@ -9,6 +9,8 @@ public enum RunnerEvent: Hashable, Sendable {
     case processExited(ResourceName, startedBy: UInt64, reason: String)
     /// Another machine answers for an address that is here; told once for each while announcements are repeated.
     case rival(ResourceName, IPAddress, hardwareAddress: String)
+    /// Something about this node's network or its virtual IPs.
+    case network(NetworkEvent)
 }
 
 /// The end of an operation, with what history wants to know.

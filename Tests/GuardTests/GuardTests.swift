@@ -2,6 +2,7 @@ import CLinux
 import ClusterModel
 import Foundation
 import LinuxIO
+import Netlink
 import Processes
 import Synchronization
 import Testing
@@ -134,6 +135,30 @@ struct GuardTests {
             _ = nodeGuard.pass(now: later + NodeGuard.longestPass)
             #expect(Self.isGone(other))
             #expect(unrelated.isRunning)
+        }
+    }
+
+    @Test(arguments: [
+        nil, "flush ruleset", "flush chain inet haven leaving", "flush set arp haven virtual",
+        "add table inet haven { flags dormant ; }",
+    ])
+    func `A retained address stays only while the kernel silences it`(damage: String?) async throws {
+        try await Node.run { node in
+            node.list.addresses = [try #require(IPAddress("10.7.7.7"))]
+            node.list.leased = [node.name + "-leased"]
+            try node.list.write(node.path)
+            let leased = try node.start("-leased")
+            var tables = try AddressLease()
+            try tables.write(virtual: node.list.addresses, held: [], until: nil)
+            var nodeGuard = try node.makeGuard()
+            let now = Clock.monotonic()
+            node.word.retention = now + .seconds(1)
+            #expect(nodeGuard.pass(now: now) == now + NodeGuard.shortInterval)
+            #expect(node.hasAddress())
+            #expect(Self.isGone(leased))
+            if let damage { try #require(system("/usr/sbin/nft '\(damage)'") == 0) }
+            _ = nodeGuard.pass(now: damage == nil ? now + .seconds(1) + NodeGuard.delay : now)
+            #expect(!node.hasAddress())
         }
     }
 

@@ -50,7 +50,7 @@ struct MessageTests {
     }
 
     @Test
-    func `An ARP reply claims its sender's address, and nothing else does`() throws {
+    func `An ARP reply or a neighbour advertisement claims an address, and nothing else does`() throws {
         let address = try #require(IPAddress("10.0.0.100"))
         let mine: [UInt8] = [2, 0, 0, 0, 0, 1]
         let claim = Announcement.claim(
@@ -67,7 +67,7 @@ struct MessageTests {
                     address: IPAddress(bytes: [UInt8](repeating: 1, count: 16)) ?? address,
                     hardwareAddress: mine
                 ).bytes[...]
-            ) == nil
+            )?.address.bytes == [UInt8](repeating: 1, count: 16)
         )
     }
 

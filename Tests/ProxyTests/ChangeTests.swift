@@ -188,6 +188,23 @@ struct ChangeTests {
     }
 
     @Test
+    func `Connections to virtual addresses outlive the lease until the retention ends`() throws {
+        let origin = try Origin("s1")
+        let virtual = try TestNet.freeEndpoint()
+        let proxy = try TestProxy(withLease: true)
+        proxy.origins = [origin]
+        try proxy.apply([PlannedListener(.test(virtual, [origin]), virtualBinds: [virtual])])
+        let client = try TestClient(virtual)
+        proxy.lease?.retention = Clock.monotonic() + .seconds(3600)
+        proxy.lease?.end = nil
+        #expect(try client.get("/").status == 200)
+        #expect(try TestClient(virtual).get("/").status == 200)
+        #expect(try !proxy.status().holdsLease)
+        proxy.lease?.retention = Clock.monotonic() + .milliseconds(50)
+        #expect(client.isClosed())
+    }
+
+    @Test
     func `Whoever came by an address that another node has got is served here no longer`() throws {
         let (near, far) = (try TestNet.freeEndpoint(), try TestNet.freeEndpoint())
         let server = try ScriptedServer { _ = $0.hearAll() }

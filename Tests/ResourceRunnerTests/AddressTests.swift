@@ -129,7 +129,9 @@ struct AddressTests {
             gate.close()
             guard case .virtualIP(let address) = vip.kind else { throw CancellationError() }
             let operation = Operation(id: 1, kind: .start, resource: vip, timeout: .seconds(1))
-            return operations.run(operation, address, drops: before)
+            var outcome: OperationOutcome?
+            _ = operations.run(operation, address, drops: before) { outcome = $0 }
+            return outcome
         }
         #expect(outcome == .cancelled)
         #expect(try await !isHere("10.9.9.100"))
@@ -140,16 +142,17 @@ struct AddressTests {
         let vip = try addressResource("vip", "10.9.9.100")
         #expect(try await stand.run(.start, vip) == .succeeded)
         try await network.ip("link set v1 down")
-        #expect(try await stand.run(.monitor, vip) == .failed("the interface v0 has no carrier"))
+        #expect(try await stand.run(.monitor, vip) == .obstructed("the interface v0 has no carrier"))
         let named = try addressResource("other", "10.9.9.101", on: "v0")
-        #expect(try await stand.run(.start, named) == .failed("the interface v0 has no carrier"))
+        #expect(try await stand.run(.start, named) == .obstructed("the interface v0 has no carrier"))
         try await network.ip("link set v0 down")
-        #expect(try await stand.run(.monitor, vip) == .failed("the interface v0 is down"))
+        #expect(try await stand.run(.monitor, vip) == .obstructed("the interface v0 is down"))
         let missing = try addressResource("other", "10.9.9.101", on: "eth7")
         #expect(
-            try await stand.run(.start, missing) == .failed("there is no network interface \"eth7\" on this node")
+            try await stand.run(.start, missing) == .obstructed("there is no network interface \"eth7\" on this node")
         )
-        guard case .failed(let reason) = try await stand.run(.start, try addressResource("other", "192.0.2.1")) else {
+        guard case .obstructed(let reason) = try await stand.run(.start, try addressResource("other", "192.0.2.1"))
+        else {
             throw CancellationError()
         }
         #expect(reason.contains("192.0.2.1"))

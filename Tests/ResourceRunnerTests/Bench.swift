@@ -35,6 +35,7 @@ final class Scratch: Sendable {
 final class Stand: Sendable {
     let runner: ResourceRunner
     let events: AsyncStream<RunnerEvent>
+    private let log = EventLog()
     private let numbers = Atomic<UInt64>(1)
 
     init(
@@ -50,7 +51,40 @@ final class Stand: Sendable {
         if let systemd { (settings.systemctl, settings.systemdDirectory) = systemd }
         let (stream, feed) = AsyncStream.makeStream(of: RunnerEvent.self)
         events = stream
-        runner = try ResourceRunner(settings: settings, keeper: keeper) { feed.yield($0) }
+        runner = try ResourceRunner(settings: settings, keeper: keeper) { [log] event in
+            log.events.withLock { $0.append(event) }
+            if case .network = event { return }
+            feed.yield(event)
+        }
+    }
+
+    private final class EventLog: Sendable {
+        let events = Mutex<[RunnerEvent]>([])
+    }
+
+    /// Every event so far; network events appear only here.
+    var history: [RunnerEvent] { log.events.withLock { $0 } }
+
+    /// Waits for a network event, and clears the history up to it.
+    func sees(_ wanted: NetworkEvent) async throws -> Bool { try await sees { $0 == wanted } }
+
+    func sees(where isWanted: (NetworkEvent) -> Bool) async throws -> Bool {
+        try await eventually {
+            log.events.withLock { events in
+                let index = events.firstIndex { if case .network(let event) = $0 { isWanted(event) } else { false } }
+                if let index { events.removeSubrange(...index) }
+                return index != nil
+            }
+        }
+    }
+
+    /// Resumes a virtual IP.
+    func resume(_ resource: Resource) async throws -> OperationOutcome {
+        let number = numbers.wrappingAdd(1, ordering: .relaxed).oldValue
+        var operation = Operation(id: number, kind: .start, resource: resource, timeout: .seconds(20))
+        operation.resumes = true
+        runner.run(operation)
+        return try await end(of: number).outcome
     }
 
     deinit { runner.shutDown() }

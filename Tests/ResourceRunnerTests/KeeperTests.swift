@@ -1,6 +1,7 @@
 import CLinux
 import ClusterModel
 import LinuxIO
+import Netlink
 import Recovery
 import Synchronization
 import Testing
@@ -119,6 +120,47 @@ struct KeeperTests {
         stand.runner.announceAgain()
         #expect(try await stand.run(.monitor, vip) == .succeeded)
         #expect(try ear.announcements(of: address, wanted: 1, within: .milliseconds(300)) == 0)
+    }
+
+    @Test
+    func `A suspended address stays configured and is resumed, even without carrier`() async throws {
+        keeper.renew(until: Self.inTenSeconds())
+        #expect(try await stand.run(.start, vip) == .succeeded)
+        keeper.renew(until: nil)
+        stand.runner.gate.close()
+        keeper.releaseAll()
+        #expect(try await stand.resume(vip) == .cancelled)
+        #expect(try await isHere())
+        #expect(try await !isHeld())
+        try await network.ip("link set v1 down")
+        keeper.renew(until: Self.inTenSeconds())
+        #expect(try await stand.resume(vip) == .succeeded)
+        #expect(try await isHeld())
+    }
+
+    @Test
+    func `An address that is not allowed any more is not admitted`() async throws {
+        keeper.renew(until: Self.inTenSeconds())
+        #expect(try !keeper.admit(address) { false })
+        #expect(!keeper.holds(address))
+    }
+
+    @Test
+    func `A lease does not make a restarted agent forget the addresses of the earlier one`() async throws {
+        // An agent that died leaves its tables, and nothing repairs them.
+        try keeper.end()
+        try await network.run { [address] in
+            var lease = try AddressLease()
+            try lease.write(virtual: [address], held: [], until: nil)
+        }
+        let successor = try await network.run { try AddressKeeper(realtimePriority: nil) }
+        successor.renew(until: Self.inTenSeconds())
+        successor.manage([try #require(IPAddress("10.9.9.101"))])
+        try await until { try await set("virtual4").contains("10.9.9.101") }
+        #expect(try await set("virtual4").contains("10.9.9.100"))
+        successor.forgetInherited()
+        try await until { try await !set("virtual4").contains("10.9.9.100") }
+        try successor.end()
     }
 
     @Test

@@ -18,7 +18,9 @@ public enum ResourceAgentAnswer: Hashable, Codable, Sendable {
     /// What the agent says of itself.
     case agent(AgentDescription)
     /// One sentence each, none for a resource that can run here; and the times that its agent advises, if it has one.
-    case objections([String], advised: OperationSettings?)
+    ///
+    /// Warnings do not speak against it; nil for none.
+    case objections([String], advised: OperationSettings?, warnings: [String]? = nil)
 }
 
 /// What a resource or fence agent says of itself.

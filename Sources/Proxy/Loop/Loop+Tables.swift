@@ -157,10 +157,10 @@ extension Loop {
         if isBetweenRequests(client), listener(client.pointee.listener).pointee.isRemoved { closeClient(client) }
     }
 
-    /// Compares the lease with the clock; without it, clients of virtual IPs are cut off.
+    /// Compares the lease and its retention with the clock; after both, clients of virtual IPs are cut off.
     mutating func lookAtLease() {
         guard let lease else { return }
-        let end = lease.end?.nanoseconds ?? 0
+        let end = lease.connectionsEnd.nanoseconds
         let holds = end > haven_clock(CLOCK_BOOTTIME)
         if holds == holdsLease { return }
         holdsLease = holds

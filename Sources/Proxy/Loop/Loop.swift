@@ -173,7 +173,7 @@ struct Loop {
             limit = max(0, look - current)
         }
         if hasVirtualBinds, holdsLease, let lease {
-            let left = ((lease.end?.nanoseconds ?? 0) - haven_clock(CLOCK_BOOTTIME)) / 1_000_000 + 1
+            let left = (lease.connectionsEnd.nanoseconds - haven_clock(CLOCK_BOOTTIME)) / 1_000_000 + 1
             let look = min(max(0, left), ProxyLimits.leaseLook)
             limit = limit < 0 ? look : min(limit, look)
         }

@@ -87,6 +87,7 @@ struct BinaryFormatTests {
         case .sticks: "sticks"
         case .sticksTaken: "sticks-taken"
         case .stalled: "stalled"
+        case .network: "network"  // Level 3: VirtualIPStateTests has its bytes.
         }
     }
 

@@ -1,0 +1,63 @@
+public import ClusterModel
+public import LinuxIO
+
+/// Reads which virtual IPs Haven's tables silence at present, for a process that did not write them.
+public struct SilencedAddresses: ~Copyable, Sendable {
+    private var socket: FilterSocket
+    private let ruleCounts: [FilterBatch.Family: Int]
+    /// The last result, valid while the ruleset's generation stands still.
+    private var cache: (generation: UInt64, addresses: Set<IPAddress>)?
+
+    /// How often the tables are read again because a transaction changed them meanwhile.
+    private static let attempts: Int = 4
+
+    /// Opens the socket in the calling thread's network namespace.
+    public init() throws(SystemError) {
+        ruleCounts = Dictionary(
+            uniqueKeysWithValues: FilterBatch.Family.allCases.map {
+                ($0, LeaseRules($0, token: [0, 0, 0, 0]).ruleCount)
+            }
+        )
+        socket = try FilterSocket()
+    }
+
+    /// The addresses that stay silent until an agent renews the lease; none if the tables are missing or incomplete.
+    public mutating func read() throws(SystemError) -> Set<IPAddress> {
+        for _ in 0..<Self.attempts {
+            guard let before = try generation() else { return [] }
+            if let cache, cache.generation == before { return cache.addresses }
+            let addresses: Set<IPAddress> = try list()
+            if try generation() == before { cache = (before, addresses) }
+        }
+        return []
+    }
+
+    private mutating func generation() throws(SystemError) -> UInt64? {
+        try socket.read(.generation).first?[1]?.number
+    }
+
+    private mutating func list() throws(SystemError) -> Set<IPAddress> {
+        for (family, count) in ruleCounts {
+            // NFT_TABLE_F_DORMANT: the table's chains see no packets.
+            guard let flags = try socket.read(.table(family)).first?[2]?.number, flags & 1 == 0,
+                try socket.read(.rules(family)).count >= count
+            else { return [] }
+        }
+        let ipv4: Set<IPAddress> = try silent(in: LeaseTables.ipv4).intersection(silent(in: LeaseTables.arp))
+        return try ipv4.union(silent(in: LeaseTables.ipv6))
+    }
+
+    private mutating func silent(in sets: LeaseTables.AddressSets) throws(SystemError) -> Set<IPAddress> {
+        let virtual: Set<IPAddress> = try addresses(in: sets.virtual)
+        let isLeased: Bool = try !elements(of: LeaseTables.lease(sets.held.table)).isEmpty
+        return isLeased ? try virtual.subtracting(addresses(in: sets.held)) : virtual
+    }
+
+    private mutating func addresses(in set: LeaseTables.Set) throws(SystemError) -> Set<IPAddress> {
+        Set(try elements(of: set).compactMap { IPAddress(bytes: $0.key) })
+    }
+
+    private mutating func elements(of set: LeaseTables.Set) throws(SystemError) -> [FilterElement] {
+        try socket.read(.elements(set)).flatMap(FilterElement.list)
+    }
+}

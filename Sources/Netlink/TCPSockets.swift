@@ -1,0 +1,118 @@
+internal import CLinux
+public import ClusterModel
+public import LinuxIO
+
+/// Lists and resets the TCP sockets of a network namespace, whichever process owns them; see sock_diag(7).
+public struct TCPSockets: ~Copyable, Sendable {
+    /// A connected socket. IPv4-mapped addresses appear as IPv4.
+    public struct Entry: Hashable, Sendable {
+        /// This end.
+        public let local: Endpoint
+        /// The other end.
+        public let remote: Endpoint
+        fileprivate let family: UInt8
+        /// `inet_diag_sockid`, whose cookie tells this socket from a later one with the same ends.
+        fileprivate let identity: [UInt8]
+    }
+
+    private var socket: NetlinkSocket
+
+    /// SOCK_DIAG_BY_FAMILY and SOCK_DESTROY.
+    private static let listType: UInt16 = 20
+    private static let destroyType: UInt16 = 21
+    private static let identitySize: Int = 48
+    /// ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK and CLOSING: the other end may still wait for this one.
+    private static let openStates: UInt32 = [1, 3, 4, 8, 9, 11].reduce(0) { $0 | 1 << $1 }
+    /// INET_DIAG_BC_JMP, INET_DIAG_BC_S_COND and INET_DIAG_BC_D_COND.
+    private static let jump: UInt8 = 1
+    private static let localCondition: UInt8 = 7
+    private static let remoteCondition: UInt8 = 8
+
+    /// Opens the socket in the calling thread's network namespace.
+    public init() throws(SystemError) { socket = try NetlinkSocket(NETLINK_SOCK_DIAG) }
+
+    /// The open sockets that have one of these local or remote addresses; about 100,000 per address family at most.
+    public mutating func list(local: Set<IPAddress>, remote: Set<IPAddress> = []) throws(SystemError) -> [Entry] {
+        let all: Set<IPAddress> = local.union(remote)
+        guard !all.isEmpty else { return [] }
+        let filter: [UInt8] = Self.filter(
+            local.map { (Self.localCondition, $0) } + remote.map { (Self.remoteCondition, $0) }
+        )
+        var entries: [Entry] = []
+        // An IPv6 socket can have an IPv4 connection.
+        for family in all.contains(where: { $0.family == .v4 }) ? [AF_INET, AF_INET6] : [AF_INET6] {
+            let anySocket: [UInt8] = [UInt8](repeating: 0, count: Self.identitySize)
+            var message: NetlinkMessage = request(Self.listType, flags: NLM_F_DUMP, UInt8(family), anySocket)
+            // INET_DIAG_REQ_BYTECODE.
+            message.appendAttribute(1, filter)
+            do throws(SystemError) {
+                try socket.exchange(message, subject: "list TCP sockets") { answer in
+                    if let entry = Self.entry(answer.body) { entries.append(entry) }
+                }
+            } catch {
+                // An unfinished dump blocks the socket.
+                socket = try NetlinkSocket(NETLINK_SOCK_DIAG)
+                guard error.code == EOVERFLOW else { throw error }
+            }
+        }
+        return entries
+    }
+
+    /// Aborts a socket: its peer gets a RST and its owner ECONNABORTED. One that is gone already is no error.
+    ///
+    /// - Throws: EOPNOTSUPP where the kernel lacks `CONFIG_INET_DIAG_DESTROY`.
+    public mutating func reset(_ entry: Entry) throws(SystemError) {
+        let message: NetlinkMessage = request(Self.destroyType, flags: NLM_F_ACK, entry.family, entry.identity)
+        do throws(SystemError) { try socket.exchange(message, subject: "reset a TCP socket") { _ in } } catch {
+            guard error.code == ENOENT || error.code == ESTALE else { throw error }
+        }
+    }
+
+    /// An `inet_diag_req_v2`.
+    private mutating func request(_ type: UInt16, flags: Int32, _ family: UInt8, _ identity: [UInt8]) -> NetlinkMessage
+    {
+        var message: NetlinkMessage = NetlinkMessage(
+            type: type,
+            flags: UInt16(NLM_F_REQUEST | flags),
+            sequence: socket.nextSequence()
+        )
+        message.append([family, UInt8(IPPROTO_TCP), 0, 0])
+        message.append(Self.openStates)
+        message.append(identity)
+        return message
+    }
+
+    /// Bytecode that accepts a socket if any condition holds.
+    ///
+    /// Reaching the end accepts, and a jump past it rejects. A true condition goes on to a jump to the end; a false one
+    /// skips that jump.
+    private static func filter(_ conditions: [(code: UInt8, address: IPAddress)]) -> [UInt8] {
+        var program: [UInt8] = []
+        for (code, address) in conditions {
+            let size: UInt8 = UInt8(12 + address.bytes.count)
+            var step: [UInt8] = [code, size] + UInt16(size + 4).nativeBytes
+            // `inet_diag_hostcond`: family, prefix length, any port, address.
+            step += [UInt8(address.family == .v4 ? AF_INET : AF_INET6), UInt8(address.bits), 0, 0]
+            step += Int32(-1).nativeBytes + address.bytes
+            if !program.isEmpty { step += [jump, 4] + UInt16(clamping: program.count + 4).nativeBytes }
+            program = step + program
+        }
+        return program
+    }
+
+    /// Reads an `inet_diag_msg`.
+    private static func entry(_ body: ArraySlice<UInt8>) -> Entry? {
+        var reader: NativeReader = NativeReader(body)
+        guard let family = reader.take(4)?.first, let identity = reader.take(identitySize).map(Array.init) else {
+            return nil
+        }
+        func endpoint(port: Int, address start: Int) -> Endpoint? {
+            var bytes: ArraySlice<UInt8> = identity[start..<start + (family == UInt8(AF_INET) ? 4 : 16)]
+            if bytes.starts(with: [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF]) { bytes = bytes.suffix(4) }
+            let number: UInt16 = UInt16(identity[port]) << 8 | UInt16(identity[port + 1])
+            return IPAddress(bytes: Array(bytes)).map { Endpoint(address: $0, port: number) }
+        }
+        guard let local = endpoint(port: 0, address: 4), let remote = endpoint(port: 2, address: 20) else { return nil }
+        return Entry(local: local, remote: remote, family: family, identity: identity)
+    }
+}

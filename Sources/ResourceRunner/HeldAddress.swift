@@ -1,0 +1,50 @@
+internal import ClusterModel
+internal import Netlink
+internal import Recovery
+internal import Supervision
+
+/// A virtual IP that was started on this node.
+final class HeldAddress {
+    let virtual: VirtualIP
+    /// The gate's count when its start was requested.
+    let drops: UInt64
+    /// Its interface, as last seen.
+    var link: Link
+    /// Whether the interface was down, gone or without carrier since the address was last seen working.
+    ///
+    /// The kernel and network managers remove addresses then, which is no failure of the resource.
+    var hadOutage: Bool = false
+    /// The next announcement, or the next check of duplicate address detection.
+    var timer: EventLoop.Token?
+    /// When the latest burst that a link event caused begins.
+    var lastBurst: Instant = .zero
+    /// Ends a start that waits for duplicate address detection or for its announcements.
+    var finishStart: ((OperationOutcome) -> Void)?
+    /// The time limit of that start.
+    var startTimer: EventLoop.Token?
+
+    init(_ virtual: VirtualIP, on link: Link, drops: UInt64) {
+        self.virtual = virtual
+        self.link = link
+        self.drops = drops
+    }
+}
+
+extension VirtualIP {
+    /// IPaddr2's defaults, which apply when only one of `arp_count` and `arp_interval` is set.
+    private static let defaultARPCount: Int = 5
+    private static let defaultARPInterval: Duration = .milliseconds(200)
+
+    /// When announcements are sent after a start or a link event.
+    var announcements: [Duration] {
+        guard options?.arpCount != nil || options?.arpInterval != nil else { return AddressOperations.announcements }
+        return announcements(count: options?.arpCount ?? Self.defaultARPCount)
+    }
+
+    /// When announcements are sent after a monitor.
+    var refreshAnnouncements: [Duration] { announcements(count: options?.arpRefreshCount ?? 0) }
+
+    private func announcements(count: Int) -> [Duration] {
+        (0..<max(0, count)).map { (options?.arpInterval?.duration ?? Self.defaultARPInterval) * $0 }
+    }
+}

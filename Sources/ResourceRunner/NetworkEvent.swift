@@ -1,0 +1,40 @@
+public import ClusterModel
+
+/// What a runner reports about this node's network and its virtual IPs.
+public enum NetworkEvent: Hashable, Sendable {
+    /// Why this node cannot hold these virtual IPs at present; replaces the earlier map.
+    case obstacles([ResourceName: String])
+    /// A held virtual IP should be monitored now.
+    case check(ResourceName)
+    /// This node's own addresses, sorted.
+    case ownAddresses([IPAddress])
+    /// Another host answered a probe for a held virtual IP; repeated while it does.
+    case conflict(AddressConflict)
+    /// Parts of this node's list of long-lived connections, for all peers.
+    case connections([ConnectionBucket])
+    /// A line for the log.
+    case warning(String)
+}
+
+/// Another host that answers for a virtual IP.
+public struct AddressConflict: Hashable, Sendable, CustomStringConvertible {
+    /// The virtual IP.
+    public let address: IPAddress
+    /// The other host's hardware address, six bytes.
+    public let hardwareAddress: [UInt8]
+
+    /// How often a conflict is probed and reported again.
+    public static let interval: Duration = .seconds(5)
+
+    /// Joins the parts.
+    public init(address: IPAddress, hardwareAddress: [UInt8]) {
+        self.address = address
+        self.hardwareAddress = hardwareAddress
+    }
+
+    /// The sentence for operators.
+    public var description: String { "another host (\(host)) answers for \(address)" }
+
+    /// The hardware address as text.
+    var host: String { hardwareAddress.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(separator: ":") }
+}

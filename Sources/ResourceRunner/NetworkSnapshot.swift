@@ -1,0 +1,124 @@
+internal import ClusterModel
+internal import Netlink
+
+/// This node's interfaces and addresses at one moment, and what follows from them for virtual IPs.
+struct NetworkSnapshot {
+    /// An address and its interface.
+    typealias Binding = (link: Link, address: InterfaceAddress)
+
+    /// Where a virtual IP can go, or why it cannot.
+    enum Choice {
+        case usable(Binding)
+        /// The node's circumstances prevent it.
+        case obstructed(String)
+        /// The definition is wrong on any node.
+        case invalid(String)
+    }
+
+    var links: [Link]
+    var addresses: [InterfaceAddress]
+
+    /// The most layers of VLANs, bridges and bonds that are followed.
+    private static let deepestStack: Int = 8
+
+    /// Where an address is configured now.
+    func binding(of address: IPAddress) -> Binding? {
+        guard let present = addresses.first(where: { $0.address == address }),
+            let link = links.first(where: { $0.index == present.link })
+        else { return nil }
+        return (link, present)
+    }
+
+    /// Where a start would put a virtual IP.
+    func choose(_ virtual: VirtualIP) -> Choice {
+        do throws(InterfaceChoice.Failure) {
+            let binding: Binding = try InterfaceChoice.find(
+                virtual.address,
+                prefix: virtual.prefix,
+                named: virtual.interface,
+                links: links,
+                addresses: addresses
+            )
+            return binding.link.obstacle.map { .obstructed($0) } ?? .usable(binding)
+        } catch {
+            switch error {
+            case .invalidPrefix: return .invalid(error.description)
+            case .noSuchInterface: return .obstructed(error.description)
+            case .noSubnet:
+                // An interface that is down keeps its IPv4 addresses, and is the likelier cause.
+                let down: Link? = links.first { !$0.isUp && !covering(virtual.address, on: $0.index).isEmpty }
+                return .obstructed(down?.obstacle ?? error.description)
+            }
+        }
+    }
+
+    /// Why this node cannot serve a virtual IP. A holder is judged on the link that has the address.
+    func obstacle(to virtual: VirtualIP, isHeld: Bool) -> String? {
+        if isHeld, let binding = binding(of: virtual.address) { return binding.link.obstacle }
+        if case .obstructed(let reason) = choose(virtual) { return reason }
+        return nil
+    }
+
+    /// How a virtual IP is added. By default it never becomes a source address.
+    func settings(for virtual: VirtualIP, at binding: Binding, allVirtual: Set<IPAddress>) -> AddressSettings {
+        let options: VirtualIPOptions = virtual.options ?? VirtualIPOptions()
+        // A more specific route of the virtual IP would win over that of the node's own address.
+        let isCovered: Bool = covering(virtual.address, on: binding.link.index).contains {
+            $0.prefix < binding.address.prefix && !allVirtual.contains($0.address)
+        }
+        var settings: AddressSettings = AddressSettings()
+        settings.label = options.label.map { "\(binding.link.name):\($0)" }
+        settings.broadcast = options.broadcast ?? .highest
+        settings.preferredLifetime = options.preferredLifetime ?? 0
+        settings.hasPrefixRoute = !(options.noPrefixRoute ?? isCovered)
+        settings.detectsDuplicates = virtual.address.family == .v6 && options.noDAD == false
+        return settings
+    }
+
+    /// Whether an IPv4 virtual IP is the primary address of its subnet while one of the node's own is secondary.
+    func displacesOwnAddress(_ present: InterfaceAddress, allVirtual: Set<IPAddress>) -> Bool {
+        guard present.address.family == .v4, !present.isSecondary else { return false }
+        return covering(present.address, on: present.link).contains {
+            $0.isSecondary && $0.prefix == present.prefix && !allVirtual.contains($0.address)
+        }
+    }
+
+    /// The addresses by which other hosts may know this node.
+    func ownAddresses(allVirtual: Set<IPAddress>) -> [IPAddress] {
+        let loopback: Set<UInt32> = Set(links.filter(\.isLoopback).map(\.index))
+        let lasting: [InterfaceAddress] = addresses.filter {
+            $0.isGlobal && !$0.isTemporary && !$0.isDuplicate && !loopback.contains($0.link)
+        }
+        let own: Set<IPAddress> = Set(lasting.map(\.address)).subtracting(allVirtual)
+        return Array(own.sorted().prefix(ConfigurationLimits.nodeAddresses))
+    }
+
+    /// A link and all that carry its traffic: its parent, its ports, and theirs.
+    func stack(under index: UInt32) -> Set<UInt32> {
+        var stack: Set<UInt32> = [index]
+        for _ in 0..<Self.deepestStack {
+            let before: Int = stack.count
+            for link in links {
+                if let master = link.master, stack.contains(master) { stack.insert(link.index) }
+                if let parent = link.parent, stack.contains(link.index) { stack.insert(parent) }
+            }
+            if stack.count == before { break }
+        }
+        return stack
+    }
+
+    /// The other addresses of a link whose subnets contain an address.
+    private func covering(_ address: IPAddress, on link: UInt32) -> [InterfaceAddress] {
+        addresses.filter {
+            $0.link == link && $0.address != address && $0.address.shares(prefix: Int($0.prefix), with: address)
+        }
+    }
+}
+
+extension Link {
+    /// Why the link carries no traffic; nil if it does.
+    var obstacle: String? {
+        if !isUp { return "the interface \(name) is down" }
+        return hasCarrier ? nil : "the interface \(name) has no carrier"
+    }
+}
