@@ -29,7 +29,11 @@ extension Itinerary {
         var after: StatusView?
         try stage.wait(for: "everything has left \(active)", patience: .seconds(60)) {
             after = stage.status()
-            return after?.resources.allSatisfy { $0.node != active || $0.state == .stopped } == true
+            guard let resources = after?.resources else { return false }
+            return resources.allSatisfy { resource in
+                resource.copy?.home == active
+                    ? resource.state == .stopped : resource.state == .started && resource.node != active
+            }
         }
         if try stage.lab.host(active).run(["pgrep", "-f", APIService.serverFile]).isSuccess {
             throw TourError("the API server of \(active) still runs in standby")
@@ -48,7 +52,7 @@ extension Itinerary {
         for record in failed.prefix(5) {
             stage.tell("    \((record.began - fault.nanoseconds) / 1_000_000) ms after the command: \(record.outcome)")
         }
-        var result: StepResult = try conclude(.standby, fault, before, after, victims: [])
+        var result: StepResult = try conclude(.standby, fault, before, after, victims: [active])
         result.figures[.failedRequests] = Double(failed.count)
         result.figures[.longestDelay] = APIFigures.longestDelay(posts)
         return result
@@ -62,11 +66,10 @@ extension Itinerary {
         try stage.lab.setCarrier(of: [active], on: .service, up: false)
         // Redis and the database may have their only writer behind that port.
         try clients.waitUntilAnswered([clients.solo], after: fault)
-        let after: StatusView? = stage.status()
         stage.tell("\(clients.watch.owners.joined()) has the address; the carrier of \(active) returns")
         try stage.lab.setCarrier(of: [active], on: .service, up: true)
         try recover()
-        return try conclude(.carrierLoss, fault, before, after, victims: [active])
+        return try conclude(.carrierLoss, fault, before, stage.status(), victims: [active])
     }
 
     mutating func switchReboot() throws -> StepResult {
