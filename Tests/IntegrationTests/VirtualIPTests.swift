@@ -148,7 +148,8 @@ extension IntegrationTests {
                 try cluster.lab.power(.off, leader)
                 try cluster.waitUntil("another node leads", on: holder) { ![nil, leader].contains($0.quorum.leader) }
             } else {
-                try cluster.shell(holder, "kill -KILL $(pidof havend)")
+                // The older process is the supervisor, which restarts the agent.
+                try cluster.shell(holder, "kill -KILL $(pgrep --newest --exact havend)")
                 try cluster.waitUntil("the agent is back", on: holder) {
                     $0.agent?.incarnation != before.agent?.incarnation && $0.place(of: "VIP") != nil
                 }
