@@ -85,10 +85,11 @@ extension CIBImport {
                 promoted = readMonitor(monitor, interval: interval, what)
             } else if isOrdinary, ordinary == nil {
                 ordinary = readMonitor(monitor, interval: interval, what)
+            } else if hasRoles, isPromoted || isOrdinary {
+                // pcs gives Galera and Redis both a monitor without a role and one for Unpromoted.
+                findings.note(monitor.line, what, "each role has one monitor, and the first one for it applies")
             } else {
-                let reason: String =
-                    hasRoles ? "each role has one monitor" : "a resource has one monitor, of where it runs"
-                findings.missing(monitor.line, what, reason)
+                findings.missing(monitor.line, what, "a resource has one monitor, of where it runs")
             }
         }
         guard ordinary != nil || promoted != nil else {
