@@ -31,7 +31,9 @@ final class LinkSockets {
 
     private let own: NodeID
     private let log: Logger
-    /// By peer and link number. Link n of a pair joins the nth addresses of both.
+    /// By peer and link number.
+    ///
+    /// Link n of a pair joins the nth addresses of both.
     private(set) var links: [NodeID: [LinkPaths]] = [:]
     /// By the poller's token, which is never used twice.
     private var sockets: [UInt64: Socket] = [:]
@@ -53,7 +55,9 @@ final class LinkSockets {
         }
     }
 
-    /// These are the nodes now. Links whose addresses changed keep their former paths as fallbacks.
+    /// These are the nodes now.
+    ///
+    /// Links whose addresses changed keep their former paths as fallbacks.
     func configure(_ nodes: [Node]) {
         let before: [NodeID: [LinkPaths]] = links
         links = [:]
@@ -125,7 +129,9 @@ final class LinkSockets {
 
     func socket(_ token: UInt64) -> Socket? { sockets[token] }
 
-    /// The number of the link that a socket serves. While two links swap addresses, the configured path counts.
+    /// The number of the link that a socket serves.
+    ///
+    /// While two links swap addresses, the configured path counts.
     func link(of socket: Socket) -> Int? {
         let list: [LinkPaths] = links[socket.peer] ?? []
         return list.firstIndex { $0.configured == socket.path } ?? list.firstIndex { $0.all.contains(socket.path) }

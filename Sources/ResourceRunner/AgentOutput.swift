@@ -14,7 +14,9 @@ final class AgentOutput {
 
     init(log: @escaping @Sendable (ResourceName, OCFAction, AgentLogLine) -> Void) { self.log = log }
 
-    /// The variables that make an agent log to standard error. Shell agents do that by default, but `ocf.py` does not.
+    /// The variables that make an agent log to standard error.
+    ///
+    /// Shell agents do that by default, but `ocf.py` does not.
     static func variables(for program: String) -> [String: String] {
         let head: [UInt8] = readFile(program, limit: longestInterpreterLine) ?? []
         let isPython: Bool = head.prefix { $0 != UInt8(ascii: "\n") }.firstRange(of: "python".utf8) != nil

@@ -62,7 +62,9 @@ public struct LinkPaths: Sendable {
         }
     }
 
-    /// The peer was heard on a path. Returns whether the fallbacks were dropped.
+    /// The peer was heard on a path.
+    ///
+    /// Returns whether the fallbacks were dropped.
     public mutating func heard(on path: LinkPath, now: Instant) -> Bool {
         guard path == configured else {
             if confirmedAt == nil, fallbacks.contains(path) { working = path }

@@ -4,7 +4,9 @@ public import ClusterModel
 extension ResourceWords {
     private static let operationNames: [String] = ["start", "stop", "promote", "demote", "monitor"]
 
-    /// Applies the settings of one operation. A monitor's `role` selects which monitor the others change.
+    /// Applies the settings of one operation.
+    ///
+    /// A monitor's `role` selects which monitor the others change.
     static func set(
         operation: String,
         _ settings: [Setting],
@@ -121,7 +123,9 @@ extension ResourceWords {
         throw WordProblem(setting.name, text, remedy: "give 0 to 100, as the agent knows it")
     }
 
-    /// The settings of each operation. A monitor of the promoted role follows the ordinary one and begins with `role`.
+    /// The settings of each operation.
+    ///
+    /// A monitor of the promoted role follows the ordinary one and begins with `role`.
     public static func operations(_ resource: Resource) -> [(name: String, settings: [Setting])] {
         let all: OperationSettings = resource.operations
         let timeouts: [Milliseconds?] = [all.startTimeout, all.stopTimeout, all.promoteTimeout, all.demoteTimeout]
