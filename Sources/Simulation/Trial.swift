@@ -109,10 +109,7 @@ public struct Trial: Sendable {
         if mayHaveClone, seed >= Self.firstVariedSeed { options.vary(seed: seed) }
         // A restart is the entry of the newest level that operators ask for.
         let hasOrdinaryEvents = seed >= Self.firstOrdinaryEventsSeed || options.faults.ignoreClusterLevel
-        if hasOrdinaryEvents, !isMixed {
-            options.addPlannedWork(seed: seed)
-            options.keepsDisksFull = true
-        }
+        if hasOrdinaryEvents, !isMixed { options.addOrdinaryEvents(seed: seed) }
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/safety.md, docs/quorum.md), and
         // nothing that rests on one history would mean anything. So controllers lie only where no voter's death is

@@ -93,10 +93,11 @@ extension ClusterSimulator {
 }
 
 extension ClusterOptions {
-    /// Adds what planned work involves: a listener whose servers are drained, and an order among the instances of clones.
-    mutating func addPlannedWork(seed: UInt64) {
+    /// Adds a listener whose servers are drained, an order among the instances of clones, and disks that stay full.
+    mutating func addOrdinaryEvents(seed: UInt64) {
         var random: SeededGenerator = SeededGenerator(seed: seed ^ 0xD2A1_0027)
         if Int.random(in: 0..<3, using: &random) > 0 { addListener(serving: ["app", Self.copied]) }
+        keepsDisksFull = true
         ordersClones = Bool.random(using: &random)
         if ordersClones { configuration.orderClones() }
     }
