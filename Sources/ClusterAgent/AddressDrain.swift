@@ -42,7 +42,7 @@ struct AddressDrain {
         }
     }
 
-    /// Begins to drain an address. The caller enforces the timeout.
+    /// Begins to drain an address; the caller enforces the timeout.
     mutating func add(_ address: IPAddress, timeout: Duration, now: Instant) {
         let last: Instant = now + (timeout - min(Self.holdLimits.first, timeout / 4))
         lastHold = addresses.isEmpty ? last : min(lastHold, last)

@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import LinuxIO
+import Logging
 import NodeCore
 import Recovery
 
@@ -16,23 +17,28 @@ extension AgentLoop {
     }
 
     /// Runs the stops whose drains are over, and tells the leader which servers are drained.
-    func advanceDrains(now: Instant) {
+    func advanceDrains() {
         let proxyRuns: Bool = proxy.isRunning
-        for operation in plannedStops.takeDue(now: now, skips: { _ in !proxyRuns }) { operations.run(operation) }
+        skipDrains { _ in !proxyRuns }
         if let through = plannedStops.takeReport(proxyRuns: proxyRuns) { feed(.drained(through: through)) }
     }
 
-    /// Runs waiting stops at once.
+    /// Runs these waiting stops at once, and those that are due.
     func skipDrains(where skips: (UInt64) -> Bool = { _ in true }) {
-        for operation in plannedStops.takeDue(now: Clock.monotonic(), skips: skips) { operations.run(operation) }
+        let now: Instant = Clock.monotonic()
+        for operation in plannedStops.takeDue(now: now, skips: skips) {
+            operations.run(operation)
+            let took: Duration = now - (plannedStops.began(operation.id) ?? now)
+            log.info("\(operation.resource.name): the drain ended after \(took.milliseconds) ms")
+        }
     }
 
-    /// Cancels an operation. Of a planned stop only the drain is cancelled.
+    /// Cancels an operation; of a planned stop only the drain is cancelled.
     func cancel(_ operation: UInt64) {
-        plannedStops.owns(operation) ? skipDrains { $0 == operation } : operations.cancel(operation)
+        plannedStops.began(operation) != nil ? skipDrains { $0 == operation } : operations.cancel(operation)
     }
 
-    /// Answers `--now`. A cluster that cannot drain has nothing to skip.
+    /// Answers `--now`; a cluster that cannot drain has nothing to skip.
     func skipDrain(_ request: AdminRequest, uid: UInt32, _ reply: @escaping @Sendable (AdminResponse) -> Void) {
         guard core.state.protocolLevel >= RequestDesk.drainLevel, statusBuilder().isQuorate else {
             return reply(.done(version: core.state.version, notes: []))

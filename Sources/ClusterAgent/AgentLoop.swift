@@ -237,7 +237,7 @@ final class AgentLoop {
             watch(.told(device, result))
             if result == .passed { tellOthersToAsk(device) }
         case .sticks: sendSticks()
-        case .drainProgress: advanceDrains(now: Clock.monotonic())
+        case .drainProgress: advanceDrains()
         case .attributesRecorded(let end): noteAttributes(end)
         case .debugStart(let resource, let status, let reply): debugStart(resource, status, reply)
         case .touched(let resource): feed(.touched(resource))
@@ -296,7 +296,7 @@ final class AgentLoop {
         if let deadline = watch.nextDeadline, deadline <= now { watch(.tick) }
         tickArbiters(now: now)
         tickSticks(now: now)
-        advanceDrains(now: now)
+        advanceDrains()
         tickAttributes(now: now)
         advanceDesk()
         advanceRounds(now: now)

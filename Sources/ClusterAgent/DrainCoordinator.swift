@@ -88,7 +88,7 @@ final class DrainCoordinator: Sendable {
         }
     }
 
-    /// Queries the proxy and its predecessors if that is due, and advances all drains. They must have applied `withdrawn`.
+    /// Queries the proxy and its predecessors if that is due, and advances all drains; they must have applied `withdrawn`.
     func advance(_ client: ProxyClient, leaving: [ProxyClient]) throws(ProxyControlError) {
         guard let due = nextQuery, due <= Clock.monotonic() else { return }
         var deadline: Instant { Clock.monotonic() + ProxySupervisor.patience }

@@ -10,6 +10,7 @@ struct PlannedStops {
     private struct Stop {
         let operation: Operation
         let address: IPAddress
+        let began: Instant
         /// When the drain, or after it the hold, is over at the latest.
         var deadline: Instant
         var isRunning: Bool = false
@@ -33,13 +34,13 @@ struct PlannedStops {
             case .virtualIP(let virtual) = operation.resource.kind,
             listeners.contains(where: { $0.binds.contains { $0.receives(virtual.address) } })
         else { return false }
-        stops[operation.id] = Stop(operation: operation, address: virtual.address, deadline: now + timeout)
+        stops[operation.id] = Stop(operation: operation, address: virtual.address, began: now, deadline: now + timeout)
         coordinator.begin(virtual.address, timeout: timeout, now: now)
         return true
     }
 
-    /// Whether an operation was intercepted and has not ended.
-    func owns(_ operation: UInt64) -> Bool { stops[operation] != nil }
+    /// When an operation was intercepted; nil if it was not, or has ended.
+    func began(_ operation: UInt64) -> Instant? { stops[operation]?.began }
 
     /// The stops to run now: those that are drained or out of time, and those that `skips` selects.
     mutating func takeDue(now: Instant, skips: (UInt64) -> Bool) -> [Operation] {

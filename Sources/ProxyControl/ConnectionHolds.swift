@@ -19,7 +19,7 @@ struct ConnectionHolds: ~Copyable {
         }
     }
 
-    /// Sets the filters that a query asks for. Sockets are borrowed when the drain begins, so that a hold is quick.
+    /// Sets the filters that a query asks for; sockets are borrowed when the drain begins, so that a hold is quick.
     mutating func enforce(
         _ query: DrainQuery,
         on listeners: [PlannedListener],

@@ -1,4 +1,4 @@
-/// The work that would be lost if a server or an address stopped now. Times are in milliseconds.
+/// The work that would be lost if a server or an address stopped now; times are in milliseconds.
 public struct InFlight: Hashable, Codable, Sendable {
     /// HTTP connections with a request under way or likely to come.
     public var requests: Int = 0

@@ -11,7 +11,7 @@ extension IntegrationTests {
     struct PlannedWorkTests {
         private static let address = TestCluster.virtualAddress
 
-        /// Answers a POST after 100 ms, and a GET of /hang never. A stop cuts the requests under way.
+        /// Answers a POST after 100 ms, and a GET of /hang never; a stop cuts the requests under way.
         private static let server = """
             import http.server, select
             class Handler(http.server.BaseHTTPRequestHandler):

@@ -6,7 +6,7 @@ struct DrainOption: ParsableArguments {
     @Flag(help: "Do not wait for requests in flight (see the property drain-timeout).")
     var now: Bool = false
 
-    /// Tells the leader to skip the drain. Call it before the request that causes the stop.
+    /// Tells the leader to skip the drain; call it before the request that causes the stop.
     func apply(to scope: DrainScope, _ session: Session) {
         if now { session.skipDrain(of: scope) }
     }

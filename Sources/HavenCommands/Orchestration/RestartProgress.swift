@@ -4,7 +4,7 @@ import ClusterModel
 /// Tells from successive statuses whether a restart is complete.
 struct RestartProgress {
     private let members: Set<ResourceName>
-    /// How many units ran before. Clone instances and promoted roles may come back on other nodes.
+    /// How many units ran before; clone instances and promoted roles may come back on other nodes.
     private let expected: Int
     /// The fail counts of the last status, by unit.
     private var failures: [ResourceName: Int] = [:]
