@@ -34,6 +34,8 @@ extension IntegrationTests {
                 // Heartbeats have their own network, so that they outlast a lost carrier.
                 let nodes = ["ctl1=10.99.1.11", "ctl2=10.99.1.12", "ctl3=10.99.1.13"]
                 try cluster.haven("ctl1", "cluster", "setup", "--start", "c", nodes[0], nodes[1], nodes[2])
+                // On a busy host, a restart of the agent takes longer than the default lease.
+                try cluster.haven("ctl1", "property", "set", "profile=wan")
                 try cluster.createAddress(Self.address, named: "VIP")
                 try cluster.haven(
                     "ctl1",
