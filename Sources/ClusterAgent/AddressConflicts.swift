@@ -1,7 +1,9 @@
 import ClusterModel
 import ResourceRunner
 
-/// The virtual IPs for which another host answers. A conflict ends when its holder stops reporting it.
+/// The virtual IPs for which another host answers.
+///
+/// A conflict ends when its holder stops reporting it.
 struct AddressConflicts {
     private var reports: [IPAddress: (conflict: AddressConflict, expiry: Instant)] = [:]
 

@@ -4,7 +4,9 @@ public import LinuxIO
 
 /// Lists and resets the TCP sockets of a network namespace, whichever process owns them; see sock_diag(7).
 public struct TCPSockets: ~Copyable, Sendable {
-    /// A connected socket. IPv4-mapped addresses appear as IPv4.
+    /// A connected socket.
+    ///
+    /// IPv4-mapped addresses appear as IPv4.
     public struct Entry: Hashable, Sendable {
         /// This end.
         public let local: Endpoint
@@ -58,7 +60,9 @@ public struct TCPSockets: ~Copyable, Sendable {
         return entries
     }
 
-    /// Aborts a socket: its peer gets a RST and its owner ECONNABORTED. One that is gone already is no error.
+    /// Aborts a socket: its peer gets a RST and its owner ECONNABORTED.
+    ///
+    /// One that is gone already is no error.
     ///
     /// - Throws: EOPNOTSUPP where the kernel lacks `CONFIG_INET_DIAG_DESTROY`.
     public mutating func reset(_ entry: Entry) throws(SystemError) {

@@ -3,7 +3,9 @@ internal import LinuxIO
 internal import Netlink
 internal import Supervision
 
-/// Finds other hosts that answer for an address. Probes that overlap share their sockets.
+/// Finds other hosts that answer for an address.
+///
+/// Probes that overlap share their sockets.
 final class ConflictProbes {
     private let loop: EventLoop
     private let network: AddressNetwork

@@ -13,7 +13,9 @@ public struct TrackedConnection: Hashable, Sendable {
         self.client = client
     }
 
-    /// The index of its bucket. Consecutive ports of one client spread evenly.
+    /// The index of its bucket.
+    ///
+    /// Consecutive ports of one client spread evenly.
     var bucket: UInt8 {
         (client.address.bytes + server.address.bytes).reduce(UInt8(truncatingIfNeeded: client.port >> 8)) {
             $0 &* 31 &+ $1
@@ -21,7 +23,9 @@ public struct TrackedConnection: Hashable, Sendable {
     }
 }
 
-/// One of the 256 parts of a node's connection list. It replaces the part with the same index.
+/// One of the 256 parts of a node's connection list.
+///
+/// It replaces the part with the same index.
 public struct ConnectionBucket: Hashable, Sendable {
     /// Which part.
     public let index: UInt8

@@ -24,14 +24,18 @@ struct ConnectionList {
     /// Whether further rounds would send nothing.
     var isSettled: Bool { repairsLeft == 0 && repeats.isEmpty }
 
-    /// Takes a scan of these addresses. A connection that two scans in a row found is long-lived.
+    /// Takes a scan of these addresses.
+    ///
+    /// A connection that two scans in a row found is long-lived.
     mutating func update(_ found: Set<TrackedConnection>, of scanned: Set<IPAddress>) {
         remove { scanned.contains($0.server.address) && !found.contains($0) }
         insert(found.intersection(seen))
         seen = found
     }
 
-    /// Adds connections. A full bucket keeps its older ones.
+    /// Adds connections.
+    ///
+    /// A full bucket keeps its older ones.
     mutating func insert(_ connections: some Sequence<TrackedConnection>) {
         for connection in connections {
             let index: Int = Int(connection.bucket)

@@ -17,7 +17,9 @@ final class ConnectionTracker: Sendable {
         }
     }
 
-    /// An address was started here. It is scanned, and tickled from, only while `isActive` holds.
+    /// An address was started here.
+    ///
+    /// It is scanned, and tickled from, only while `isActive` holds.
     func hold(_ address: IPAddress, link: UInt32, tickles: Bool, isActive: @escaping @Sendable () -> Bool) {
         _ = worker.post { $0.hold(address, link: link, tickles: tickles, isActive: isActive) }
     }
@@ -42,7 +44,9 @@ final class ConnectionTracker: Sendable {
 /// The tracker's thread.
 private final class TrackerState {
     let loop: EventLoop
-    /// Each peer's list. It outlives the peer, which is its purpose.
+    /// Each peer's list.
+    ///
+    /// It outlives the peer, which is its purpose.
     var peers: [NodeID: [UInt8: [TrackedConnection]]] = [:]
     private let report: (NetworkEvent) -> Void
     private var list: ConnectionList = ConnectionList()
@@ -63,7 +67,9 @@ private final class TrackerState {
     private static let bucketsPerBatch: Int = 32
     private static let ticklesPerBatch: Int = 256
     private static let batchPause: Duration = .milliseconds(10)
-    /// The pauses between rounds of tickles. Linux answers one per connection in 500 ms (`tcp_invalid_ratelimit`).
+    /// The pauses between rounds of tickles.
+    ///
+    /// Linux answers one per connection in 500 ms (`tcp_invalid_ratelimit`).
     private static let ticklePauses: [Duration] = [200, 500, 1300].map { .milliseconds($0) }
 
     init(loop: EventLoop, report: @escaping (NetworkEvent) -> Void) {

@@ -52,14 +52,18 @@ struct NetworkSnapshot {
         }
     }
 
-    /// Why this node cannot serve a virtual IP. A holder is judged on the link that has the address.
+    /// Why this node cannot serve a virtual IP.
+    ///
+    /// A holder is judged on the link that has the address.
     func obstacle(to virtual: VirtualIP, isHeld: Bool) -> String? {
         if isHeld, let binding = binding(of: virtual.address) { return binding.link.obstacle }
         if case .obstructed(let reason) = choose(virtual) { return reason }
         return nil
     }
 
-    /// How a virtual IP is added. By default it never becomes a source address.
+    /// How a virtual IP is added.
+    ///
+    /// By default it never becomes a source address.
     func settings(for virtual: VirtualIP, at binding: Binding, allVirtual: Set<IPAddress>) -> AddressSettings {
         let options: VirtualIPOptions = virtual.options ?? VirtualIPOptions()
         // A more specific route of the virtual IP would win over that of the node's own address.

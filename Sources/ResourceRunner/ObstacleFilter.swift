@@ -1,6 +1,8 @@
 internal import ClusterModel
 
-/// Decides which obstacles are reported. A new one of a held address waits, so that a brief flap moves nothing.
+/// Decides which obstacles are reported.
+///
+/// A new one of a held address waits, so that a brief flap moves nothing.
 struct ObstacleFilter {
     /// What was reported last.
     private(set) var reported: [ResourceName: String] = [:]

@@ -30,7 +30,7 @@ extension IntegrationTests {
 
         init() throws {
             cluster = try TestCluster.current()
-            if cluster.status("ctl1") == nil {
+            if try !cluster.run("ctl1", ["test", "-e", "/var/lib/haven/identity.json"]).isSuccess {
                 // Heartbeats have their own network, so that they outlast a lost carrier.
                 let nodes = ["ctl1=10.99.1.11", "ctl2=10.99.1.12", "ctl3=10.99.1.13"]
                 try cluster.haven("ctl1", "cluster", "setup", "--start", "c", nodes[0], nodes[1], nodes[2])
