@@ -6,7 +6,9 @@ public struct VirtualIPParameterError: Error, Hashable, Sendable {
 
 /// IPaddr2's parameters as text, for the command line, cluster files and imports.
 extension VirtualIP {
-    /// The parameters beside `ip`. Set them in this order: as in IPaddr2, a label in `nic` overrides `iflabel`.
+    /// The parameters beside `ip`.
+    ///
+    /// Set them in this order: as in IPaddr2, a label in `nic` overrides `iflabel`.
     public static let parameterNames: [String] = [
         "cidr_netmask", "iflabel", "nic", "broadcast", "preferred_lft", "noprefixroute", "nodad", "arp_interval",
         "arp_count", "arp_count_refresh", "arp_bg",
@@ -19,7 +21,9 @@ extension VirtualIP {
         options?.detectsPrefix = true
     }
 
-    /// Sets one of `parameterNames`. `options` stays nil as long as none is set.
+    /// Sets one of `parameterNames`.
+    ///
+    /// `options` stays nil as long as none is set.
     public mutating func set(parameter name: String, to text: String) throws(VirtualIPParameterError) {
         var changed: VirtualIPOptions = options ?? VirtualIPOptions()
         let isIPv4: Bool = address.family == .v4

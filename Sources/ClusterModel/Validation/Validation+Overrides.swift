@@ -8,7 +8,9 @@ extension ActionFailurePolicies {
         }
     }
 
-    /// The policy of an operation by its name. Assigning the default stores nil, which needs no new protocol level.
+    /// The policy of an operation by its name.
+    ///
+    /// Assigning the default stores nil, which needs no new protocol level.
     public subscript(operation: String) -> OnFail? {
         get { ["start": start, "stop": stop, "promote": promote, "demote": demote][operation] ?? nil }
         set {
