@@ -75,7 +75,7 @@ extension NodeExecutor {
     /// Whether a resource that was found running waits for the leader's decision.
     func awaitsDecision(on cell: inout ResourceCell, _ pass: inout Pass) -> Bool {
         if sheet != nil { return left.contains(cell.resource.name) }
-        if cell.resource.multipleActive == .block { return true }
+        if cell.resource.multipleActive == .block, !cell.isSuspended { return true }
         // There is no lease, and so no sheet, before the last probe has ended.
         if !probed { cell.adoptableUntil = pass.now + retention }
         return cell.adoptableUntil.map { !pass.isDue($0) } ?? false

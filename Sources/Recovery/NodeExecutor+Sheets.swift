@@ -52,6 +52,11 @@ extension NodeExecutor {
             cells[name]?.wanted = nil
             changed = true
         }
+        let awaited = Set((new.leave ?? []) + (new.adopt ?? []))
+        for name in names where cells[name]?.phase == .found && !awaited.contains(name) {
+            changed = changed || cells[name]?.adoptableUntil != nil
+            cells[name]?.adoptableUntil = nil
+        }
         // A node that cannot write its log never learns that a maintenance has ended; the leader knows.
         for name in names where new.version > version && orders[name] == nil && circumstances.storageFault != nil {
             guard let cell = cells[name], cell.isLeaving, cell.epoch > 0, isHandsOff(name, cell) else { continue }

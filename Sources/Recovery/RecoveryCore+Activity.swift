@@ -99,7 +99,7 @@ extension RecoveryCore {
         return round.state.lacksFencing(node) ? .needsFenceDevice(node) : .waitsForFence(node)
     }
 
-    private func isAddress(_ resource: ResourceName, _ configuration: ClusterConfiguration) -> Bool {
+    func isAddress(_ resource: ResourceName, _ configuration: ClusterConfiguration) -> Bool {
         if case .virtualIP = configuration.resource(named: resource)?.kind { return true }
         return false
     }

@@ -26,7 +26,8 @@ extension RecoveryCore {
             guard let report = report(of: node) else { continue }
             for found in report.resources where found.found == true {
                 let resource = found.resource
-                guard round.state.configuration.isUnit(resource),
+                // An address that a restarted agent finds has been silent since its lease ended.
+                guard round.state.configuration.isUnit(resource), !isAddress(resource, round.state.configuration),
                     round.state.strays?[resource]?.seen[node, default: 0] ?? 0 < report.incarnation
                 else { continue }
                 let given = round.state.assignments[resource]
@@ -57,7 +58,8 @@ extension RecoveryCore {
     }
 
     func policy(of resource: ResourceName, _ state: ClusterState) -> MultipleActive {
-        state.configuration.multipleActive(of: resource) ?? .stopStart
+        guard let policy = state.configuration.multipleActive(of: resource) else { return .stopStart }
+        return policy == .block && isAddress(resource, state.configuration) ? .stopUnexpected : policy
     }
 
     /// Whether an assignment is to be ended, although it is where it should be: its resource was active twice under it.

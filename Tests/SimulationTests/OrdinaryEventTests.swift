@@ -104,6 +104,22 @@ struct OrdinaryEventTests {
         #expect(simulator.state.strays == nil && simulator.fences == 0 && simulator.unfinished == nil)
     }
 
+    @Test(arguments: MultipleActive.allCases)
+    func `A silent address that a late agent finds does not disturb the new holder`(policy: MultipleActive) throws {
+        var options = options()
+        options.configuration.resources[1].multipleActive = policy
+        var simulator = try started(options)
+        let holder = try gather(&simulator, onLeader: false)
+        simulator.setController(of: holder, fails: true)
+        simulator.killAgent(holder)
+        try expect(within: .seconds(2), &simulator) { $0.answering(for: "front").contains { $0 != holder } }
+        let assignment = simulator.state.assignments["front"]
+        simulator.startAgent(holder)
+        try expect(within: .seconds(1), &simulator) { !$0.places(of: "front").contains(holder) }
+        try simulator.run(for: .seconds(3))
+        #expect(simulator.state.assignments["front"] == assignment && simulator.answering(for: "front").count == 1)
+    }
+
     @Test
     func `An isolated holder removes its address and stops the dependents after the retention`() throws {
         var simulator = try started(options())
