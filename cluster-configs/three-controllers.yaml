@@ -1,10 +1,15 @@
-# Three OpenStack controllers: a virtual IP, fencing over IPMI, and the API services behind the load balancer.
+# Three OpenStack controllers: a virtual IP, fencing over IPMI, Galera, RabbitMQ, and the API services behind the load
+# balancer.
 #
 #   haven plan -f three-controllers.yaml     shows what would change
 #   haven apply -f three-controllers.yaml    changes it, all or nothing
 #
 # Each service listens on each controller's own address (bind_host, ServerName and the like), never on 0.0.0.0 and never
 # on the virtual IP.
+#
+# Galera, RabbitMQ, Keystone and Horizon are resources of the cluster, as in docs/openstack-lab.md. Disable their units
+# in systemd, so that only Haven starts them. "resource NAME" on a server has Haven drain it before it stops or restarts
+# that resource. Here systemd runs the other API services; to hand one to Haven, copy what keystone has.
 cluster: openstack
 nodes:
   - name: controller1
@@ -20,6 +25,46 @@ resources:
     parameters:
       ip: 192.168.0.30
       cidr_netmask: 24
+
+  # The names in wsrep_cluster_address are those of the nodes; otherwise set cluster_host_map.
+  - name: galera
+    agent: ocf:heartbeat:galera
+    parameters:
+      wsrep_cluster_address: gcomm://controller1,controller2,controller3
+    operations:
+      start: {timeout: 120s}
+      stop: {timeout: 120s}
+      promote: {timeout: 300s}
+      demote: {timeout: 120s}
+      monitor:
+        - {interval: 5s, timeout: 30s}
+        - {role: Promoted, interval: 10s}
+
+  - name: rabbitmq
+    agent: ocf:heartbeat:rabbitmq-cluster
+    parameters:
+      set_policy: 'ha-all ^(?!amq\.).* {"ha-mode":"all"}'
+    operations:
+      start: {timeout: 300s}
+      stop: {timeout: 200s}
+      monitor: {interval: 60s, timeout: 90s}
+
+  # The units' names are Debian's.
+  - name: keystone
+    agent: systemd:keystone
+  - name: horizon
+    agent: systemd:apache2
+
+clones:
+  # A Galera node serves only while it is promoted.
+  - resource: galera
+    promoted-max: 3
+  # Brokers that start at the same time each form a cluster of their own.
+  - resource: rabbitmq
+    ordered: true
+    notify: true
+  - resource: keystone
+  - resource: horizon
 
 # One device per machine. The password stands in a file of mode 0600 on the machine where "haven apply" is typed; it is
 # stored in the cluster and never shown again.
@@ -57,9 +102,9 @@ listeners:
     httpchk: GET /healthcheck
     expect-status: 200
     servers:
-      - controller1 192.168.0.11:5000 check inter 2s rise 2 fall 3
-      - controller2 192.168.0.12:5000 check inter 2s rise 2 fall 3
-      - controller3 192.168.0.13:5000 check inter 2s rise 2 fall 3
+      - controller1 192.168.0.11:5000 check inter 2s rise 2 fall 3 resource keystone
+      - controller2 192.168.0.12:5000 check inter 2s rise 2 fall 3 resource keystone
+      - controller3 192.168.0.13:5000 check inter 2s rise 2 fall 3 resource keystone
 
   - name: keystone-admin
     bind: 192.168.0.30:35357
@@ -67,9 +112,9 @@ listeners:
     httpchk: GET /healthcheck
     expect-status: 200
     servers:
-      - controller1 192.168.0.11:35357 check inter 2s rise 2 fall 3
-      - controller2 192.168.0.12:35357 check inter 2s rise 2 fall 3
-      - controller3 192.168.0.13:35357 check inter 2s rise 2 fall 3
+      - controller1 192.168.0.11:35357 check inter 2s rise 2 fall 3 resource keystone
+      - controller2 192.168.0.12:35357 check inter 2s rise 2 fall 3 resource keystone
+      - controller3 192.168.0.13:35357 check inter 2s rise 2 fall 3 resource keystone
 
   # Images pass through: uploads and downloads may be silent for a long time.
   - name: glance-api
@@ -135,9 +180,9 @@ listeners:
     httpchk: GET /
     expect-status: 200,300-302
     servers:
-      - controller1 192.168.0.11:80 cookie controller1 check inter 2s rise 2 fall 3
-      - controller2 192.168.0.12:80 cookie controller2 check inter 2s rise 2 fall 3
-      - controller3 192.168.0.13:80 cookie controller3 check inter 2s rise 2 fall 3
+      - controller1 192.168.0.11:80 cookie controller1 check inter 2s rise 2 fall 3 resource horizon
+      - controller2 192.168.0.12:80 cookie controller2 check inter 2s rise 2 fall 3 resource horizon
+      - controller3 192.168.0.13:80 cookie controller3 check inter 2s rise 2 fall 3 resource horizon
 
   # Consoles are WebSockets that may be silent for long; passed through as a stream, and checked by connecting.
   - name: novncproxy
@@ -150,8 +195,8 @@ listeners:
       - controller2 192.168.0.12:6080 check inter 2s rise 2 fall 3
       - controller3 192.168.0.13:6080 check inter 2s rise 2 fall 3
 
-  # clustercheck on port 9200 answers 200 on a node that is synced. One node takes all writes until it is down; then the
-  # next one does, for all clients, and keeps them when the first one is back.
+  # clustercheck on port 9200 answers 200 on a node that is synced. One node takes all writes until it is down or about
+  # to be stopped; then the next one does, for all clients, and keeps them when the first one is back.
   - name: galera
     bind: 192.168.0.30:3306
     mode: tcp
@@ -161,6 +206,16 @@ listeners:
     httpchk: GET /
     expect-status: 200
     servers:
-      - controller1 192.168.0.11:3306 check inter 2s rise 2 fall 3 port 9200
-      - controller2 192.168.0.12:3306 check inter 2s rise 2 fall 3 port 9200 backup
-      - controller3 192.168.0.13:3306 check inter 2s rise 2 fall 3 port 9200 backup
+      - controller1 192.168.0.11:3306 check inter 2s rise 2 fall 3 port 9200 resource galera
+      - controller2 192.168.0.12:3306 check inter 2s rise 2 fall 3 port 9200 backup resource galera
+      - controller3 192.168.0.13:3306 check inter 2s rise 2 fall 3 port 9200 backup resource galera
+
+  # AMQP connections stay open, and may be silent for long.
+  - name: rabbitmq
+    bind: 192.168.0.30:5672
+    mode: tcp
+    timeout-tunnel: 3h
+    servers:
+      - controller1 192.168.0.11:5672 check inter 2s rise 2 fall 3 resource rabbitmq
+      - controller2 192.168.0.12:5672 check inter 2s rise 2 fall 3 resource rabbitmq
+      - controller3 192.168.0.13:5672 check inter 2s rise 2 fall 3 resource rabbitmq

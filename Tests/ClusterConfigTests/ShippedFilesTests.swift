@@ -63,7 +63,7 @@ struct ShippedFilesTests {
             ports == [
                 "keystone-public": 5000, "keystone-admin": 35357, "glance-api": 9292, "nova-api": 8774,
                 "neutron-server": 9696, "cinder-api": 8776, "heat-api": 8004, "horizon": 80, "novncproxy": 6080,
-                "galera": 3306,
+                "galera": 3306, "rabbitmq": 5672,
             ]
         )
         for listener in configuration.listeners {
@@ -75,6 +75,9 @@ struct ShippedFilesTests {
         #expect(galera?.httpCheck?.expectStatus == [StatusRange(200, 200)])
         #expect(galera?.servers.allSatisfy { $0.check?.port == 9200 } == true)
         #expect(configuration.listener(named: "horizon")?.cookie == CookiePersistence(name: "SERVERID"))
+        #expect(galera?.servers.allSatisfy { $0.resource == "galera" } == true)
+        #expect(configuration.clone(of: "galera")?.promoted == 3)
+        #expect(configuration.clone(of: "rabbitmq")?.ordered == true)
         #expect(document.secrets.count == 3)
         #expect(configuration.nodes.allSatisfy { configuration.fencingPlan(for: $0.name).levels.count == 1 })
     }
