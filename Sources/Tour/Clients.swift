@@ -40,7 +40,7 @@ final class Clients {
         services = try TourService.allCases.map { service in
             try ProbeLog(service.rawValue, stage.lab, ServiceClient.words(service), directory: directory)
         }
-        watch = OwnerWatch(stage.lab, address: Stage.address)
+        watch = OwnerWatch(stage.lab, address: Stage.address, countsSilent: false)
         watch.begin()
     }
 

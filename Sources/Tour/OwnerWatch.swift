@@ -27,9 +27,12 @@ final class OwnerWatch: Sendable {
 
     private let hosts: [LabHost]
     private let address: String
+    /// Whether a host counts as a second owner even while its kernel silences the address.
+    private let countsSilent: Bool
     private let state = Mutex(State())
 
-    init(_ lab: Lab, address: String) {
+    init(_ lab: Lab, address: String, countsSilent: Bool = true) {
+        self.countsSilent = countsSilent
         hosts = lab.hosts
         self.address = address
     }
@@ -58,7 +61,9 @@ final class OwnerWatch: Sendable {
         while !state.withLock({ $0.isEnded }) {
             var owners = hosts.filter { has($0, &processes) }
             // An address that moved between two looks was not on both: the first host must still have it.
-            if owners.count > 1 { owners = owners.filter { has($0, &processes) } }
+            for _ in 0..<(countsSilent ? 1 : 2) where owners.count > 1 {
+                owners = owners.filter { (countsSilent || !isSilent(on: processes[$0.name])) && has($0, &processes) }
+            }
             let now = Clock.monotonic()
             note(owners.map(\.name), previous.nanoseconds, now.nanoseconds)
             previous = now
@@ -78,6 +83,11 @@ final class OwnerWatch: Sendable {
                 state.doubles.append(Overlap(from: previous, to: now, hosts: owners))
             }
         }
+    }
+
+    private func isSilent(on pid: Int32?) -> Bool {
+        guard let pid, let address = IPAddress(address) else { return false }
+        return AddressSilence.isSilent(address, inNamespaceOf: pid)
     }
 
     private func has(_ host: LabHost, _ processes: inout [String: Int32]) -> Bool {
