@@ -11,7 +11,9 @@ struct DiskWatch: Sendable {
 
     /// Why the node steps aside; nil while it takes part.
     private(set) var fault: String?
-    /// The batches that are not written yet, oldest first. Consensus bounds their number.
+    /// The batches that are not written yet, oldest first.
+    ///
+    /// Consensus bounds their number.
     private var pending: [(id: PersistID, since: Instant)] = []
 
     /// When the oldest write times out.

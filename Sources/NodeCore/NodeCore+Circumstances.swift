@@ -44,7 +44,9 @@ extension NodeCore {
         updateCircumstances(now: now, into: &effects)
     }
 
-    /// Half of the voters needs a fence to elect a leader. The other half could take the addresses only by fencing this node.
+    /// Half of the voters needs a fence to elect a leader.
+    ///
+    /// The other half could take the addresses only by fencing this node.
     mutating func retainWhileHolding(now: Instant, into effects: inout [NodeEffect]) {
         guard let end = executor.retentionEnd, consensus.isHolder, let leaseEnd = lastLeaseEnd else { return }
         let until: Instant = leaseEnd + ExecutorLimits.noQuorumPatience

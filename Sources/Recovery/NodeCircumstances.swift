@@ -1,8 +1,12 @@
 public import ClusterModel
 
-/// What a node knows about itself apart from its resources. It goes into the node's reports.
+/// What a node knows about itself apart from its resources.
+///
+/// It goes into the node's reports.
 public struct NodeCircumstances: Hashable, Sendable {
-    /// The cluster's protocol level. Below 3 the leader may not understand the other fields.
+    /// The cluster's protocol level.
+    ///
+    /// Below 3 the leader may not understand the other fields.
     public var clusterLevel: UInt8 = ProtocolLevel.first
     /// Why the node cannot run these resources at present.
     public var obstacles: [ResourceName: String] = [:]

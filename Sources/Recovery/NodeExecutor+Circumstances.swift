@@ -13,7 +13,9 @@ extension NodeExecutor {
         return true
     }
 
-    /// Whether a start has to wait for the node's circumstances. The leader knows them, and may choose another node.
+    /// Whether a start has to wait for the node's circumstances.
+    ///
+    /// The leader knows them, and may choose another node.
     func isObstructed(_ name: ResourceName) -> Bool {
         circumstances.isUnderstood && circumstances.obstacles[name] != nil
     }

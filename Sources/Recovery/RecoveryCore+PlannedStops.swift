@@ -3,7 +3,9 @@ import Placement
 
 /// Planned stops (protocol level 3): restarts, and the drain of load-balanced servers that precedes a stop.
 extension RecoveryCore {
-    /// The units to restart now. The instances of a clone take turns, node by node.
+    /// The units to restart now.
+    ///
+    /// The instances of a clone take turns, node by node.
     func dueRestarts(_ plan: PlacementPlan, _ state: ClusterState) -> Set<ResourceName> {
         var pending: [ResourceName] = state.assignments.compactMap { $0.value.restart == true ? $0.key : nil }
         for index in nodes.indices {
@@ -37,7 +39,9 @@ extension RecoveryCore {
         return due
     }
 
-    /// Whether no instance of a clone is about to start. One that has failed is not waited for.
+    /// Whether no instance of a clone is about to start.
+    ///
+    /// One that has failed is not waited for.
     private func isAtRest(_ clone: ResourceClone, _ plan: PlacementPlan, _ state: ClusterState) -> Bool {
         state.configuration.copiedResources(of: clone).flatMap(state.configuration.unitNames).allSatisfy { unit in
             guard let target = plan.node(of: unit), state.failures[unit]?[target] == nil else { return true }
@@ -119,7 +123,9 @@ extension RecoveryCore {
         return isBusy
     }
 
-    /// Whether a unit works and only has to make way. A drain must not delay the recovery from a fault.
+    /// Whether a unit works and only has to make way.
+    ///
+    /// A drain must not delay the recovery from a fault.
     private func isPlanned(
         _ unit: ResourceName,
         _ assignment: Assignment,
@@ -143,7 +149,9 @@ extension RecoveryCore {
         }
     }
 
-    /// Which servers a stop affects; nil for none. A virtual IP is drained by its own node, as the first part of its stop.
+    /// Which servers a stop affects; nil for none.
+    ///
+    /// A virtual IP is drained by its own node, as the first part of its stop.
     private func drainScope(of unit: ResourceName, on node: NodeID, _ state: ClusterState) -> AssignmentDrain.Scope? {
         guard state.configuration.listeners.contains(where: { !$0.servers.isEmpty }),
             state.configuration.resource(named: unit)?.isAddress != true

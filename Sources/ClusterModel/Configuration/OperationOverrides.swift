@@ -1,4 +1,6 @@
-/// The monitor of a clone instance while it is promoted. A nil setting is that of the ordinary monitor.
+/// The monitor of a clone instance while it is promoted.
+///
+/// A nil setting is that of the ordinary monitor.
 public struct RoleMonitor: Hashable, Codable, Sendable {
     /// The time between two monitors; 0 for none.
     public var interval: Milliseconds?
@@ -13,7 +15,9 @@ public struct RoleMonitor: Hashable, Codable, Sendable {
     public init() {}
 }
 
-/// `on-fail` of the operations other than monitor. Nil is the default: `fence` for a stop, `restart` for the others.
+/// `on-fail` of the operations other than monitor.
+///
+/// Nil is the default: `fence` for a stop, `restart` for the others.
 public struct ActionFailurePolicies: Hashable, Codable, Sendable {
     /// The response to a failed start.
     public var start: OnFail?

@@ -1,4 +1,6 @@
-/// The optional IPaddr2 parameters of a virtual IP (protocol level 3). Nil always means the default.
+/// The optional IPaddr2 parameters of a virtual IP (protocol level 3).
+///
+/// Nil always means the default.
 public struct VirtualIPOptions: Hashable, Codable, Sendable {
     /// The broadcast address of an IPv4 virtual IP.
     public enum Broadcast: Hashable, Codable, Sendable {

@@ -70,7 +70,9 @@ extension ClusterState {
         return .applied(version)
     }
 
-    /// Passes running resources on to a later incarnation of the same node. No resource changes its node.
+    /// Passes running resources on to a later incarnation of the same node.
+    ///
+    /// No resource changes its node.
     mutating func adopt(
         _ units: [RunOrder],
         by node: NodeID,

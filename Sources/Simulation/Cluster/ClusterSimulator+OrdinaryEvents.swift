@@ -10,7 +10,9 @@ extension ClusterSimulator {
     /// Later than the end of any run.
     static let never: TrueTime = .max / 4
 
-    /// Takes the carrier from a node's service interface for a while. Heartbeats go on.
+    /// Takes the carrier from a node's service interface for a while.
+    ///
+    /// Heartbeats go on.
     public mutating func cutCarrier(of node: NodeID, for duration: Duration) {
         guard let index = index(of: node) else { return }
         hosts[index].noCarrierUntil = now + duration.nanoseconds
@@ -19,7 +21,9 @@ extension ClusterSimulator {
         queue.insert(.carrierChanges(index), at: hosts[index].noCarrierUntil)
     }
 
-    /// Fills a node's disk until `endFaults`. The node notices at its next write.
+    /// Fills a node's disk until `endFaults`.
+    ///
+    /// The node notices at its next write.
     public mutating func fillDisk(of node: NodeID) {
         guard let index = index(of: node) else { return }
         hosts[index].diskFullUntil = Self.never
@@ -74,7 +78,9 @@ extension ClusterSimulator {
         queue.insert(.tell(index, agent.core.incarnation, .drained(through: newest)), at: agent.drainsEndAt)
     }
 
-    /// The kernel silences every address. A start that is under way was admitted before, and ends silent too.
+    /// The kernel silences every address.
+    ///
+    /// A start that is under way was admitted before, and ends silent too.
     mutating func suspendAddresses(_ index: Int) {
         let host: SimulatedHost = hosts[index]
         host.silencedStarts = Set(host.operations.keys)
