@@ -17,9 +17,19 @@ struct AddressCheck {
 
     /// Why the configuration must not become this one; nil if it may.
     func objection(to changed: ClusterConfiguration) -> Refusal? {
+        objection(toNodesOf: changed) ?? objection(toVirtualIPsOf: changed)
+    }
+
+    /// Why the nodes cannot have these heartbeat addresses; nil if they can.
+    func objection(toNodesOf changed: ClusterConfiguration) -> Refusal? {
         for node in changed.nodes where present.node(node.id).map({ $0.addresses != node.addresses }) == true {
             if let refusal: Refusal = objection(toAddressesOf: node, in: changed) { return refusal }
         }
+        return nil
+    }
+
+    /// The first new virtual IP that is a node's own address; nil for none.
+    func objection(toVirtualIPsOf changed: ClusterConfiguration) -> Refusal? {
         let known: Set<IPAddress> = Set(present.resources.compactMap(Self.virtualAddress))
         for resource in changed.resources {
             guard let address: IPAddress = Self.virtualAddress(resource), !known.contains(address),

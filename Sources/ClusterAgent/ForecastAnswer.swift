@@ -21,7 +21,8 @@ struct ForecastAnswer {
         } catch {
             return .failed(AdminFailure(.refused, "\(error)"))
         }
-        if let refusal = AddressCheck(core).objection(to: wanted) { return .failed(refusal.failure) }
+        let addresses = AddressCheck(core)
+        if let refusal = addresses.objection(toNodesOf: wanted) { return .failed(refusal.failure) }
         var lost: Set<NodeID> = []
         for name in supposition.lost {
             guard let node = wanted.node(named: name) else {
@@ -30,7 +31,12 @@ struct ForecastAnswer {
             }
             lost.insert(node.id)
         }
-        return .forecast(forecast(wanted, lost: lost))
+        var result = forecast(wanted, lost: lost)
+        // Only a note: before a migration, the former cluster manager still holds the address.
+        if let refusal = addresses.objection(toVirtualIPsOf: wanted) {
+            result.notes.append("apply would be refused at present: \(refusal.failure.message)")
+        }
+        return .forecast(result)
     }
 
     private func forecast(_ wanted: ClusterConfiguration, lost: Set<NodeID>) -> Forecast {

@@ -38,6 +38,7 @@ extension IntegrationTests {
             #expect(try cluster.run("ctl1", setUp).isSuccess)
             let plan = try cluster.haven("ctl1", "plan", "-f", "/run/cluster.yaml")
             #expect(plan.contains("VirtualIP would start on ctl2") && plan.contains("Cashier would start on"))
+            #expect(plan.contains("10.99.0.30 is an address of node ctl2"))
             try stopPacemaker()
             #expect(try cluster.owners(of: TestCluster.virtualAddress).isEmpty)
             try cluster.haven("ctl1", "apply", "-f", "/run/cluster.yaml")
