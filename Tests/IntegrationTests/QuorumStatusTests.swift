@@ -37,7 +37,10 @@ extension IntegrationTests {
                 ["Quorate: NO", half, "They cannot be powered off: no fence device for \(lost)"],
                 by: survivor
             )
-            #expect(try cluster.owners(of: TestCluster.virtualAddress) == (losesLeader ? [] : [survivor]))
+            // Without a lease the address stays configured, and silent, for the retention.
+            try cluster.wait("only a survivor that leads has the address") {
+                try cluster.owners(of: TestCluster.virtualAddress) == (losesLeader ? [] : [survivor])
+            }
             try cluster.lab.power(.on, lost)
             try cluster.waitForVoters(["ctl1", "ctl2"])
             try cluster.wait("the address is served") {
