@@ -7,6 +7,10 @@ from . import load
 from .deploy import CLIENT_COMMAND
 from .lab import CLIENT, CONTROLLERS, FIRST, announce, eventually, on, require_none, status, wait_until_healthy
 
+# The agent checks a joining node as soon as it accepts connections. If it is still catching up, it is not yet in the
+# primary component, and the promotion fails. Haven repeats it.
+GALERA_JOIN_RACE: str = "Failed initial monitor action"
+
 
 def check_services() -> None:
     """Requires one RabbitMQ cluster, one Galera cluster, a Horizon login, and no failure or fence so far."""
@@ -20,11 +24,13 @@ def check_services() -> None:
             complaints.append(f"the Galera cluster of {host} has {size} nodes")
     view: dict[str, Any] = status(FIRST)
     complaints += [f"{fence['node']} was fenced" for fence in view["fences"]]
-    complaints += [
-        f"{unit['name']} failed on {failure['node']}: {failure['reason']}"
-        for unit in view["resources"]
-        for failure in unit["failures"]
-    ]
+    for unit in view["resources"]:
+        for failure in unit["failures"]:
+            line: str = f"{unit['name']} failed on {failure['node']}: {failure['reason']}"
+            if unit["name"].startswith("galera:promoted") and GALERA_JOIN_RACE in failure["reason"]:
+                announce(f"recovered: {line}")
+            else:
+                complaints.append(line)
     require_none(complaints)
     on(CLIENT, f"{CLIENT_COMMAND} horizon")
     on(CLIENT, f"{CLIENT_COMMAND} amqp")
