@@ -97,10 +97,19 @@ struct AgentParts {
         operations.inherit(guarding.inheritedAddresses)
         fences = try FenceDesk(searchPath: options.fenceAgentPath, memory: paths.controllers, inbox: inbox)
         sticks = StickDesk { inbox.put(.sticks) }
-        proxy = ProxySupervisor(
+        proxy = Self.proxySupervisor(options, sticks: sticks, inbox: inbox, log: log)
+    }
+
+    private static func proxySupervisor(
+        _ options: AgentOptions,
+        sticks: StickDesk,
+        inbox: Inbox<AgentNews>,
+        log: Logger
+    ) -> ProxySupervisor {
+        ProxySupervisor(
             program: options.proxyProgram,
-            controlPath: paths.proxySocket,
-            leasePath: paths.lease,
+            controlPath: options.paths.proxySocket,
+            leasePath: options.paths.lease,
             sticks: sticks,
             drains: DrainCoordinator { inbox.put(.drainProgress) },
             log: log

@@ -55,8 +55,8 @@ struct LevelTests {
         // It is upgraded.
         let upgraded = try fleet.start(1, incarnation: 2, peers: [2])
         fleet.run(for: .seconds(1))
-        #expect(levels(upgraded) == [2])
-        #expect(levels(new) == [2])
+        #expect(levels(upgraded) == [ProtocolLevel.newest])
+        #expect(levels(new) == [ProtocolLevel.newest])
         #expect(new.transport.foreignLevels.isEmpty)
     }
 
