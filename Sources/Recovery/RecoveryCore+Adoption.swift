@@ -55,9 +55,13 @@ extension RecoveryCore {
     mutating func proposeAdoptions(_ round: inout Round) {
         guard !round.adoptable.isEmpty, let graph else { return }
         for node in nodes.keys {
-            guard let report = report(of: node), round.state.incarnations[node] == report.incarnation else { continue }
+            guard let report = report(of: node), round.state.incarnations[node] == report.incarnation,
+                let view = nodes[node]
+            else { continue }
+            // If the node died before its new watchdog is on record, nothing could prove that an adopted resource has ended.
+            let isFenceable: Bool = !awaitsWatchdog(node, view, &round)
             // Other resources wait until the node is known to have applied what they require; an address needs only a lease.
-            let isComplete: Bool = report.probed && report.version >= round.state.version
+            let isComplete: Bool = isFenceable && report.probed && report.version >= round.state.version
             let units: [RunOrder] = round.adoptable.sorted().compactMap { unit in
                 guard let assignment = round.state.assignments[unit], assignment.node == node,
                     self.report(of: unit, on: node) != nil

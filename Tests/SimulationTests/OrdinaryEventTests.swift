@@ -104,6 +104,23 @@ struct OrdinaryEventTests {
         #expect(simulator.state.strays == nil && simulator.fences == 0 && simulator.unfinished == nil)
     }
 
+    @Test(arguments: [false, true])
+    func `Without fence devices adoption waits for the new watchdog`(onLeader: Bool) throws {
+        var options = options()
+        options.configuration.properties.selfFence = .watchdog
+        options.configuration.fenceDevices = []
+        var simulator = try started(options)
+        let holder = try gather(&simulator, onLeader: onLeader)
+        let before = stops(simulator)
+        simulator.killAgent(holder)
+        try simulator.run(for: .milliseconds(150))
+        simulator.startAgent(holder)
+        try expect(within: .seconds(3), &simulator) { $0.state.assignments["solo"]?.incarnation == 2 }
+        #expect(!simulator.state.lacksFencing(holder))
+        try settle(&simulator)
+        #expect(stops(simulator) == before)
+    }
+
     @Test(arguments: MultipleActive.allCases)
     func `A silent address that a late agent finds does not disturb the new holder`(policy: MultipleActive) throws {
         var options = options()

@@ -184,6 +184,8 @@ struct TrialTests {
             1_000_000_072, 1_000_001_333,
             // A dependent started after a resource that a restarted agent had not probed yet, or that was suspended.
             1_000_001_125, 1_000_001_269,
+            // A node lost its power after an adoption, before the watchdog of the new agent was on record.
+            1_000_011_142,
         ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }
