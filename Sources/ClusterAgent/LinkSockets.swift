@@ -5,7 +5,7 @@ import TransportCore
 
 /// The connected sockets to all peers: one for each path of each link.
 ///
-/// Each has its own buffer, so that what strangers or other peers send fills another one.
+/// Each has its own buffer, so that traffic from other peers or unknown senders cannot fill it.
 final class LinkSockets {
     /// How often a socket is tried again that could not be opened.
     static let retryInterval: Duration = .milliseconds(250)
