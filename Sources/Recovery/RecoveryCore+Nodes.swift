@@ -64,16 +64,12 @@ extension RecoveryCore {
         guard let report = view.report else { return .keepsOnly }
         if report.leaving { return .unavailable(.leaving) }
         if !report.probed {
-            let hasAdopted = round.state.assignments.values.contains {
-                $0.node == node && $0.incarnation == incarnation
-            }
-            return hasAdopted ? .keepsOnly : .unavailable(.starting)
+            return round.state.hasAssignments(node, incarnation) ? .keepsOnly : .unavailable(.starting)
         }
         if report.storageFault != nil, !holdsLease { return .unavailable(.withoutLease) }
         if configured.maintenance || round.state.configuration.properties.maintenanceMode { return .keepsOnly }
         if awaitsWatchdog(node, view, &round) {
-            let hasAny = round.state.assignments.values.contains { $0.node == node && $0.incarnation == incarnation }
-            return hasAny ? .keepsOnly : .unavailable(.starting)
+            return round.state.hasAssignments(node, incarnation) ? .keepsOnly : .unavailable(.starting)
         }
         if holdsLease { return .available }
         let patience = (view.leaselessSince ?? round.now) + RecoveryLimits.leasePatience
@@ -211,5 +207,12 @@ extension RecoveryCore {
             else { continue }
             want(.left(node.id), .left(node: node.id, incarnation: present.incarnation), &round)
         }
+    }
+}
+
+extension ClusterState {
+    /// Whether anything is assigned to that incarnation of a node.
+    fileprivate func hasAssignments(_ node: NodeID, _ incarnation: Incarnation) -> Bool {
+        assignments.values.contains { $0.node == node && $0.incarnation == incarnation }
     }
 }
