@@ -75,8 +75,8 @@ public struct AgentInterface: Sendable {
             case .unknown(let word): "unknown option \(word); --help lists them"
             case .noValue(let word): "\(word) needs a value"
             case .secret(let word):
-                "\(word) is not taken from a command line, where every user can read it: give it on standard input "
-                    + "(name=value lines, no options), or use --password-file or --password-script"
+                "\(word) is not accepted on the command line, where every user can read it: pass it on "
+                    + "standard input (name=value lines, no options), or use --password-file or --password-script"
             }
         }
     }

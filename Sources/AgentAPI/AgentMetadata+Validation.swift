@@ -24,7 +24,7 @@ extension AgentMetadata {
         for parameter in parameters where parameter.required && (parameter.defaultValue ?? "").isEmpty {
             let names = alternatives(to: parameter)
             if names.isDisjoint(with: given.keys), names.isDisjoint(with: supplied) {
-                sentences.append("\(self.name) needs the parameter \"\(parameter.name)\" (\(parameter.summary))")
+                sentences.append("\(self.name) requires the parameter \"\(parameter.name)\" (\(parameter.summary))")
             }
         }
         return sentences
@@ -103,15 +103,15 @@ extension AgentParameter {
             // Agents declare times and sizes as integers too: 5s, 512M.
             let first: Character? = value.drop { $0 == "+" || $0 == "-" }.first
             let isNumber: Bool = first.map { $0.isASCII && $0.isNumber } == true || Score(value) != nil
-            return isNumber ? nil : "\"\(name)\" is a whole number, not \"\(value)\""
+            return isNumber ? nil : "\"\(name)\" must be an integer, not \"\(value)\""
         case "boolean":
             // "ja" is true for ocf_is_true.
             let isBoolean: Bool = Bool(word: value) != nil || value == "ja"
-            return isBoolean ? nil : "\"\(name)\" is true or false, not \"\(value)\""
+            return isBoolean ? nil : "\"\(name)\" must be true or false, not \"\(value)\""
         case "select" where !options.isEmpty:
             // The fencing library ignores case.
             if options.contains(where: { $0.lowercased() == value.lowercased() }) { return nil }
-            return "\"\(name)\" is one of \(options.joined(separator: ", ")), not \"\(value)\""
+            return "\"\(name)\" must be one of \(options.joined(separator: ", ")), not \"\(value)\""
         default: return nil
         }
     }

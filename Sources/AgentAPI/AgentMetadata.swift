@@ -26,7 +26,7 @@ public struct AgentMetadata: Hashable, Sendable {
             throw MetadataError(offset: error.offset, reason: error.reason)
         }
         guard root.name == "resource-agent" else {
-            throw MetadataError(offset: 0, reason: "<\(root.name)> in place of <resource-agent>")
+            throw MetadataError(offset: 0, reason: "expected <resource-agent>, found <\(root.name)>")
         }
         name = root.attributes["name"] ?? ""
         apiVersion = root.child("version")?.text
@@ -135,5 +135,5 @@ public struct MetadataError: Error, Hashable, Sendable, CustomStringConvertible 
     }
 
     /// The text form.
-    public var description: String { "metadata unreadable at byte \(offset): \(reason)" }
+    public var description: String { "invalid metadata at byte \(offset): \(reason)" }
 }

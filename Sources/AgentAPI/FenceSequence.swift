@@ -136,7 +136,7 @@ public struct FenceSequence: Sendable {
         case (.withdrawn, _): isWithdrawn = true
         case (.superseded, .poweringOn):
             step = .done
-            effects += [.poweredOn(failure: "the node is powered off again"), .ended]
+            effects += [.poweredOn(failure: "the node is being fenced again"), .ended]
         case (.begin, .idle) where delay > .zero: step = .delaying(until: now + delay)
         case (.begin, .idle): start(now: now, into: &effects)
         case (.beginPoweringOn, .idle): powerOn(0, now: now, into: &effects)
@@ -170,7 +170,7 @@ public struct FenceSequence: Sendable {
         shareEnd = now + .nanoseconds(max(0, (deadline - now).nanoseconds / left))
         guard shareEnd - now >= Self.leastShare else {
             // Why it failed before says more.
-            failures[level] = failures[level] ?? "\(levels[level].devices[0]): no time was left for it"
+            failures[level] = failures[level] ?? "\(levels[level].devices[0]): no time was left to try it"
             passLevel()
             return startLevel(now: now, into: &effects)
         }
@@ -228,7 +228,7 @@ public struct FenceSequence: Sendable {
         case .hopeless(let reason, _):
             hopeless.insert(level)
             failHalfway(reason, by: device, now: now, into: &effects)
-        case .on, .off: failHalfway("off was answered by a reading", by: device, now: now, into: &effects)
+        case .on, .off: failHalfway("the agent answered off with a power status", by: device, now: now, into: &effects)
         }
     }
 
@@ -250,7 +250,7 @@ public struct FenceSequence: Sendable {
         case .off: wait(rounds: rounds + 1, by: device, now: now, into: &effects)
         case .on:
             repetitions += 1
-            lastTrouble = "the power was on again after off"
+            lastTrouble = "the power came back on after off"
             guard repetitions <= Self.mostRepetitions, now < shareEnd, !isWithdrawn else {
                 failLevel("\(lastTrouble), \(repetitions) times", by: device, now: now, into: &effects)
                 return
@@ -259,7 +259,7 @@ public struct FenceSequence: Sendable {
         case .failed(let reason), .hopeless(let reason, _):
             lastTrouble = reason
             wait(rounds: 0, by: device, now: now, into: &effects)
-        case .done, .provenOff: failLevel("status did not say on or off", by: device, now: now, into: &effects)
+        case .done, .provenOff: failLevel("status reported neither on nor off", by: device, now: now, into: &effects)
         }
     }
 
@@ -302,12 +302,12 @@ public struct FenceSequence: Sendable {
         effects += [.poweredOn(failure: failure), .ended]
     }
 
-    private static let withdrawal = "withdrawn: it had lost its purpose"
+    private static let withdrawal = "cancelled: no longer needed"
 
     /// Before all devices have accepted "off": the operator has to know which of the node's power supplies are left off.
     private mutating func failHalfway(_ reason: String, by device: Int, now: Instant, into effects: inout [Effect]) {
         let off = levels[level].devices.prefix(device).joined(separator: ", ")
-        let rest = off.isEmpty ? "" : " (\(off) switched off, and stays so)"
+        let rest = off.isEmpty ? "" : " (\(off) switched off and stays off)"
         failLevel(reason + rest, by: device, now: now, into: &effects)
     }
 

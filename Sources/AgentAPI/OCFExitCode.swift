@@ -36,7 +36,7 @@ public struct OCFExitCode: RawRepresentable, Hashable, Sendable, CustomStringCon
         case 9: "failed (promoted)"
         case 190: "degraded"
         case 191: "degraded (promoted)"
-        default: "exit code \(rawValue), which the OCF API does not know"
+        default: "exit code \(rawValue), which the OCF API does not define"
         }
     }
 }
@@ -95,7 +95,7 @@ public enum OCFVerdict: Hashable, Sendable {
     ) {
         switch (action, code) {
         case (.monitor, .runningPromoted) where !mayLead, (.monitor, .degradedPromoted) where !mayLead:
-            self = .failed("monitor failed: it is promoted, and nobody has promoted it")
+            self = .failed("monitor failed: it is promoted, but the cluster did not promote it")
         case (.monitor, .success) where isPromotion, (.monitor, .degraded) where isPromotion: self = .notRunning
         // Who does not run leads nobody, and what is promoted already need not be promoted again.
         case (.demote, .notRunning): self = .notRunning

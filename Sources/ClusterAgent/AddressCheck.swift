@@ -38,7 +38,7 @@ struct AddressCheck {
             let when: String = running.contains(node.id) ? "" : " and start its agent"
             return Refusal(
                 "resource \"\(resource.name)\": \(address) is an address of node \(node.name), which would lose it",
-                remedy: "give a free address, or first remove this one from \(node.name)\(when)"
+                remedy: "use a free address, or first remove this one from \(node.name)\(when)"
             )
         }
         return nil
@@ -63,8 +63,8 @@ struct AddressCheck {
     private func objection(toAddressesOf node: Node, in changed: ClusterConfiguration) -> Refusal? {
         guard level >= Self.changeLevel else {
             return Refusal(
-                "changing the addresses of \(node.name) needs protocol level \(Self.changeLevel), and the cluster is at "
-                    + "level \(level)",
+                "changing the addresses of \(node.name) requires protocol level \(Self.changeLevel), but the "
+                    + "cluster is at protocol level \(level)",
                 remedy: "upgrade every node first"
             )
         }
@@ -72,7 +72,8 @@ struct AddressCheck {
             guard let (mine, theirs) = zip(node.addresses, other.addresses).first(where: { $0.family != $1.family })
             else { continue }
             return Refusal(
-                "\(mine) of \(node.name) and \(theirs) of \(other.name) cannot make a link: one is IPv4, the other IPv6",
+                "\(mine) of \(node.name) and \(theirs) of \(other.name) cannot form a link: one is IPv4, the "
+                    + "other IPv6",
                 remedy: "change all nodes in one command"
             )
         }
@@ -86,7 +87,7 @@ struct AddressCheck {
         guard running.contains(node.id) else {
             let other: Node? = present.nodes.first { running.contains($0.id) && own[$0.id]?.contains(address) == true }
             return other.map {
-                Refusal("\(address) is an address of node \($0.name)", remedy: "give one of \(node.name)")
+                Refusal("\(address) is an address of node \($0.name)", remedy: "use an address of \(node.name)")
             }
         }
         guard let addresses: [IPAddress] = own[node.id] else {

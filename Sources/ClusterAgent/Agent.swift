@@ -71,7 +71,7 @@ public enum Agent {
             do {
                 try await server.run()
             } catch {
-                log.error("the socket for operators is not served any more: \(error)")
+                log.error("the admin socket is no longer served: \(error)")
             }
         }
         notifier.ready()

@@ -150,7 +150,7 @@ struct AgentParts {
         )
         let lock = try Descriptor.open(paths.lock, O_RDWR | O_CREAT, mode: 0o600)
         guard FileLock.tryLock(lock.number) else {
-            throw AgentFailure("another agent runs on this node (it holds \(paths.lock))")
+            throw AgentFailure("another agent is running on this node (it holds \(paths.lock))")
         }
         _ = lock.release()
     }
@@ -189,7 +189,7 @@ struct AgentParts {
     /// Real-time priority and locked memory where the machine allows them; elsewhere the operator is told.
     private static func takeRealtimeRights(_ options: AgentOptions, _ log: Logger) -> ([String], Bool) {
         guard options.realtime else {
-            return (["the agent runs without real-time priority, as asked (--no-realtime)"], false)
+            return (["the agent runs without real-time priority, as requested (--no-realtime)"], false)
         }
         var notices: [String] = []
         var isRealtime = false
@@ -223,7 +223,7 @@ struct AgentParts {
         if let version: UInt8 = Hex.decode(text)?.first, let known: UInt8 = VoterFacts.bytes({ _ in }).first,
             version > known
         {
-            throw AgentRefusal(newer: paths.identity, "its branch has format \(version)")
+            throw AgentRefusal(newer: paths.identity, "its branch record has format \(version)")
         }
         guard let mark = BranchRecord.mark(text) else { throw AgentRefusal("\(IdentityError.damaged(paths.identity))") }
         return DurableBranch(mark: mark)

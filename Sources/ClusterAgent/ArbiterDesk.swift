@@ -37,12 +37,12 @@ final class ArbiterDesk {
     func send(_ probe: EchoProbe, in poller: inout Poller) -> String? {
         if let place = questions.firstIndex(where: { $0?.address == probe.address }) { close(place, in: &poller) }
         guard let place = questions.firstIndex(where: { $0 == nil }) else {
-            return "\(questions.count) other questions are open"
+            return "\(questions.count) other probes are pending"
         }
         do throws(SystemError) {
             let socket = try EchoSocket(to: probe.address)
             // This machine would answer itself, whatever is cut off.
-            if socket.source == probe.address { return "it is an address of this node itself" }
+            if socket.source == probe.address { return "it is an address of this node" }
             try poller.add(socket.descriptor.number, .read, token: AgentLoop.Token.arbiters + UInt64(place))
             try socket.send(probe.message)
             questions[place] = Question(probe.address, socket)

@@ -79,7 +79,9 @@ struct AttributeDesk {
             if let objection = changed.objection(to: change) { return objection }
             changed.make(change)
         }
-        guard wishes.count + changes.count <= Self.mostWishes else { return "too many attributes wait for a leader" }
+        guard wishes.count + changes.count <= Self.mostWishes else {
+            return "too many attribute updates are waiting for a leader"
+        }
         for change in changes {
             let key = Key(owner: change.owner, name: change.name)
             if wishes[key] == nil, present[change.owner][change.name] == change.value { continue }

@@ -52,7 +52,7 @@ struct BranchRecord: Codable {
             for suffix in ["-wal", "-shm", ""] where FileManager.default.fileExists(atPath: paths.database + suffix) {
                 try FileManager.default.moveItem(atPath: paths.database + suffix, toPath: aside + "/state.db" + suffix)
             }
-            log.warning("the log of another history of this cluster is kept in \(aside)")
+            log.warning("the diverged log was saved in \(aside)")
         }
         try forgetOldest(paths.histories)
         identity.isNewcomer = true

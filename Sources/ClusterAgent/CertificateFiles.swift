@@ -74,7 +74,7 @@ struct CertificateFiles {
         do throws(CertificateListFault) {
             let entries = try CertificateList(source.content.exposed, at: path, of: tls).entries
             if entries.count <= PlanLimits.certificates { return entries.map { certificate(of: $0) } }
-            return unusable("it names more than \(PlanLimits.certificates) certificates")
+            return unusable("it lists more than \(PlanLimits.certificates) certificates")
         } catch { return unusable(error.description) }
     }
 
@@ -98,9 +98,9 @@ struct CertificateFiles {
             return [PlannedFile(path: path, fault: "it cannot be read")]
         }
         let chosen = names.filter { !$0.hasPrefix(".") && ($0.hasSuffix(".pem") || $0.hasSuffix(".crt")) }.sorted()
-        if chosen.isEmpty { return [PlannedFile(path: path, fault: "there is no file with .pem or .crt in it")] }
+        if chosen.isEmpty { return [PlannedFile(path: path, fault: "it contains no .pem or .crt file")] }
         if chosen.count > PlanLimits.certificates {
-            return [PlannedFile(path: path, fault: "there are more than \(PlanLimits.certificates) files in it")]
+            return [PlannedFile(path: path, fault: "it contains more than \(PlanLimits.certificates) files")]
         }
         return chosen.map { withKey("\(path)/\($0)") }
     }
@@ -113,7 +113,7 @@ struct CertificateFiles {
         }
         let key = file("\(path).key")
         guard key.fault == nil else {
-            return PlannedFile(path: path, fault: "there is no key in it, and none in \(path).key")
+            return PlannedFile(path: path, fault: "it contains no private key, and neither does \(path).key")
         }
         return PlannedFile(path: path, content: certificate.content.exposed + "\n" + key.content.exposed)
     }
@@ -144,7 +144,7 @@ struct CertificateFiles {
             return PlannedFile(path: path, fault: "it cannot be read")
         }
         guard let text = String(data: data, encoding: .utf8) else {
-            return PlannedFile(path: path, fault: "it is no PEM")
+            return PlannedFile(path: path, fault: "it is not in PEM format")
         }
         return PlannedFile(path: path, content: text)
     }

@@ -65,8 +65,8 @@ final class DecisionDesk: Sendable {
     private static func answer(_ request: AdminRequest, _ store: DecisionStore) -> AdminResponse {
         guard case .decision(let number, _) = request else { return .history(HistoryView(store.entries())) }
         if let decision = store.decision(number) { return .decision(decision) }
-        let remedy = "haven history shows those that are"
-        return .failed(AdminFailure(.refused, "no decision \(number) is kept", remedy: remedy))
+        let remedy = "haven history lists the stored decisions"
+        return .failed(AdminFailure(.refused, "decision \(number) is not in the history", remedy: remedy))
     }
 
     /// What is on the disk is looked at by the first who needs it, which is not the core thread.
@@ -81,7 +81,7 @@ final class DecisionDesk: Sendable {
     private func work() {
         guard let sample = waiting.withLock({ $0.isEmpty ? nil : $0.removeFirst() }) else { return }
         let trouble = recall { Self.keep(sample, &$0) }
-        if let trouble { report("the history of decisions cannot be written: \(trouble)") }
+        if let trouble { report("cannot write the decision history: \(trouble)") }
     }
 
     /// Writes down what a plan shows; what went wrong, if that is news.

@@ -17,7 +17,7 @@ struct FailoverCheck {
             return .failed(AdminFailure(.refused, "there is no node \"\(name)\"; nodes: \(names)"))
         }
         guard let node = name.flatMap(configuration.node(named:)) ?? busiest(configuration) else {
-            let text = "no resource runs anywhere, so there is nothing to fail over"
+            let text = "no resource is running, so there is nothing to fail over"
             return .failed(AdminFailure(.refused, text, remedy: "create one first: haven resource create"))
         }
         let plan = ForecastAnswer(core: core).plan(configuration, without: [node.id])
@@ -59,16 +59,18 @@ struct FailoverCheck {
                 "\(node.name) is not online: while it is missing, a fault during the test could stop the service"
             )
         }
-        if node.standby { objections.append("\(node.name) is in standby already") }
+        if node.standby { objections.append("\(node.name) is already in standby") }
         let configuration: ClusterConfiguration = core.state.configuration
         for resource in core.state.assignments.filter({ $0.value.node == node.id }).keys.sorted() {
             let isInstance: Bool = configuration.resource(named: resource)?.copy?.node != nil
             if isInstance || configuration.isManaged(resource, on: node.id) { continue }
-            objections.append("\(resource) is left to the operator: it is unmanaged or in maintenance")
+            objections.append("\(resource) is unmanaged or in maintenance")
         }
-        for move in moves where move.to == nil { objections.append("no other node could take \(move.resource)") }
+        for move in moves where move.to == nil { objections.append("no other node could run \(move.resource)") }
         for (resource, nodes) in core.state.failures.sorted(by: { $0.key < $1.key }) where !nodes.isEmpty {
-            objections.append("\(resource) has failed lately (haven resource cleanup \(resource) forgets it)")
+            objections.append(
+                "\(resource) has failed recently (clear the failure with haven resource cleanup \(resource))"
+            )
         }
         return objections
     }

@@ -39,8 +39,8 @@ final class FenceDesk: Sendable {
                 switch result {
                 case .verified(let devices, let took, let staysOff):
                     let names = devices.joined(separator: " and ")
-                    let rest = staysOff ? ", and stays so" : ""
-                    inbox.put(.remark("\(order.name) is off by \(names), after \(took.milliseconds) ms\(rest)"))
+                    let rest = staysOff ? ", and stays off" : ""
+                    inbox.put(.remark("\(order.name) was powered off by \(names) in \(took.milliseconds) ms\(rest)"))
                     inbox.put(.fenceEnded(order.node, order.incarnation, failure: nil, devices: devices))
                     // Nothing more is said of a node that stays off.
                     if staysOff { _ = table.content.withLock { $0.orders.removeValue(forKey: number) } }
@@ -50,7 +50,7 @@ final class FenceDesk: Sendable {
                 }
             case .poweredOn(let number, let failure):
                 guard let order = table.content.withLock({ $0.orders.removeValue(forKey: number) }) else { return }
-                let text = failure.map { "could not be powered on again: \($0)" } ?? "is powered on again"
+                let text = failure.map { "could not be powered on again: \($0)" } ?? "was powered on again"
                 inbox.put(.remark("\(order.name) \(text)"))
             }
         }
@@ -116,7 +116,7 @@ final class FenceDesk: Sendable {
                     let reasons = check.plan.devices.compactMap { device in
                         failures[device.name].map { "\(device.name): \($0)" }
                     }
-                    return "the fence devices of \(check.node) do not answer: \(reasons.joined(separator: "; "))"
+                    return "the fence devices of \(check.node) do not respond: \(reasons.joined(separator: "; "))"
                 }
                 inbox.put(.fenceDevicesChecked(number: number, failure: reason))
             }

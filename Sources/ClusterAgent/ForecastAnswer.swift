@@ -34,7 +34,7 @@ struct ForecastAnswer {
         var result = forecast(wanted, lost: lost)
         // Only a note: before a migration, the former cluster manager still holds the address.
         if let refusal = addresses.objection(toVirtualIPsOf: wanted) {
-            result.notes.append("apply would be refused at present: \(refusal.failure.message)")
+            result.notes.append("apply would currently be refused: \(refusal.failure.message)")
         }
         return .forecast(result)
     }
@@ -48,12 +48,12 @@ struct ForecastAnswer {
         var moves: [Forecast.Move] = []
         for name in names {
             let from = state.assignments[name]?.node
-            var (to, reason) = (looks.last?.node(of: name), "it is not in the configuration any more")
+            var (to, reason) = (looks.last?.node(of: name), "it was removed from the configuration")
             // The first that sends it there says why; for those after it, it is there.
             let decision = looks.first { $0.node(of: name) == to }?.decision(for: name)
             if let verdict = decision?.verdict { reason = verdict.text }
             if let from, lost.contains(from), requirements[name] == .fencing, state.lacksFencing(from) {
-                (to, reason) = (nil, "nothing could prove that \(self.name(from)) is off: it has no fence device")
+                (to, reason) = (nil, "\(self.name(from)) could not be fenced: it has no fence device")
             }
             if from != to {
                 moves.append(.init(resource: name, from: from.map(self.name), to: to.map(self.name), reason: reason))
@@ -74,8 +74,8 @@ struct ForecastAnswer {
                 order.isMandatory && !order.awaitsStop && order.firsts.allSatisfy { plan.node(of: $0) == nil }
             }
             return unmet.map { order in
-                "but \(move.resource) would stay on \(name(node)), with what must run with it, "
-                    + "until \(order.first) runs (order \(order.id))"
+                "but \(move.resource) would stay on \(name(node)), with its colocated resources, until "
+                    + "\(order.first) runs (order \(order.id))"
             }
         }
     }
@@ -87,9 +87,9 @@ struct ForecastAnswer {
         if left.count * 2 > voters.count { return [] }
         let gone = voters.filter { !left.contains($0) }
         if left.count * 2 == voters.count, gone.allSatisfy({ !wanted.fencingPlan(for: name($0)).isEmpty }) {
-            return ["half of the voters would be left: it decides once the others are powered off"]
+            return ["half of the voters would remain: they regain quorum once the other nodes are fenced"]
         }
-        return ["no quorum would be left: nothing is started or moved until more nodes are back"]
+        return ["quorum would be lost: nothing is started or moved until more nodes are back"]
     }
 
     /// A copy is promoted once it runs, and what follows the promoted one comes after that.

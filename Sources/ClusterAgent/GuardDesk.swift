@@ -115,7 +115,7 @@ final class GuardDesk {
         child?.progress()
         if let exit = child?.exit {
             child = nil
-            log.error("haven-guard ended with \(exit); it is started again")
+            log.error("haven-guard ended with \(exit); restarting it")
             nextStart = now + Self.restartPause
         }
         guard let program, written != nil, child == nil, now >= nextStart else { return }
@@ -150,19 +150,23 @@ final class GuardDesk {
         switch NodeGuard.watchdogState(ofList: paths.list) {
         case .armed: nil
         case .missing(let reason): reason
-        case nil: "none yet"
+        case nil: "no status yet"
         }
     }
 
     /// What an operator should know.
     var warnings: [String] {
         if program == nil {
-            return ["there is no haven-guard beside havend: what runs here under a lease outlives an agent that hangs"]
+            return [
+                "haven-guard is not installed next to havend: if the agent hangs, resources that require a "
+                    + "lease keep running on this node"
+            ]
         }
-        if let trouble { return ["haven-guard does not run: \(trouble)"] }
+        if let trouble { return ["haven-guard is not running: \(trouble)"] }
         guard list.selfFence == .watchdog, let reason = missingWatchdog else { return [] }
         return [
-            "self-fence=watchdog, but the watchdog is not armed here (\(reason)): what runs under a lease does not start"
+            "self-fence=watchdog, but the watchdog is not armed on this node (\(reason)): resources that "
+                + "require a lease will not start"
         ]
     }
 

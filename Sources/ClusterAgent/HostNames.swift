@@ -49,7 +49,7 @@ final class HostNames: Sendable {
     var faults: [(name: String, reason: String)] {
         state.withLock { state in
             state.due.keys.sorted().filter { state.table.addresses[$0] == nil }.map {
-                ($0, state.table.faults[$0] ?? "nobody has answered yet")
+                ($0, state.table.faults[$0] ?? "the resolver has not answered yet")
             }
         }
     }

@@ -31,7 +31,7 @@ final class IdentityRecord {
         writer.async {
             do {
                 try DurableFile.replace(path, content: try newest.encoded(), mode: 0o600)
-            } catch { log.error("\(path) cannot be brought up to date: \(error)") }
+            } catch { log.error("cannot update \(path): \(error)") }
         }
     }
 }

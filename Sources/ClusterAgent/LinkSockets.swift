@@ -120,7 +120,7 @@ final class LinkSockets {
             return socket
         } catch {
             if isNew {
-                log.warning("no link from \(path.local) to \(path.remote) yet: \(error); it is retried until it exists")
+                log.warning("no link from \(path.local) to \(path.remote) yet: \(error); retrying")
             }
             nextDeadline = now + Self.retryInterval
             return nil
@@ -140,7 +140,7 @@ final class LinkSockets {
     /// The peer was heard on a socket of that link.
     func heard(_ socket: Socket, link: Int, now: Instant) {
         guard links[socket.peer]?[link].heard(on: socket.path, now: now) == true else { return }
-        log.notice("link \(link) runs from \(socket.path.local) to \(socket.path.remote) alone now")
+        log.notice("link \(link) now runs only from \(socket.path.local) to \(socket.path.remote)")
         nextDeadline = .zero
     }
 

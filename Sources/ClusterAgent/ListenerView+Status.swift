@@ -34,7 +34,7 @@ extension ListenerView {
             if let address = address(host) {
                 view.endpoint = Endpoint(address: address, port: server.endpoint.port)
             } else {
-                view.reason = "its name has no address"
+                view.reason = "its host name does not resolve"
             }
             return view
         }

@@ -38,7 +38,7 @@ struct NameTable: Equatable {
             let usable = name == "localhost" ? all : all.filter { !$0.isOwnMachine }
             guard let chosen = usable.min(by: { ($0.bytes.count, $0) < ($1.bytes.count, $1) }) else {
                 let found = all.first?.description ?? "nowhere"
-                faults[name] = "it is \(found) here, which means another machine on each node"
+                faults[name] = "it resolves to \(found) here, which is a different host on each node"
                 return false
             }
             faults[name] = nil

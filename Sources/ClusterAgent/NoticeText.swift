@@ -6,26 +6,26 @@ enum NoticeText {
     /// Why a resource waits.
     static func describe(_ reason: BlockReason, name: (NodeID) -> NodeName) -> String {
         switch reason {
-        case .waitsForFence(let node): "may still run on \(name(node)), which is being powered off"
+        case .waitsForFence(let node): "may still run on \(name(node)), which is being fenced"
         case .needsFenceDevice(let node):
-            "may still run on \(name(node)), and no fence device can power it off (haven stonith create)"
+            "may still run on \(name(node)), which no fence device can fence (haven stonith create)"
         case .needsConfirmation(let node):
-            "may still run on \(name(node)), which nobody powers off (stonith-enabled=false): do it by hand, and then: "
-                + "haven stonith confirm \(name(node))"
-        case .waitsForLease(let node): "waits until the lease of \(name(node)) is over"
+            "may still run on \(name(node)), which will not be fenced (stonith-enabled=false): power it off "
+                + "manually, then run: haven stonith confirm \(name(node))"
+        case .waitsForLease(let node): "waits until the lease of \(name(node)) has expired"
         case .waitsForStop(let node): "is being stopped on \(name(node)) first"
         case .waitsForDrain(let node): "is stopped on \(name(node)) once requests in flight have finished"
-        case .stopFailed(let node): "its stop failed on \(name(node)) and whether it runs there is not known"
-        case .waitsForProbe(let node): "\(name(node)) has restarted and is looking for what runs there"
+        case .stopFailed(let node): "its stop failed on \(name(node)), so it may still run there"
+        case .waitsForProbe(let node): "\(name(node)) has restarted and is probing its resources"
         case .waitsForResource(let other): "waits for \(other)"
         case .waitsForOrder(let other, let order): "waits for \(other) (constraint \(order))"
-        case .waitsForNotification(let other): "waits until the agents of \(other) have been told"
-        case .strays(let node): "runs on \(name(node)) without having been ordered to, and is being stopped"
+        case .waitsForNotification(let other): "waits until the instances of \(other) have been notified"
+        case .strays(let node): "runs unexpectedly on \(name(node)) and is being stopped"
         case .multipleActive(let node):
-            "was found active on \(name(node)) as well; end all but one, then: haven resource cleanup"
-        case .pausesAfterFailure(let node): "failed on \(name(node)) and is tried again after a pause"
+            "was also found active on \(name(node)); stop it on all nodes but one, then run: haven resource cleanup"
+        case .pausesAfterFailure(let node): "failed on \(name(node)) and will be retried after a back-off"
         case .leftAfterFailure(let node):
-            "failed on \(name(node)) and is left as it is (on-fail=block) until: haven resource cleanup"
+            "failed on \(name(node)) and is blocked (on-fail=block) until: haven resource cleanup"
         }
     }
 
@@ -34,12 +34,13 @@ enum NoticeText {
         switch notice {
         case .fencingDisabled, .blocked, .fenceCalledOff: nil
         case .fencePostponed(let node):
-            "\(name(node)) is lost to the leader, and another node hears it: leadership may move there before it is powered off"
-        case .noFenceDevice(let node): "\(name(node)) must be powered off and no fence device can do it"
-        case .fenceFailing(let node, let reason): "powering off \(name(node)) fails and is tried again: \(reason)"
+            "the leader has lost \(name(node)), but another node can reach it: leadership may move there "
+                + "before it is fenced"
+        case .noFenceDevice(let node): "\(name(node)) must be fenced, but no fence device can fence it"
+        case .fenceFailing(let node, let reason): "fencing \(name(node)) failed and is being retried: \(reason)"
         case .notificationFailed(let resource, let node, let reason):
-            "the agent of \(resource) on \(name(node)) did not take what it was told of other copies: \(reason)"
-        case .moveAbandoned(let resource, let node): "the move of \(resource) to \(name(node)) was given up"
+            "the notify action of \(resource) failed on \(name(node)): \(reason)"
+        case .moveAbandoned(let resource, let node): "the move of \(resource) to \(name(node)) was aborted"
         }
     }
 }

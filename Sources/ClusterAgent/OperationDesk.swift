@@ -63,8 +63,8 @@ final class OperationDesk {
             return (keeper, [])
         } catch {
             let notice =
-                "the kernel does not hold the lease of virtual IPs (\(error)): if this node hangs, nothing but haven-guard "
-                + "takes them from it"
+                "the kernel does not enforce the lease of virtual IPs (\(error)): if this node hangs, only "
+                + "haven-guard removes them"
             return (nil, [notice])
         }
     }
@@ -115,7 +115,7 @@ final class OperationDesk {
 
     /// What an operator should know.
     var warnings: [String] {
-        let trouble = keeper?.trouble.map { "the kernel does not renew the lease of virtual IPs here: \($0)" }
+        let trouble = keeper?.trouble.map { "the kernel is not renewing the lease of virtual IPs on this node: \($0)" }
         return notices + [trouble].compactMap(\.self)
     }
 
@@ -173,12 +173,12 @@ final class OperationDesk {
     private static func remark(_ end: OperationEnd) -> String? {
         let took = "\(end.took.milliseconds) ms"
         switch (end.kind, end.outcome) {
-        case (.reload, .failed(let reason)): return "\(end.resource) is started anew: \(reason)"
+        case (.reload, .failed(let reason)): return "restarting \(end.resource): \(reason)"
         case (.start, .succeeded), (.stop, .succeeded), (.kill, .succeeded), (.reload, .succeeded):
             return "\(end.resource): \(end.kind.rawValue) done in \(took)"
         case (_, .failed(let reason)): return "\(end.resource): \(end.kind.rawValue) failed after \(took): \(reason)"
-        case (_, .obstructed(let reason)): return "\(end.resource): \(end.kind.rawValue) is obstructed: \(reason)"
-        case (_, .timedOut): return "\(end.resource): \(end.kind.rawValue) took too long (\(took))"
+        case (_, .obstructed(let reason)): return "\(end.resource): \(end.kind.rawValue) is blocked: \(reason)"
+        case (_, .timedOut): return "\(end.resource): \(end.kind.rawValue) timed out (\(took))"
         default: return nil
         }
     }

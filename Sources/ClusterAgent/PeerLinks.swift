@@ -59,7 +59,7 @@ final class PeerLinks {
         log: Logger
     ) throws {
         guard let node = nodes.first(where: { $0.id == identity.node }), !node.addresses.isEmpty else {
-            throw AgentFailure("the identity of this node names no address")
+            throw AgentFailure("the identity of this node contains no address")
         }
         own = identity.node
         sockets = LinkSockets(own: identity.node, log: log)
@@ -90,7 +90,7 @@ final class PeerLinks {
                 try transport.use(generation: keys.current)
                 sealingSecret = keys.secrets[keys.current].flatMap(Self.bytes) ?? sealingSecret
             }
-        } catch { log.error("generation \(keys.current) of the cluster's secret cannot be used: \(error)") }
+        } catch { log.error("generation \(keys.current) of the cluster key cannot be used: \(error)") }
         for generation in 0...keys.retired where generation > 0 { transport.retire(generation: generation) }
     }
 
@@ -216,20 +216,21 @@ final class PeerLinks {
             return .foreignLevels(transport.levels.objection(to: offer, of: name(of: peer)), cluster: offer.cluster)
         case .otherVersion(let peer, let version):
             return .alarm(
-                "\(name(of: peer)) speaks version \(version) of the protocol and is not understood (this node speaks version "
+                "\(name(of: peer)) uses the incompatible protocol version \(version) (this node uses version "
                     + "\(DatagramHeader.version)): install the same version of Haven there"
             )
         case .link(let peer, let link, let isUp): return .link(peer, link, isUp: isUp)
         case .identityConflict(let claimed, let known, let reason):
             return .alarm(
-                "a machine claims to be \(name(of: claimed.node)) with incarnation \(claimed.incarnation) (known: \(known)): "
+                "a host claims to be \(name(of: claimed.node)) with incarnation \(claimed.incarnation) (known: "
+                    + "\(known)): "
                     + (reason == .olderIncarnation ? "an old disk image was restored" : "its disk was copied")
             )
         case .refused(let peer, let reason):
             return .refused(
-                "\(name(of: peer)) refuses this node's identity: "
+                "\(name(of: peer)) rejects this node's identity: "
                     + (reason == .olderIncarnation
-                        ? "it runs from an old image of its disk" : "another machine runs with a copy of its disk")
+                        ? "this node runs from an old disk image" : "another host runs with a copy of this node's disk")
             )
         }
     }

@@ -23,7 +23,7 @@ struct PlacementAnswer {
     private func answer(unit resource: ResourceName) -> AdminResponse {
         let configuration = core.state.configuration
         guard let plan = core.plan else {
-            return .failed(AdminFailure(.noQuorum, "nobody leads the cluster, so nobody decides what runs where"))
+            return .failed(AdminFailure(.noQuorum, "the cluster has no leader, so no placement is computed"))
         }
         guard var view = PlacementView(of: resource, in: plan) else {
             let names = configuration.resources.map(\.name)
@@ -33,7 +33,7 @@ struct PlacementAnswer {
             view.obstacle = NoticeText.describe(reason, name: name)
         }
         let node = core.state.assignments[resource]?.node ?? plan.node(of: resource)
-        if let reason = reasonToLeave(resource, on: node) { view.obstacle = "is left to the operator: \(reason)" }
+        if let reason = reasonToLeave(resource, on: node) { view.obstacle = "is unmanaged: \(reason)" }
         return .placement(view)
     }
 
@@ -48,7 +48,7 @@ struct PlacementAnswer {
             return "\(name(node)) is in maintenance (haven node unmaintenance \(name(node)))"
         }
         let original = UnitName.resource(ofCopy: resource) ?? resource
-        return "it is not managed (haven resource manage \(original))"
+        return "it has is-managed=false (haven resource manage \(original))"
     }
 
     private func name(_ node: NodeID) -> NodeName { core.state.configuration.node(node)?.name ?? "\(node)" }

@@ -40,14 +40,14 @@ final class ProxyHandover {
         var warnings: [String] {
             var warnings: [String] = []
             if let fault {
-                let rest = "the one before it goes on until the file changes again"
+                let rest = "the previous process keeps running until the executable changes again"
                 warnings.append("the new haven-proxy did not take over: \(fault); \(rest)")
             }
             if waitsForFiles {
                 warnings.append("the new haven-proxy waits until all certificates and keys can be used")
             }
             return warnings
-                + finishing.map { "an earlier haven-proxy still finishes \($0) connection\($0 == 1 ? "" : "s")" }
+                + finishing.map { "an earlier haven-proxy is still draining \($0) connection\($0 == 1 ? "" : "s")" }
         }
     }
 
@@ -157,7 +157,7 @@ final class ProxyHandover {
             let child = try ChildProcess(invocation(nextPath, client.hello.threads))
             let deadline = Clock.monotonic() + ProxySupervisor.startPatience
             successor = Successor(child: child, file: file, deadline: deadline)
-            log.notice("haven-proxy: another program file is there; it is started to take over")
+            log.notice("haven-proxy: the executable has changed; starting a new process to take over")
         } catch {
             // Somebody has it open for writing: it is not whole yet.
             if error.code != ETXTBSY { refuse(file, error.reason) }
@@ -167,7 +167,7 @@ final class ProxyHandover {
     /// Connects to the new one; nil while it is not ready.
     private func greeting(of successor: Successor) throws -> ProxyClient? {
         successor.child.progress()
-        if let exit = successor.child.exit { throw AgentFailure("it ended (\(exit))") }
+        if let exit = successor.child.exit { throw AgentFailure("it exited (\(exit))") }
         do throws(ProxyControlError) {
             return try ProxyClient(path: nextPath, deadline: Clock.monotonic() + Self.greetingPatience)
         } catch {
@@ -186,7 +186,7 @@ final class ProxyHandover {
         try sticks.exchange(with: old, wantsAll: false, patience: patience)
         try sticks.teach(next, patience: patience)
         let result = try next.apply(plan.following(old.status(deadline: deadline)), deadline: deadline)
-        if let refusal = result.refusal { throw AgentFailure("it refused the listeners: \(refusal)") }
+        if let refusal = result.refusal { throw AgentFailure("it rejected the listeners: \(refusal)") }
     }
 
     /// Tells the new one where the last clients of the old one went; after that it decides where all clients of a listener go.
@@ -195,7 +195,7 @@ final class ProxyHandover {
         do {
             try sticks.relay(from: old, to: next, patience: ProxySupervisor.patience)
         } catch {
-            log.warning("haven-proxy: the last entries of stick tables are lost: \(error)")
+            log.warning("haven-proxy: the latest stick table entries are lost: \(error)")
             // Clients of both could be at two servers where all must be at one.
             if plan.sticksTogether, leaving.last?.client === old, let one = leaving.popLast() {
                 kill(one)
@@ -207,7 +207,7 @@ final class ProxyHandover {
             _ = try next.apply(plan, deadline: Clock.monotonic() + ProxySupervisor.patience(for: plan.listeners))
         } catch {
             // Whoever talks to it next finds that it has to be started again.
-            log.error("haven-proxy: the new process does not listen everywhere: \(error)")
+            log.error("haven-proxy: the new process is not listening on all addresses: \(error)")
         }
     }
 
@@ -231,7 +231,7 @@ final class ProxyHandover {
         drop()
         watch.refuse(file)
         fault = reason
-        log.error("haven-proxy: the new program did not take over, the one before it goes on: \(reason)")
+        log.error("haven-proxy: the new process did not take over, so the previous one keeps running: \(reason)")
     }
 
     /// Ends a new one that has not taken over.
@@ -247,7 +247,9 @@ final class ProxyHandover {
     private func leave(_ peer: ProxyPeer, _ client: ProxyClient?, _ child: ChildProcess?) {
         while leaving.count >= Self.mostLeaving {
             let oldest = leaving.removeFirst()
-            log.notice("haven-proxy: process \(oldest.peer.process) is ended, a newer one finishes by now")
+            log.notice(
+                "haven-proxy: terminating process \(oldest.peer.process) because too many old processes are draining"
+            )
             end(oldest)
         }
         let one = Leaving(
@@ -263,7 +265,7 @@ final class ProxyHandover {
             leaving.append(one)
         } catch {
             // It would go on taking clients that nobody watches.
-            log.warning("haven-proxy: process \(peer.process) does not leave and is killed: \(error)")
+            log.warning("haven-proxy: killing process \(peer.process), which did not begin to drain: \(error)")
             kill(one)
             forget(one)
         }
@@ -314,7 +316,7 @@ final class ProxyHandover {
             } catch {
                 // One that has just ended closes as well.
                 if !one.peer.waitForEnd(deadline: Clock.monotonic() + ProxySupervisor.patience) {
-                    log.warning("haven-proxy: process \(one.peer.process), which was to finish, is killed: \(error)")
+                    log.warning("haven-proxy: killing draining process \(one.peer.process): \(error)")
                     kill(one)
                 }
                 forget(one)

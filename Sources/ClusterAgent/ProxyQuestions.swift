@@ -20,8 +20,8 @@ extension AgentLoop {
             return reply(.failed(noListener(listener)))
         }
         let node = configuration.node(core.id)?.name ?? ""
-        let remedy = "look with haven lb status"
-        let failure = AdminFailure(.failed, "haven-proxy on \(node) gives no answer", remedy: remedy)
+        let remedy = "see haven lb status"
+        let failure = AdminFailure(.failed, "haven-proxy on \(node) does not respond", remedy: remedy)
         let question = ExchangeQuestion(query: ExchangeQuery(listener: listener, last: last)) { report in
             guard let report else { return reply(.failed(failure)) }
             reply(.exchanges(ExchangesView(node: node, report, now: Clock.wallMilliseconds())))

@@ -104,18 +104,20 @@ final class ProxySupervisor: Sendable {
             guard shared.wanted?.listeners.isEmpty == false else { return [] }
             var warnings: [String] = []
             if program == nil {
-                warnings.append("there is no haven-proxy beside havend: listeners do not work on this node")
+                warnings.append("haven-proxy is not installed next to havend: listeners do not work on this node")
             }
-            if program != nil, !shared.isRunning { warnings.append("haven-proxy does not run on this node") }
-            if let refusal = shared.refusal { warnings.append("haven-proxy refused the listeners: \(refusal)") }
+            if program != nil, !shared.isRunning { warnings.append("haven-proxy is not running on this node") }
+            if let refusal = shared.refusal { warnings.append("haven-proxy rejected the listeners: \(refusal)") }
             warnings += shared.faults.map { "haven-proxy: \($0)" }
-            warnings += names.faults.map { "the name \($0.name) of a server has no address here: \($0.reason)" }
-            for bind in shared.failedBinds { warnings.append("\(bind.place) cannot be listened on: \(bind.reason)") }
+            warnings += names.faults.map {
+                "the server host name \($0.name) does not resolve on this node: \($0.reason)"
+            }
+            for bind in shared.failedBinds { warnings.append("cannot listen on \(bind.place): \(bind.reason)") }
             warnings += shared.handover.warnings + drains.warnings
             let restarts = shared.restarts.count(now: Clock.monotonic())
             if restarts > 0 {
                 let times = restarts == 1 ? "once" : "\(restarts) times"
-                warnings.append("haven-proxy was started again \(times) within 10 minutes: \(shared.lastFault)")
+                warnings.append("haven-proxy was restarted \(times) within 10 minutes: \(shared.lastFault)")
             }
             return warnings
         }
@@ -164,7 +166,7 @@ final class ProxySupervisor: Sendable {
         let fault: String
         switch error as? ProxyControlError {
         case .closed: fault = "it closed the control connection"
-        case .timeout: fault = "it gave no answer"
+        case .timeout: fault = "it did not respond"
         default: fault = "\(error)"
         }
         endHung(&child)
@@ -172,7 +174,7 @@ final class ProxySupervisor: Sendable {
             shared.lastFault = fault
             return shared.restarts.restart(now: Clock.monotonic())
         }
-        log.warning("haven-proxy: \(fault); it is started again in \(pause.milliseconds) ms")
+        log.warning("haven-proxy: \(fault); restarting it in \(pause.milliseconds) ms")
         let end = Clock.monotonic() + pause
         while !isClosed, Clock.monotonic() < end {
             let left = Double((end - Clock.monotonic()).milliseconds + 1) / 1000
@@ -290,7 +292,7 @@ final class ProxySupervisor: Sendable {
             }
             try answerQuestions(client)
             child?.progress()
-            if let exit = child?.exit { throw AgentFailure("it ended (\(exit))") }
+            if let exit = child?.exit { throw AgentFailure("it exited (\(exit))") }
             if let applied {
                 let lacksFiles = shared.withLock { !$0.faults.isEmpty }
                 if let next = handover.advance(from: client, child, lacksFiles: lacksFiles, plan: { plan(applied) }) {

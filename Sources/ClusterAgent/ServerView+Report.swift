@@ -25,7 +25,7 @@ extension ServerView {
             return
         }
         if report.node == .stopped {
-            reason = "its resource does not run there"
+            reason = "its resource is not running there"
         } else if report.node == .draining {
             reason = "withdrawn for a planned stop"
         } else if report.node != .available {

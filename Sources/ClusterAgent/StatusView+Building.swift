@@ -206,7 +206,7 @@ struct StatusBuilder {
             }
             return (.starting, assigned.node, "")
         }
-        if let node = ownPlace(of: resource.name) { return (.started, node, "was started without the cluster") }
+        if let node = ownPlace(of: resource.name) { return (.started, node, "was started outside cluster control") }
         let failures = state.failures[resource.name] ?? [:]
         if resource.enabled, let newest = failures.max(by: { $0.value.recordedAt < $1.value.recordedAt }) {
             return (.failed, newest.key, newest.value.reason)
@@ -279,7 +279,7 @@ struct StatusBuilder {
             }
             return !core.isHeard(node.id) && state.isInFencingLoop(node.id, at: fence.orderedAt)
         }.map { node in
-            "\(node.name) was powered off again and again, and stays off: find out why, then power it on"
+            "\(node.name) was fenced repeatedly and stays off: find the cause, then power it on"
         }
     }
 
@@ -288,8 +288,8 @@ struct StatusBuilder {
             if let disabled = device.disabled {
                 guard case .disproved(let node) = disabled else { return nil }
                 return
-                    "fence device \(device.name) is not used any more: it had reported \(node) off, and \(node) ran; "
-                    + "mend it, then: haven stonith enable \(device.name)"
+                    "fence device \(device.name) is disabled: it reported \(node) off while \(node) was "
+                    + "running; repair it, then run: haven stonith enable \(device.name)"
             }
             let failed = (device.checks ?? []).filter { $0.failure != nil }
             guard let reason = failed.first?.failure else { return nil }
@@ -304,9 +304,11 @@ struct StatusBuilder {
         return core.levelHolds.map { hold in
             switch hold {
             case .speaks(let node, let spoken):
-                "\(name(of: node)) speaks level \(spoken): the cluster stays at level \(level) until it is upgraded"
+                "\(name(of: node)) supports only protocol level \(spoken): the cluster stays at protocol level "
+                    + "\(level) until it is upgraded"
             case .isSilent(let node):
-                "\(name(of: node)) is not heard: the cluster stays at level \(level) until it is back or removed"
+                "\(name(of: node)) is unreachable: the cluster stays at protocol level \(level) until it is "
+                    + "back or removed"
             }
         }
     }
@@ -325,42 +327,43 @@ struct StatusBuilder {
             let missing = quorum.voters.filter { !$0.isHeard }.map(\.node)
             warnings.append(
                 "no quorum: \(quorum.needed) of \(quorum.voters.count) nodes are needed"
-                    + (missing.isEmpty ? "" : "; not heard: \(missing.joined(separator: ", "))")
+                    + (missing.isEmpty ? "" : "; unreachable: \(missing.joined(separator: ", "))")
             )
         }
         if quorum.meetsOtherHistory == true {
             warnings.append(
-                "a node with another history of this cluster is heard: nothing is started or changed until one has given way"
+                "a node with a diverged log is reachable: nothing is started or changed until one branch is abandoned"
             )
         }
         if configuration.properties.maintenanceMode {
             warnings.append(
-                "maintenance-mode=true: the cluster starts, stops, monitors and powers off nothing "
-                    + "(haven property set maintenance-mode=false ends it)"
+                "maintenance-mode=true: the cluster does not start, stop, monitor or fence anything (to end "
+                    + "it: haven property set maintenance-mode=false)"
             )
         }
         if !configuration.properties.stonithEnabled {
             warnings.append(
-                "stonith-enabled=false: lost nodes are not powered off, so resources other than virtual IPs may run twice"
+                "stonith-enabled=false: lost nodes are not fenced, so resources other than virtual IPs may run twice"
             )
         } else {
             let uncovered = configuration.nodes.filter { state.lacksFencing($0.id) }.map(\.name)
             let needing = configuration.units.filter { ($0.requires ?? $0.kind.defaultRequirement) == .fencing }
             if !uncovered.isEmpty, !needing.isEmpty {
                 warnings.append(
-                    "no fence device for \(uncovered.joined(separator: ", ")): what requires fencing stays down if it is lost"
+                    "no fence device for \(uncovered.joined(separator: ", ")): if such a node is lost, its "
+                        + "resources that require fencing stay down"
                 )
             }
         }
         if quorum.voters.count % 2 == 0, isWatchdogHasty {
             warnings.append(
-                "watchdogs may reset half of the voters before that has powered the other half off: "
-                    + "haven property set stonith-watchdog-timeout=20s"
+                "watchdogs may reset half of the voters before they have fenced the other half: haven property "
+                    + "set stonith-watchdog-timeout=20s"
             )
         }
         for node in configuration.nodes where node.watchdogFailed == true {
             warnings.append(
-                "the watchdog of \(node.name) did not reset it, and counts for nothing until somebody has looked at it: "
+                "the watchdog of \(node.name) did not reset it and is no longer trusted; check it, then run: "
                     + "haven property set self-fence=watchdog"
             )
         }
@@ -369,7 +372,7 @@ struct StatusBuilder {
         let digests = Set(
             configuration.nodes.compactMap { core.consensus.peer($0.id) }.filter(isHeard).map(\.configurationDigest)
         )
-        if digests.count > 1 { warnings.append("nodes have different configurations for the moment: see the digests") }
+        if digests.count > 1 { warnings.append("nodes currently have different configurations: compare the digests") }
         return warnings
     }
 

@@ -11,7 +11,7 @@ extension StatusBuilder {
             if complaints.isEmpty { return nil }
             let score = policy.score(of: attributes)
             return
-                "\(node.name) is not healthy (\(complaints.joined(separator: ", "))): it is worth \(score) to resources"
+                "\(node.name) is unhealthy (\(complaints.joined(separator: ", "))): its node health score is \(score)"
         }
     }
 }

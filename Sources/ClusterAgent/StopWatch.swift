@@ -74,13 +74,13 @@ struct StopWatch {
         let notes: [String] = names(.stopped).map { "\($0): stopped" }
         let problems: [String] =
             names(.unreachable).map { "no answer from \($0)" }
-            + names(.vanished).map { "\($0) fell silent before it had left, and its resources may still run" }
-            + names(.running).map { "\($0) still runs" }
+            + names(.vanished).map { "\($0) became unreachable before it had left, and its resources may still run" }
+            + names(.running).map { "\($0) is still running" }
         if problems.isEmpty { return .done(version: version, notes: notes) }
         var failure: AdminFailure = AdminFailure(
             .failed,
             problems.joined(separator: "; "),
-            remedy: "if the agent runs there, stop it there: haven cluster stop"
+            remedy: "if the agent is running there, run on that node: haven cluster stop"
         )
         failure.notes = notes
         return .failed(failure)

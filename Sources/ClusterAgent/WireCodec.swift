@@ -42,7 +42,7 @@ enum WireCodec {
             return Array(try WireJSON.encode(value))
         } catch {
             // Every one of these types is made of strings, integers and collections of them, which JSON always takes.
-            preconditionFailure("a value of the cluster's own cannot be written: \(error)")
+            preconditionFailure("cannot encode an internal value: \(error)")
         }
     }
 }

@@ -117,19 +117,20 @@ public struct ConsensusTiming: Hashable, Sendable {
         guard (0..<50).contains(clockRateErrorPercent) else { return "the clock rate error must be 0 to 49 percent" }
         guard heartbeatInterval >= .milliseconds(10) else { return "the heartbeat interval is below 10 ms" }
         guard suspectAfter >= heartbeatInterval * 2 else {
-            return "a peer would be suspect after less than two heartbeat intervals"
+            return "a peer would become suspect after less than two heartbeat intervals"
         }
-        guard lostAfter > suspectAfter else { return "a peer would be lost before it is suspect" }
+        guard lostAfter > suspectAfter else { return "a peer would be declared lost before it becomes suspect" }
         guard electionSpread > .zero, electionSpread <= electionTimeout / 4 else {
-            return "the election spread must be above 0 and at most a quarter of the election time-out"
+            return "the election spread must be above 0 and at most a quarter of the election timeout"
         }
         guard lease >= heartbeatInterval * 2 else { return "a lease is shorter than two heartbeat intervals" }
-        guard grace >= .zero else { return "the grace is negative" }
+        guard grace >= .zero else { return "the grace period is negative" }
         let promise = electionTimeout * (100 - clockRateErrorPercent) / 100
         let longestLease = lease * (100 + clockRateErrorPercent) / 100 + Self.tick
         guard promise > longestLease else {
-            return "the election time-out less the clock rate error (\(promise.milliseconds) ms) must exceed the lease "
-                + "plus the clock rate error (\(longestLease.milliseconds) ms)"
+            return
+                "the election timeout minus the clock rate error (\(promise.milliseconds) ms) must exceed the "
+                + "lease plus the clock rate error (\(longestLease.milliseconds) ms)"
         }
         return nil
     }

@@ -52,7 +52,7 @@ public struct DurableState: Hashable, Sendable {
         for entry in log {
             if let expected, entry.index != expected { return "log entry \(expected) is missing" }
             if entry.index == 0 { return "a log entry has index 0" }
-            if entry.index > (snapshot?.lastIndex ?? 0), entry.term < newest { return "log terms go back" }
+            if entry.index > (snapshot?.lastIndex ?? 0), entry.term < newest { return "log terms decrease" }
             newest = max(newest, entry.term)
             expected = entry.index + 1
         }
@@ -60,9 +60,9 @@ public struct DurableState: Hashable, Sendable {
             return "log entries between the snapshot and entry \(first.index) are missing"
         }
         if committedVoters > max(log.last?.index ?? 0, snapshot?.lastIndex ?? 0) {
-            return "configuration entry \(committedVoters) was known committed and is missing"
+            return "committed configuration entry \(committedVoters) is missing"
         }
-        if newest > term { return "the log holds term \(newest), the vote record only term \(term)" }
+        if newest > term { return "the log holds term \(newest), but the vote record has only term \(term)" }
         return nil
     }
 

@@ -18,7 +18,7 @@ public enum CryptographyError: Error, Hashable, Sendable, CustomStringConvertibl
     /// The text form.
     public var description: String {
         switch self {
-        case .notAuthentic: "not authentic"
+        case .notAuthentic: "authentication failed"
         case .invalidSize: "invalid size of a key, nonce or output"
         case .library(let name): "libcrypto: \(name) failed"
         }

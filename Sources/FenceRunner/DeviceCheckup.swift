@@ -90,7 +90,7 @@ final class DeviceCheckRun {
         case (.failed(let reason), _): completion(.failure(FenceFailure(reason)))
         case (.hopeless(let reason, let kind), _): completion(.failure(FenceFailure(reason, kind)))
         case (.provenOff, _), (.on, nil), (.off, nil):
-            completion(.failure(FenceFailure("the agent answered another question than it was asked")))
+            completion(.failure(FenceFailure("the agent's result does not match the requested action")))
         }
     }
 }

@@ -70,7 +70,9 @@ final class DeviceQueue {
             urgency,
             into: &effects
         )
-        if !hasRoom { finish(number, .failed("more than \(DeviceTurns.mostRequests) requests wait for fence devices")) }
+        if !hasRoom {
+            finish(number, .failed("more than \(DeviceTurns.mostRequests) requests are queued for fence devices"))
+        }
         carryOut(effects)
         return { self.withdraw(number) }
     }
@@ -103,7 +105,7 @@ final class DeviceQueue {
     /// The time was over before its turn.
     private func giveUp(_ number: UInt64) {
         guard let question = questions[number], !question.isRunning else { return }
-        let reason = "other requests kept the device busy to the end of the time (pcmk_action_limit)"
+        let reason = "timed out while other requests kept the device busy (pcmk_action_limit)"
         finish(number, question.action.isReading ? .failure(reason, .gaveWay) : .failed(reason))
     }
 
@@ -124,7 +126,7 @@ final class DeviceQueue {
         carryOut(effects)
         // One that had its answer in spite of that is as good as any.
         let isCut = question.gaveWay && answer.failure != nil
-        let last = isCut ? .failure("a fence needed the device", .gaveWay) : answer
+        let last = isCut ? .failure("interrupted because fencing needed the device", .gaveWay) : answer
         // Later, so that nothing is answered before `ask` returns.
         loop.schedule(at: Clock.monotonic()) { question.completion(last) }
     }

@@ -134,7 +134,7 @@ final class FenceAgents {
                 let words = SecretMask([]).summary(errors.bytes)
                 return .failure(FenceFailure("\(path): \(error) (\(exit)\(words.isEmpty ? "" : ": \(words)"))"))
             }
-        case .timedOut: return .failure(FenceFailure("\(path) did not describe itself in time"))
+        case .timedOut: return .failure(FenceFailure("\(path) did not return its metadata in time"))
         case .notStarted(let error): return .failure(FenceFailure(error.description))
         case .cancelled: return .failure(FenceFailure("\(path): cancelled"))
         }
@@ -185,7 +185,7 @@ final class FenceAgents {
     }
 
     private func notFound(_ agent: String) -> String {
-        "the fence agent \"\(agent)\" is not in \(searchPath.joined(separator: ", "))"
+        "the fence agent \"\(agent)\" was not found in \(searchPath.joined(separator: ", "))"
     }
 
     /// What tells a regular file from its replacement; nil for anything that is no regular file.

@@ -68,5 +68,5 @@ public final class FenceRunner: Sendable {
     /// Ends the thread; agents that run are killed with their process groups, and nothing is reported any more.
     public func shutDown() { _ = worker.post(.shutDown) }
 
-    private static let overload = "more than \(mailboxLimit) requests wait for the fence runner"
+    private static let overload = "more than \(mailboxLimit) requests are queued for the fence runner"
 }

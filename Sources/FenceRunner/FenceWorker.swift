@@ -59,7 +59,12 @@ final class FenceWorker {
 
     private func begin(_ order: FenceOrder) {
         guard orders.count < Self.mostOrders, orders[order.id] == nil else {
-            return sink(.ended(order: order.id, .failed("too many fences at a time, or one of this number goes on")))
+            return sink(
+                .ended(
+                    order: order.id,
+                    .failed("too many concurrent fencing actions, or an action with this ID is still running")
+                )
+            )
         }
         // What an earlier fence still does about it would keep the device busy, and switch the node on at the wrong moment.
         for (id, other) in orders where other.order.node == order.node {

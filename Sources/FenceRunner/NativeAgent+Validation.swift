@@ -28,8 +28,8 @@ extension NativeAgent {
             _ = try NativeDevice(self, values) { IPAddress($0) ?? (Self.isHostName($0) ? .unspecified : nil) }
             guard self == .ipmi, password.utf8.count > Self.safePassword else { return Verdict() }
             let text =
-                "the password has \(password.utf8.count) bytes, and some controllers keep only \(Self.safePassword): "
-                + "haven stonith check \(device.name) tells"
+                "the password has \(password.utf8.count) bytes, but some BMCs store only \(Self.safePassword); "
+                + "test it with: haven stonith check \(device.name)"
             return Verdict(warnings: [text])
         } catch { return Verdict(objections: ["\(error)"]) }
     }

@@ -18,10 +18,11 @@ public enum NativeAgent: String, CaseIterable, Sendable {
             AgentInterface(
                 name: rawValue,
                 summary: "Fence agent for IPMI 2.0 over LAN",
-                description: "Powers a machine off and on by its management controller (BMC): iDRAC, iLO, XCC, OpenBMC "
-                    + "and all others that speak IPMI 2.0. \(Self.promise), all in a session whose every answer was "
-                    + "signed and encrypted. reboot is off, proven, and on.",
-                options: Self.place("UDP port of the controller", standardPort, "20 bytes at most") + Self.ipmiOptions
+                description:
+                    "Powers a node off and on through its BMC: iDRAC, iLO, XCC, OpenBMC or any other that "
+                    + "supports IPMI 2.0. \(Self.promise), all in one session with signed and encrypted "
+                    + "responses. reboot powers off, verifies, and powers on.",
+                options: Self.place("UDP port of the BMC", standardPort, "at most 20 bytes") + Self.ipmiOptions
                     + Self.times(login: 5),
                 actions: Self.actions
             )
@@ -29,10 +30,11 @@ public enum NativeAgent: String, CaseIterable, Sendable {
             AgentInterface(
                 name: rawValue,
                 summary: "Fence agent for Redfish over HTTPS",
-                description: "Powers a machine off and on by the Redfish service of its management controller (BMC): "
-                    + "iDRAC, iLO, XCC, OpenBMC and all others that have one. \(Self.promise), all from a service "
-                    + "whose certificate is the right one. reboot is off, proven, and on.",
-                options: Self.place("TCP port of the service", standardPort, "sent over encrypted connections alone")
+                description:
+                    "Powers a node off and on through the Redfish service of its BMC: iDRAC, iLO, XCC, OpenBMC "
+                    + "or any other that has one. \(Self.promise), all from a service with a trusted "
+                    + "certificate. reboot powers off, verifies, and powers on.",
+                options: Self.place("TCP port of the Redfish service", standardPort, "sent only over TLS")
                     + Self.redfishOptions + Self.times(login: 15),
                 actions: Self.actions
             )
@@ -43,19 +45,18 @@ public enum NativeAgent: String, CaseIterable, Sendable {
     var metadata: AgentMetadata? { try? AgentMetadata(parsing: Array(interface.metadata.utf8)) }
 
     private static let promise =
-        "A machine counts as off only after \"off\" was accepted and two readings, a second "
-        + "apart, said off"
+        "A node counts as off only after \"off\" was accepted and two status readings, one second apart, reported off"
 
     /// `list` is answered and not announced: Pacemaker would look for its nodes in there.
     private static let actions = ["on", "off", "reboot", "status", "monitor", "diag", "validate-all", "metadata"]
 
     private static func place(_ port: String, _ number: UInt16, _ password: String) -> [AgentInterface.Option] {
         [
-            .init("action", "o", oldName: "option", default: "reboot", isRequired: true, summary: "What to do"),
-            .init("ip", "a", oldName: "ipaddr", summary: "Address or host name of the controller"),
+            .init("action", "o", oldName: "option", default: "reboot", isRequired: true, summary: "Fencing action"),
+            .init("ip", "a", oldName: "ipaddr", summary: "IP address or host name of the BMC"),
             .init("ipport", "u", is: .integer, default: "\(number)", summary: port),
-            .init("username", "l", oldName: "login", summary: "User of the controller who may switch the power"),
-            .init("password", "p", oldName: "passwd", is: .secret, summary: "Its password, \(password)"),
+            .init("username", "l", oldName: "login", summary: "BMC user that may control the power"),
+            .init("password", "p", oldName: "passwd", is: .secret, summary: "Password of that user, \(password)"),
             .init("password_file", summary: "File that holds the password"),
             .init("password_script", "S", oldName: "passwd_script", summary: "Program that prints the password"),
         ]
@@ -65,7 +66,7 @@ public enum NativeAgent: String, CaseIterable, Sendable {
         .init(
             "hexadecimal_kg",
             is: .secret,
-            summary: "The controller's own key (Kg) in hexadecimal digits, if it has one"
+            summary: "BMC key (Kg) in hexadecimal, if the BMC has one"
         ),
         .init("cipher", "C", is: .choice(["auto", "17", "3"]), default: "auto", summary: "Cipher suite"),
         .init(
@@ -73,33 +74,52 @@ public enum NativeAgent: String, CaseIterable, Sendable {
             "L",
             is: .choice(NativeValues.privileges.keys.sorted()),
             default: "operator",
-            summary: "Right that is asked for"
+            summary: "Privilege level to request"
         ),
         .init(
             "guid",
-            summary: "GUID that the controller must have, shown by status --verbose; any for one that changes"
+            summary: "Expected GUID of the BMC, shown by status --verbose; any if it changes"
         ),
-        .init("lanplus", "P", is: .boolean, default: "1", summary: "IPMI 2.0; 0 is refused, since 1.5 is not safe"),
-        .init("method", "m", is: .choice(["onoff"]), default: "onoff", summary: "How a reboot is done"),
+        .init(
+            "lanplus",
+            "P",
+            is: .boolean,
+            default: "1",
+            summary: "Use IPMI 2.0; 0 is rejected because IPMI 1.5 is insecure"
+        ),
+        .init("method", "m", is: .choice(["onoff"]), default: "onoff", summary: "Reboot method"),
     ]
 
     private static let redfishOptions: [AgentInterface.Option] = [
-        .init("plug", "n", oldName: "port", summary: "Which system, where the service has several: how its path ends"),
-        .init("redfish_uri", oldName: "redfish-uri", default: "/redfish/v1", summary: "Where the service begins"),
-        .init("systems_uri", oldName: "systems-uri", summary: "Path of the system, instead of looking for it"),
-        .init("uuid", summary: "UUID that the system must have; status --verbose shows it"),
-        .init("ssl_fingerprint", summary: "SHA-256 digest of the service's certificate, whoever signed it"),
-        .init("ssl_ca_file", summary: "File of the authorities that may have signed it, instead of the system's"),
-        .init("ssl_insecure", is: .boolean, summary: "Trust anybody who answers: not safe"),
+        .init("plug", "n", oldName: "port", summary: "Last path component of the system, if the service has several"),
+        .init(
+            "redfish_uri",
+            oldName: "redfish-uri",
+            default: "/redfish/v1",
+            summary: "Path of the Redfish service root"
+        ),
+        .init("systems_uri", oldName: "systems-uri", summary: "Path of the system; skips discovery"),
+        .init("uuid", summary: "Expected UUID of the system, shown by status --verbose"),
+        .init(
+            "ssl_fingerprint",
+            summary: "SHA-256 fingerprint of the service's certificate, trusted regardless of its issuer"
+        ),
+        .init("ssl_ca_file", summary: "CA file to verify the certificate with, instead of the system's CAs"),
+        .init("ssl_insecure", is: .boolean, summary: "Do not verify the certificate (insecure)"),
     ]
 
     private static func times(login: Int) -> [AgentInterface.Option] {
         [
-            .init("login_timeout", is: .second, default: "\(login)", summary: "Time for logging in"),
-            .init("power_timeout", is: .second, default: "20", summary: "Time for the power to change, beside that"),
-            .init("delay", is: .second, default: "0", summary: "Wait before off and reboot"),
-            .init("verbose", "v", is: .boolean, summary: "Say also who the controller is"),
-            .init("help", "h", is: .boolean, summary: "Show this"),
+            .init("login_timeout", is: .second, default: "\(login)", summary: "Login timeout"),
+            .init(
+                "power_timeout",
+                is: .second,
+                default: "20",
+                summary: "Additional time for the power state to change"
+            ),
+            .init("delay", is: .second, default: "0", summary: "Delay before off and reboot"),
+            .init("verbose", "v", is: .boolean, summary: "Also print the identity of the BMC"),
+            .init("help", "h", is: .boolean, summary: "Show this help"),
         ]
     }
 }

@@ -39,7 +39,7 @@ public struct NativeDevice: Hashable, Sendable {
     ) throws(FenceFailure) {
         let values = NativeValues(values)
         let (host, port) = try values.place()
-        guard let ip = resolve(host) else { throw FenceFailure("ip=\(host) is no address that is known here") }
+        guard let ip = resolve(host) else { throw FenceFailure("ip=\(host) cannot be resolved on this node") }
         address = Endpoint(address: ip, port: port)
         loginTimeout = try values.seconds("login_timeout")
         powerTimeout = try values.seconds("power_timeout")

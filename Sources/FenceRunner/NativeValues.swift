@@ -23,21 +23,21 @@ struct NativeValues {
 
     func seconds(_ name: String) throws(FenceFailure) -> Duration {
         guard let count = Int64(self[name] ?? ""), (0...86_400).contains(count) else {
-            throw FenceFailure("\(name) is a number of seconds, not \"\(values[name] ?? "")\"")
+            throw FenceFailure("\(name) must be a number of seconds, not \"\(values[name] ?? "")\"")
         }
         return .seconds(count)
     }
 
     /// The host, and the port, which may also stand behind it as `fence_redfish` takes it.
     func place() throws(FenceFailure) -> (host: String, port: UInt16) {
-        guard var host = self["ip"] else { throw FenceFailure("ip is missing: the controller's address") }
+        guard var host = self["ip"] else { throw FenceFailure("ip is missing: set it to the address of the BMC") }
         var port = self["ipport"] ?? ""
         if host.count(where: { $0 == ":" }) == 1, let colon = host.firstIndex(of: ":") {
             port = String(host[host.index(after: colon)...])
             host = String(host[..<colon])
         }
         guard let number = UInt16(port), number > 0 else {
-            throw FenceFailure("ipport is a number from 1 to 65535, not \"\(port)\"")
+            throw FenceFailure("ipport must be a number from 1 to 65535, not \"\(port)\"")
         }
         return (host, number)
     }
@@ -51,19 +51,21 @@ extension NativeValues {
     ]
 
     func controllerLogin() throws(FenceFailure) -> RMCPPlus.Login {
-        if !isTrue("lanplus") { throw FenceFailure("lanplus=0 is IPMI 1.5, which is not safe: leave it out") }
+        if !isTrue("lanplus") { throw FenceFailure("lanplus=0 selects IPMI 1.5, which is insecure: remove it") }
         guard self["method"] == "onoff" else {
-            throw FenceFailure("method=onoff is the only one: in a cycle the machine is at no moment known to be off")
+            throw FenceFailure("only method=onoff is supported: a power cycle never confirms that the node is off")
         }
         guard let suites = SuitePolicy(rawValue: self["cipher"] ?? "") else {
-            throw FenceFailure("cipher is 17, 3 or auto, not \"\(self["cipher"] ?? "")\": others are not safe")
+            throw FenceFailure(
+                "cipher must be 17, 3 or auto, not \"\(self["cipher"] ?? "")\": other cipher suites are insecure"
+            )
         }
         guard let privilege = Self.privileges[self["privlvl"] ?? ""] else {
             let words = Self.privileges.keys.sorted().joined(separator: ", ")
-            throw FenceFailure("privlvl is one of \(words), not \"\(self["privlvl"] ?? "")\"")
+            throw FenceFailure("privlvl must be one of \(words), not \"\(self["privlvl"] ?? "")\"")
         }
         let guid = acceptsAnyController ? nil : self["guid"].map { Random128($0.filter { $0 != "-" }) }
-        if case .some(nil) = guid { throw FenceFailure("guid is 32 hexadecimal digits, or any") }
+        if case .some(nil) = guid { throw FenceFailure("guid must be 32 hexadecimal digits, or any") }
         do throws(RMCPPlus.Login.Problem) {
             return try RMCPPlus.Login(
                 username: self["username"] ?? "",
@@ -81,7 +83,7 @@ extension NativeValues {
 extension NativeValues {
     func serviceLogin(host: String, port: UInt16) throws(FenceFailure) -> Redfish.Login {
         let uuid = self["uuid"].map(SystemUUID.init)
-        if case .some(nil) = uuid { throw FenceFailure("uuid is 32 hexadecimal digits, with dashes or without") }
+        if case .some(nil) = uuid { throw FenceFailure("uuid must be 32 hexadecimal digits, with or without dashes") }
         let system = try path("systems_uri").map(SystemChoice.at)
         let root = try path("redfish_uri") ?? .serviceRoot
         let name = IPAddress(host)?.family == .v6 ? "[\(host)]" : host
@@ -99,7 +101,7 @@ extension NativeValues {
 
     private func path(_ name: String) throws(FenceFailure) -> ResourcePath? {
         guard let text = self[name] else { return nil }
-        guard let path = ResourcePath(text) else { throw FenceFailure("\(name) is a path such as /redfish/v1/…") }
+        guard let path = ResourcePath(text) else { throw FenceFailure("\(name) must be a path such as /redfish/v1/…") }
         return path
     }
 
@@ -107,14 +109,14 @@ extension NativeValues {
         let isInsecure = isTrue("ssl_insecure")
         let file = self["ssl_ca_file"]
         guard let text = self["ssl_fingerprint"] else {
-            if isInsecure, file != nil { throw FenceFailure("ssl_insecure and ssl_ca_file contradict each other") }
+            if isInsecure, file != nil { throw FenceFailure("ssl_insecure and ssl_ca_file are mutually exclusive") }
             return isInsecure ? .anybody : .authority(file: file)
         }
         guard !isInsecure, file == nil else {
-            throw FenceFailure("ssl_fingerprint stands alone, without ssl_insecure and ssl_ca_file")
+            throw FenceFailure("ssl_fingerprint cannot be combined with ssl_insecure or ssl_ca_file")
         }
         guard let digest = ServiceTrust.digest(text) else {
-            throw FenceFailure("ssl_fingerprint is the SHA-256 digest of a certificate: 64 hexadecimal digits")
+            throw FenceFailure("ssl_fingerprint must be the SHA-256 digest of a certificate: 64 hexadecimal digits")
         }
         return .certificate(digest)
     }

@@ -95,7 +95,7 @@ final class SecureConnection: Wire {
         wire.pointee.state |= HAVEN_WIRE_READABLE
         let result = haven_tls_handshake(session)
         if result == -Int(EAGAIN) { return }
-        guard result == 1 else { return end("no encrypted connection: \(Self.reason(result))") }
+        guard result == 1 else { return end("TLS connection failed: \(Self.reason(result))") }
         if let doubt = trust.doubt(session) {
             close()
             return handler(.untrusted(doubt))
@@ -120,7 +120,7 @@ final class SecureConnection: Wire {
             wire.pointee.state |= HAVEN_WIRE_READABLE
             let count = haven_tls_read(session, &buffer, buffer.count)
             if count == -Int(EAGAIN) { return }
-            guard count > 0 else { return end(count == 0 ? "it closed the connection" : Self.reason(count)) }
+            guard count > 0 else { return end(count == 0 ? "the service closed the connection" : Self.reason(count)) }
             handler(.received(Array(buffer.prefix(count))))
         }
     }

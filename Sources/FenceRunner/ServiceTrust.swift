@@ -31,13 +31,14 @@ public enum ServiceTrust: Hashable, Sendable {
         var digest = [UInt8](repeating: 0, count: Self.digestSize)
         var count: UInt32 = 0
         guard X509_digest(certificate, EVP_sha256(), &digest, &count) == 1, count == digest.count else {
-            return "the service's certificate has no digest"
+            return "cannot compute the fingerprint of the service's certificate"
         }
         let wayOut = "if it is the right service, trust it with ssl_fingerprint=\(Hex.encode(digest))"
         switch self {
         case .anybody: return nil
         case .certificate(let wanted):
-            return wanted == digest ? nil : "the service has another certificate than the expected one; \(wayOut)"
+            return wanted == digest
+                ? nil : "the service's certificate does not match the expected fingerprint; \(wayOut)"
         case .authority:
             let result = SSL_get_verify_result(session)
             guard result != X509_V_OK else { return nil }
@@ -59,7 +60,7 @@ final class ServiceContext {
     ///   - host: The name or the address that it is configured by.
     /// - Throws: When the file of authorities cannot be used.
     init(_ trust: ServiceTrust, host: String) throws(FenceFailure) {
-        guard let pointer = SSL_CTX_new(TLS_client_method()) else { throw FenceFailure("no memory for encryption") }
+        guard let pointer = SSL_CTX_new(TLS_client_method()) else { throw FenceFailure("out of memory for TLS") }
         self.pointer = pointer
         self.trust = trust
         let isAddress = IPAddress(host) != nil
@@ -70,19 +71,21 @@ final class ServiceContext {
         haven_tls_believe_ends(pointer)
         // The certificate is examined after the handshake, to say which one it was. Nothing is sent before that.
         SSL_CTX_set_verify(pointer, SSL_VERIFY_NONE, nil)
-        guard haven_tls_set_versions(pointer, TLS1_2_VERSION) == 1 else { throw FenceFailure("no TLS 1.2 here") }
+        guard haven_tls_set_versions(pointer, TLS1_2_VERSION) == 1 else {
+            throw FenceFailure("TLS 1.2 is not available on this node")
+        }
         guard case .authority(let file) = trust else { return }
         let parameters = SSL_CTX_get0_param(pointer)
         X509_VERIFY_PARAM_set_hostflags(parameters, UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))
         let isNamed =
             isAddress
             ? X509_VERIFY_PARAM_set1_ip_asc(parameters, host) : X509_VERIFY_PARAM_set1_host(parameters, host, 0)
-        guard isNamed == 1 else { throw FenceFailure("\(host) is no name that a certificate could bear") }
+        guard isNamed == 1 else { throw FenceFailure("\(host) is not a valid name for certificate verification") }
         let isLoaded =
             file.map { SSL_CTX_load_verify_locations(pointer, $0, nil) } ?? SSL_CTX_set_default_verify_paths(pointer)
         ERR_clear_error()
         guard isLoaded == 1 else {
-            throw FenceFailure("there is no certificate to be read in \(file ?? "the system's store")")
+            throw FenceFailure("cannot read a CA certificate from \(file ?? "the system's store")")
         }
     }
 

@@ -105,7 +105,7 @@ public struct NodeGuard: ~Copyable {
         let since = leaselessSince ?? now
         if leaselessSince == nil {
             leaselessSince = since
-            say("the lease is over")
+            say("the lease has expired")
         }
         let left = endLease(list, since: since, now: now)
         // Nobody will ever write another list. With a watchdog that starves the machine ends anyway.
@@ -135,9 +135,11 @@ public struct NodeGuard: ~Copyable {
         var found = removeAddresses(list.addresses, now: now)
         let survives = kill(list.leased)
         found = survives || found
-        if survives, now > since + Self.lastResortDelay { takeLastResort(list, because: "processes survive the lease") }
+        if survives, now > since + Self.lastResortDelay {
+            takeLastResort(list, because: "processes are still running after the lease expired")
+        }
         if list.endsWithoutQuorum, hasHadLease, now > since + Self.patience {
-            takeLastResort(list, because: "there has been no lease for too long")
+            takeLastResort(list, because: "the node has had no lease for too long")
         }
         if now > since + Self.patience, now - word.lastPass > Self.longestPass || !list.agent.isRunning {
             found = kill(list.others) || found
@@ -153,11 +155,11 @@ public struct NodeGuard: ~Copyable {
             for address in held where !retained.contains(address.address) {
                 // The agent may have a lease again since the list was made.
                 guard leaseEnd(after: Clock.monotonic()) == nil else { return true }
-                if try route.remove(address) == .made { say("\(address) is taken from this node") }
+                if try route.remove(address) == .made { say("removed \(address) from this node") }
             }
             return !held.isEmpty
         } catch {
-            say("addresses cannot be removed: \(error)")
+            say("cannot remove addresses: \(error)")
             return true
         }
     }
@@ -172,7 +174,7 @@ public struct NodeGuard: ~Copyable {
         let members = ProcessTable.marked(with: resources)
         for pid in members {
             guard leaseEnd(after: Clock.monotonic()) == nil else { return true }
-            if haven_kill(pid, SIGKILL) == 0 { say("process \(pid) is killed") }
+            if haven_kill(pid, SIGKILL) == 0 { say("killed process \(pid)") }
         }
         return !members.isEmpty
     }
@@ -229,12 +231,12 @@ public struct NodeGuard: ~Copyable {
         hasResorted = true
         switch list.selfFence {
         case .reboot:
-            say("\(reason): the machine is rebooted")
+            say("\(reason): rebooting the node")
             lastResort.reboot()
         case .command:
-            say("\(reason): /etc/haven/self-fence is run")
+            say("\(reason): running /etc/haven/self-fence")
             lastResort.command()
-        case .watchdog: say("\(reason): the watchdog is not fed")
+        case .watchdog: say("\(reason): no longer feeding the watchdog")
         case .nothing, nil: say(reason)
         }
     }

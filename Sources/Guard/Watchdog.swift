@@ -45,9 +45,9 @@ struct Watchdog: ~Copyable {
     }
 
     private static func set(_ seconds: Int32, _ device: Int32, _ path: String, _ control: Control) throws(SystemError) {
-        let taken = try SystemError.check("set the time-out of", path) { control.setTimeout(device, seconds) }
+        let taken = try SystemError.check("set the timeout of", path) { control.setTimeout(device, seconds) }
         guard (1...Int(seconds)).contains(taken) else {
-            throw SystemError(call: "set the time-out of", subject: "\(path) to \(seconds) s", code: ERANGE)
+            throw SystemError(call: "set the timeout of", subject: "\(path) to \(seconds) s", code: ERANGE)
         }
     }
 

@@ -28,6 +28,6 @@ public enum HostLookup {
             guard range.upperBound <= raw.count, let address = IPAddress(bytes: Array(raw[range])) else { continue }
             addresses.append(address)
         }
-        return addresses.isEmpty ? .fault("there is no address") : .addresses(addresses)
+        return addresses.isEmpty ? .fault("no address found") : .addresses(addresses)
     }
 }

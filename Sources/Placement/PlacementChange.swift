@@ -69,11 +69,11 @@ extension PlacementPlan {
 
     /// Why something runs nowhere any more.
     private func end(of resource: ResourceName, _ push: String?) -> String {
-        guard let verdict = decision(for: resource)?.verdict else { return "it is not in the configuration any more" }
+        guard let verdict = decision(for: resource)?.verdict else { return "it was removed from the configuration" }
         guard let push else { return verdict.text }
         // A copy has no other node.
         if input.configuration.resource(named: resource)?.copy?.node != nil { return push }
-        return verdict == .noUsableNode ? "\(push); no other node can take it" : verdict.text
+        return verdict == .noUsableNode ? "\(push); no other node can run it" : verdict.text
     }
 
     /// Why a node was chosen over one that could have kept the resource, or over all others.

@@ -7,12 +7,14 @@ extension PlacementVerdict {
         switch self {
         case .placed(_, let reason): reason.text
         case .disabled: "it is disabled (haven resource enable)"
-        case .withoutPrimary(let other): "it must run with \(other), which runs nowhere"
-        case .withoutFirst(let other, let order): "it starts after \(other) (constraint \(order)), which runs nowhere"
-        case .noUsableNode: "no node can take it"
-        case .noPromotion: "no copy's agent wants to be promoted, has said so yet, or may be: see bans and constraints"
-        case .noCopy: "no other copy runs that could be promoted"
-        case .enoughCopies: "as many copies as there may be (clone-max) run on other nodes"
+        case .withoutPrimary(let other): "it is colocated with \(other), which is not running"
+        case .withoutFirst(let other, let order):
+            "it is ordered after \(other) (constraint \(order)), which is not running"
+        case .noUsableNode: "no node can run it"
+        case .noPromotion:
+            "no clone instance has a promotion score that allows promotion; check the agent, bans and constraints"
+        case .noCopy: "no other running clone instance can be promoted"
+        case .enoughCopies: "the maximum number of clone instances (clone-max) already runs on other nodes"
         }
     }
 }
@@ -21,17 +23,17 @@ extension ChoiceReason {
     /// Why that node, as a sentence.
     public var text: String {
         switch self {
-        case .onlyUsableNode: "no other node can take it"
+        case .onlyUsableNode: "no other node can run it"
         case .highestScore: "the node has the highest score"
-        case .fewestResources: "of the nodes with the highest score it has the fewest resources"
-        case .mostRoom: "of the nodes with the highest score it has the most room left"
-        case .alreadyThere: "of the nodes with the highest score it has the resource already"
-        case .lowestNumber: "of the nodes with the highest score it has the lowest number"
-        case .staysDespiteFailures: "it failed everywhere too often, and still runs there"
-        case .unmanaged: "it is left to the operator"
-        case .leftAfterFailure: "it failed there, and is left as it is (on-fail=block) until: haven resource cleanup"
-        case .hasCopy: "the node has a copy of its own"
-        case .promoted: "of the copies that one is wanted most to be promoted"
+        case .fewestResources: "it has the fewest resources among the nodes with the highest score"
+        case .mostRoom: "it has the most free capacity among the nodes with the highest score"
+        case .alreadyThere: "it already runs the resource and is among the nodes with the highest score"
+        case .lowestNumber: "it has the lowest node ID among the nodes with the highest score"
+        case .staysDespiteFailures: "it reached its failure limit on every node, and still runs there"
+        case .unmanaged: "it is unmanaged"
+        case .leftAfterFailure: "it failed there and is blocked (on-fail=block) until: haven resource cleanup"
+        case .hasCopy: "the node runs its own clone instance"
+        case .promoted: "that clone instance has the highest promotion score"
         }
     }
 }
@@ -41,33 +43,34 @@ extension PlacementReason {
     public var text: String {
         switch self {
         case .unavailable(let why): why.text
-        case .takesNothingNew: "takes nothing new for now"
-        case .maintenance: "is in maintenance, and takes nothing new"
+        case .takesNothingNew: "accepts no new resources for now"
+        case .maintenance: "is in maintenance and accepts no new resources"
         case .standby: "is in standby"
-        case .health(let score): "its health gives it \(score) (haven node health)"
+        case .health(let score): "node health score \(score) (haven node health)"
         case .notNamed: "no constraint allows it there (symmetric-cluster=false)"
         case .location(let id, let score): "constraint \(id) \(score)"
-        case .excluded(let id): "constraint \(id) has it on other nodes alone (resource-discovery=exclusive)"
+        case .excluded(let id): "constraint \(id) restricts it to other nodes (resource-discovery=exclusive)"
         case .rule(let id, let rule, let score): "constraint \(id) (\(rule)) \(score)"
-        case .stickiness(let score): "has it already \(score)"
-        case .ordered: "was ordered by an operator"
+        case .stickiness(let score): "stickiness \(score)"
+        case .ordered: "was moved by an operator"
         case .banned: "was banned by an operator until: haven resource clear"
         case .obstructed(let reason): reason
-        case .unmanaged: "has it, and it is left to the operator"
-        case .leftAfterFailure: "failed there, and is left as it is (on-fail=block) until: haven resource cleanup"
+        case .unmanaged: "runs it unmanaged"
+        case .leftAfterFailure: "failed there and is blocked (on-fail=block) until: haven resource cleanup"
         case .failures(let count, let limit):
             "failed \(count == 1 ? "once" : "\(count) times") there, \(Self.allowed(limit - 1)) allowed"
         case .stopFailed: "a stop failed there"
         case .startFailed: "a start failed there (start-failure-is-fatal)"
-        case .mustBeFenced: "failed there, and the node is to be powered off (on-fail=fence)"
+        case .mustBeFenced: "failed there, and the node must be fenced (on-fail=fence)"
         case .staysStopped: "failed, and stays stopped (on-fail=stop) until: haven resource cleanup"
         case .standbyAfterFailure(let other):
-            "is in standby since \(other) failed there, until: haven resource cleanup \(other)"
+            "is in standby because \(other) failed there, until: haven resource cleanup \(other)"
         case .colocation(let id, let other, let score): "constraint \(id) with \(other) \(score)"
         case .apart(let id, let other, let score): "constraint \(id) apart from \(other) \(score)"
-        case .follower(let other, let score): "\(other) follows, and gives it \(score)"
-        case .enoughCopies: "has as many copies as it may have (clone-node-max)"
-        case .room(let shortage): "no room: \(shortage.name) \(shortage.needed) of \(max(0, shortage.left)) left"
+        case .follower(let other, let score): "preference of dependent \(other) \(score)"
+        case .enoughCopies: "already has the maximum number of clone instances (clone-node-max)"
+        case .room(let shortage):
+            "insufficient capacity: \(shortage.name) needs \(shortage.needed), \(max(0, shortage.left)) free"
         }
     }
 
@@ -98,11 +101,11 @@ extension NodeUnavailability {
         switch self {
         case .lost: "is lost"
         case .withoutLease: "has no lease"
-        case .fencing: "is being powered off"
-        case .leaving: "leaves the cluster"
+        case .fencing: "is being fenced"
+        case .leaving: "is leaving the cluster"
         case .witness: "is a witness"
-        case .starting: "is still looking for what runs there"
-        case .unknown: "has not been heard yet"
+        case .starting: "is still probing its resources"
+        case .unknown: "has not been seen yet"
         }
     }
 }

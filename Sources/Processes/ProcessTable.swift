@@ -46,7 +46,7 @@ public enum ProcessTable {
         let length = readlink("/proc/self", &target, target.count - 1)
         let shown = length > 0 ? String(decoding: target[..<length].map { UInt8(bitPattern: $0) }, as: UTF8.self) : ""
         guard shown == String(getpid()) else {
-            throw SystemError(call: "look at", subject: "/proc, which is not that of this pid namespace", code: ESRCH)
+            throw SystemError(call: "read", subject: "/proc, which belongs to a different PID namespace", code: ESRCH)
         }
     }
 

@@ -214,7 +214,7 @@ public final class ProxyProcess {
             guard change.base == supervisor.plans,
                 let plan = change.applied(to: supervisor.listeners.map(\.planned))
             else {
-                let refusal = "the change was made for another plan"
+                let refusal = "the change is based on a different proxy configuration"
                 var result = PlanResult(generation: supervisor.generation, refusal: refusal)
                 result.count = supervisor.plans
                 return try session.send(ControlFrame(.result, result))
@@ -244,7 +244,7 @@ public final class ProxyProcess {
         case .drainQuery:
             drain.begin(try frame.decode(DrainQuery.self), from: token, supervisor, now: Clock.monotonic())
         case .hello, .result, .status, .pong, .exchanges, .stickNews, .drainReport:
-            throw .protocolBreach("a message for agents")
+            throw .protocolBreach("a message that only the proxy may send")
         }
     }
 
@@ -260,7 +260,7 @@ public final class ProxyProcess {
         )
         result.count = supervisor.plans
         checks.replace(supervisor.takeCheckTargets(), now: Clock.monotonic())
-        if let refusal { Journal.write("plan \(plan.generation) refused: \(refusal)") }
+        if let refusal { Journal.write("configuration \(plan.generation) rejected: \(refusal)") }
         waiting.append((token, supervisor.publishedSerial, result))
     }
 
@@ -279,7 +279,7 @@ public final class ProxyProcess {
     private var hasLeft: Bool {
         guard let lastMoment else { return false }
         if Clock.monotonic() >= lastMoment {
-            Journal.write("the time to finish is over: \(supervisor.clients) connections are reset")
+            Journal.write("the graceful stop timed out: resetting \(supervisor.clients) connections")
             return true
         }
         if let lastWord, !sessions.isEmpty, Clock.monotonic() < lastWord { return false }

@@ -91,7 +91,7 @@ extension ControlChannel {
     mutating func borrowSockets(of place: ListeningPlace, deadline: Instant) throws(ProxyControlError) -> [Int32] {
         try send(ControlFrame(.socketsRequest, place), deadline: deadline)
         let frame: ControlFrame = try receive(deadline: deadline)
-        guard frame.kind == .sockets else { throw .protocolBreach("an answer to another question") }
+        guard frame.kind == .sockets else { throw .protocolBreach("a response to a different request") }
         return takeDescriptors(frame.descriptorCount)
     }
 }

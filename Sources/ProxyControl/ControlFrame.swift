@@ -97,7 +97,7 @@ public struct ControlFrame: Sendable {
     public static func take(from buffer: inout [UInt8]) throws(ProxyControlError) -> ControlFrame? {
         guard buffer.count >= headerBytes else { return nil }
         guard buffer[0] == 0x48, buffer[1] == 0x50, let kind = Kind(rawValue: buffer[2]) else {
-            throw .protocolBreach("no frame")
+            throw .protocolBreach("invalid frame")
         }
         let length = buffer[4..<8].reduce(0) { $0 << 8 | Int($1) }
         guard length <= payloadBytes, buffer[3] <= descriptors else { throw .tooLarge(length) }
@@ -223,8 +223,8 @@ public enum ProxyControlError: Error, Hashable, Sendable, CustomStringConvertibl
         case .closed: "the proxy closed the control connection"
         case .protocolBreach(let text): "unexpected bytes on the control connection: \(text)"
         case .tooLarge(let count): "a control message of \(count) bytes is too large"
-        case .encoding(let text): "a control message could not be written: \(text)"
-        case .decoding(let text): "a control message could not be read: \(text)"
+        case .encoding(let text): "cannot encode a control message: \(text)"
+        case .decoding(let text): "cannot decode a control message: \(text)"
         }
     }
 }

@@ -10,9 +10,13 @@ extension Listener {
             let headers = check.headers ?? []
             let lines = headers.flatMap { [$0.name, $0.value] }
             let isPlain = lines.allSatisfy { $0.utf8.allSatisfy { (0x20...0x7E).contains($0) || $0 == 0x09 } }
-            if headers.count > ConfigurationLimits.checkHeaders || !isPlain { return "header of the HTTP check" }
-            if (check.body?.utf8.count ?? 0) > ConfigurationLimits.textLength { return "body of the HTTP check" }
-            if (check.expect?.count ?? 0) > ConfigurationLimits.checkRules { return "too many expectations" }
+            if headers.count > ConfigurationLimits.checkHeaders || !isPlain {
+                return "invalid header in the HTTP check"
+            }
+            if (check.body?.utf8.count ?? 0) > ConfigurationLimits.textLength {
+                return "invalid body in the HTTP check"
+            }
+            if (check.expect?.count ?? 0) > ConfigurationLimits.checkRules { return "too many expect rules" }
             for rule in check.expect ?? [] {
                 switch rule.subject {
                 case .statusPattern(let text), .pattern(let text): if let fault = fault(of: text) { return fault }

@@ -93,7 +93,7 @@ public final class ProxyClient: Sendable {
                 guard case .tooLarge = error else { throw error }
                 // That is no fault of the proxy's, which goes on with what it has.
                 let most = "\(ControlFrame.payloadBytes >> 20) MiB"
-                return PlanResult(generation: 0, refusal: "with their certificates they are more than \(most)")
+                return PlanResult(generation: 0, refusal: "they exceed \(most) with their certificates")
             }
             try state.channel.send(frame, deadline: deadline)
             return try Self.expect(.result, PlanResult.self, from: &state.channel, deadline: deadline)
@@ -215,7 +215,7 @@ public final class ProxyClient: Sendable {
                 waited += 1
                 do throws(ProxyControlError) {
                     let frame = try state.channel.receive(deadline: Clock.monotonic() + Self.slice)
-                    guard frame.kind == .pong else { throw .protocolBreach("an answer to another question") }
+                    guard frame.kind == .pong else { throw .protocolBreach("a response to a different request") }
                     return
                 } catch {
                     guard error == .timeout else { throw error }
@@ -266,7 +266,7 @@ public final class ProxyClient: Sendable {
         deadline: Instant
     ) throws(ProxyControlError) -> Answer {
         let frame = try channel.receive(deadline: deadline)
-        guard frame.kind == kind else { throw .protocolBreach("an answer to another question") }
+        guard frame.kind == kind else { throw .protocolBreach("a response to a different request") }
         return try frame.decode(type)
     }
 }

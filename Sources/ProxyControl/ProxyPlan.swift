@@ -108,9 +108,9 @@ extension ProxyPlan {
     /// The same, for a plan of which only these listeners are not known to be good.
     public func fault(in fresh: [PlannedListener]) -> String? {
         if listeners.count > PlanLimits.listeners { return "more than \(PlanLimits.listeners) listeners" }
-        if Set(listeners.map(\.listener.name)).count != listeners.count { return "two listeners with one name" }
+        if Set(listeners.map(\.listener.name)).count != listeners.count { return "two listeners have the same name" }
         let places = listeners.flatMap(\.listener.places)
-        if Set(places).count != places.count { return "two listeners on one address and port" }
+        if Set(places).count != places.count { return "two listeners have the same address and port" }
         if listeners.reduce(0, { $0 + $1.listener.servers.count }) > PlanLimits.allServers {
             return "more than \(PlanLimits.allServers) servers"
         }
@@ -125,30 +125,30 @@ extension ProxyPlan {
 
 extension Listener {
     fileprivate var planFault: String? {
-        if places.isEmpty || places.count > PlanLimits.binds { return "1 to \(PlanLimits.binds) binds are possible" }
+        if places.isEmpty || places.count > PlanLimits.binds { return "there must be 1 to \(PlanLimits.binds) binds" }
         if servers.count > PlanLimits.servers { return "more than \(PlanLimits.servers) servers" }
-        if Set(servers.map(\.name)).count != servers.count { return "two servers with one name" }
+        if Set(servers.map(\.name)).count != servers.count { return "two servers have the same name" }
         if !(0...100).contains(retries) { return "retries must be 0 to 100" }
         if let size = stick?.size, !ConfigurationLimits.stickTableSize.contains(size) {
-            return "size of the stick table"
+            return "invalid stick table size"
         }
         if maxConnections < 1 || (fullConnections ?? 1) < 1 { return "maxconn and fullconn must be 1 or more" }
         if let problem = tls?.protocolsProblem { return "\(problem.text); \(problem.remedy)" }
-        if let cookie, !Self.isPlain(cookie.name, forbidden: "=;, \t") { return "cookie name" }
+        if let cookie, !Self.isPlain(cookie.name, forbidden: "=;, \t") { return "invalid cookie name" }
         for list in [cookie?.domains ?? [], cookie?.attributes ?? []] {
             if list.count > PlanLimits.cookieAttributes {
-                return "more than \(PlanLimits.cookieAttributes) domains or attributes of the cookie"
+                return "the cookie has more than \(PlanLimits.cookieAttributes) domains or attributes"
             }
             let isFine = list.allSatisfy {
                 Self.isPlain($0, forbidden: ";") && $0.utf8.count <= PlanLimits.attributeBytes
             }
-            if !isFine { return "domain or attribute of the cookie" }
+            if !isFine { return "invalid cookie domain or attribute" }
         }
         if let check = httpCheck {
             if !Self.isPlain(check.method, forbidden: " ") || !Self.isPlain(check.uri, forbidden: " ")
                 || !Self.isPlain(check.host ?? "h", forbidden: " ")
             {
-                return "text of the HTTP check"
+                return "invalid text in the HTTP check"
             }
         }
         for server in servers {
@@ -160,10 +160,10 @@ extension Listener {
                 return "server \(server.name): minconn must be 1 to maxconn"
             }
             for name in [server.tls?.serverName, server.checkTLS?.serverName] {
-                if let name, !Self.isPlain(name, forbidden: " ") { return "server \(server.name): sni" }
+                if let name, !Self.isPlain(name, forbidden: " ") { return "server \(server.name): invalid sni" }
             }
             if let cookie = server.cookie, !Self.isPlain(cookie, forbidden: "; ,\t\"\\") {
-                return "server \(server.name): cookie value"
+                return "server \(server.name): invalid cookie value"
             }
         }
         return nil

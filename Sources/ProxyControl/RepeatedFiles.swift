@@ -21,7 +21,7 @@ struct RepeatedFiles {
     mutating func restore(in planned: inout PlannedListener) {
         Self.change(&planned) { file in
             if file.isRepeated != true { seen[file.path] = file }
-            return seen[file.path] ?? PlannedFile(path: file.path, fault: "it did not come with the plan")
+            return seen[file.path] ?? PlannedFile(path: file.path, fault: "the agent did not send it to the proxy")
         }
     }
 

@@ -20,12 +20,12 @@ public struct CompletionCode: RawRepresentable, Hashable, Sendable, CustomString
     public var description: String { Self.name(Self.names, rawValue) }
 
     private static let names: [UInt8: String] = [
-        0x00: "done", 0x80: "this right is not available to the user",
-        0x81: "this right is more than the user or the channel has", 0xC0: "busy", 0xC1: "command not known",
-        0xC3: "timed out inside of the controller", 0xC4: "out of space", 0xC7: "wrong length",
+        0x00: "done", 0x80: "the privilege level is not available to the user",
+        0x81: "the privilege level exceeds the limit of the user or channel", 0xC0: "busy", 0xC1: "invalid command",
+        0xC3: "timeout in the BMC", 0xC4: "out of space", 0xC7: "wrong length",
         0xC9: "parameter out of range", 0xCC: "invalid field", 0xCE: "no response could be provided",
-        0xCF: "repeated request", 0xD1: "the controller's firmware is being updated",
-        0xD2: "the controller is starting", 0xD4: "the user's privilege does not suffice",
+        0xCF: "duplicate request", 0xD1: "the BMC's firmware is being updated",
+        0xD2: "the BMC is initializing", 0xD4: "insufficient privilege level",
         0xD5: "not possible in the present state", 0xD6: "disabled", 0xFF: "unspecified error",
     ]
 
@@ -61,11 +61,13 @@ public struct LoginStatus: RawRepresentable, Hashable, Sendable, CustomStringCon
     public var description: String { CompletionCode.name(Self.names, rawValue) }
 
     private static let names: [UInt8: String] = [
-        0x00: "done", 0x01: "no room for another session", 0x02: "invalid session", 0x03: "invalid payload type",
+        0x00: "done", 0x01: "insufficient resources for another session", 0x02: "invalid session",
+        0x03: "invalid payload type",
         0x04: "invalid authentication algorithm", 0x05: "invalid integrity algorithm",
         0x06: "no matching authentication payload", 0x07: "no matching integrity payload", 0x08: "inactive session",
-        0x09: "invalid role", 0x0A: "the user may not have this privilege", 0x0B: "no room for another session of it",
-        0x0C: "invalid length of the user name", 0x0D: "no such user", 0x0E: "wrong GUID",
+        0x09: "invalid role", 0x0A: "unauthorized role or privilege level",
+        0x0B: "insufficient resources for a session at this privilege level",
+        0x0C: "invalid user name length", 0x0D: "no such user", 0x0E: "wrong GUID",
         0x0F: "wrong integrity check value", 0x10: "invalid confidentiality algorithm", 0x11: "no such cipher suite",
         0x12: "illegal parameter",
     ]

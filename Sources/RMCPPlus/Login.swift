@@ -38,9 +38,9 @@ public struct Login: Hashable, Sendable {
         /// The text form.
         public var description: String {
             switch self {
-            case .username: "a controller's user name has 1 to 16 bytes"
-            case .password: "a controller's password has 1 to 20 bytes"
-            case .controllerKey: "the controller's key (Kg) is 1 to 20 bytes in hexadecimal digits"
+            case .username: "a BMC user name must have 1 to 16 bytes"
+            case .password: "a BMC password must have 1 to 20 bytes"
+            case .controllerKey: "the BMC key (Kg) must be 1 to 20 bytes in hexadecimal"
             }
         }
     }

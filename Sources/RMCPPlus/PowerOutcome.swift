@@ -64,14 +64,14 @@ public struct PowerFailure: Error, Hashable, Sendable, CustomStringConvertible {
         /// The text form.
         public var description: String {
             switch self {
-            case .controller: "the controller did not answer"
-            case .login(let step): "\(step): the controller did not answer"
+            case .controller: "the BMC did not answer"
+            case .login(let step): "\(step): the BMC did not answer"
             case .off: "\"off\" was not answered"
             case .on: "\"on\" was not answered"
             case .diagnosticInterrupt: "the diagnostic interrupt was not answered"
-            case .reading: "the power could not be read"
-            case .powerOff: "the controller accepted \"off\" and the power stayed on"
-            case .powerOn: "the controller accepted \"on\" and the power stayed off"
+            case .reading: "the power state could not be read"
+            case .powerOff: "the BMC accepted \"off\" but the power stayed on"
+            case .powerOn: "the BMC accepted \"on\" but the power stayed off"
             }
         }
 
@@ -80,7 +80,7 @@ public struct PowerFailure: Error, Hashable, Sendable, CustomStringConvertible {
             case .off: "\"off\""
             case .on: "\"on\""
             case .diagnosticInterrupt: "the diagnostic interrupt"
-            default: "reading the power"
+            default: "reading the power status"
             }
         }
     }
@@ -93,11 +93,11 @@ public struct PowerFailure: Error, Hashable, Sendable, CustomStringConvertible {
         case .refused(let awaited, let code): text = "\(awaited.command) was refused: \(code)"
         case .late(let awaited, let network):
             text = "timed out: \(awaited)"
-            if let network { text += "; the network says: \(network)" }
-        case .withdrawn: text = "withdrawn: it had lost its purpose"
+            if let network { text += "; network error: \(network)" }
+        case .withdrawn: text = "cancelled: no longer needed"
         }
         if let last = dropped.last { text += "; datagrams dropped: \(dropped.count), the last one \(last)" }
-        if mayGoOff { text += "; \"off\" was sent, so the machine may still go off" }
+        if mayGoOff { text += "; \"off\" was sent, so the node may still power off" }
         return text
     }
 }

@@ -19,7 +19,7 @@ public enum Rejection: Error, Hashable, Sendable, CustomStringConvertible {
     public var description: String {
         switch self {
         case .malformed: "malformed"
-        case .foreign: "no answer to the open question"
+        case .foreign: "not a response to the pending request"
         case .unprotected: "not signed and encrypted"
         case .wrongCode: "with a wrong signature"
         case .repeated: "repeated"

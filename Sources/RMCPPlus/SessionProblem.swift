@@ -56,19 +56,19 @@ public enum SessionProblem: Error, Hashable, Sendable, CustomStringConvertible {
     public var description: String {
         switch self {
         case .tooOld:
-            "the controller offers no IPMI 2.0: switch \"IPMI over LAN\" with RMCP+ on, or update its firmware"
+            "the BMC does not offer IPMI 2.0: enable \"IPMI over LAN\" with RMCP+, or update its firmware"
         case .refused(let step, let status) where status.refusesSuite:
-            "\(step): the controller has none of the allowed cipher suites: \(status)"
+            "\(step): the BMC supports none of the allowed cipher suites: \(status)"
         case .refused(let step, let status): "\(step) was refused: \(status)"
-        case .otherSuite: "the controller answered with another cipher suite than it was asked for"
-        case .wrongPassword: "the controller and we have different passwords for this user"
+        case .otherSuite: "the BMC answered with a different cipher suite than requested"
+        case .wrongPassword: "wrong password for this BMC user"
         case .wrongControllerKey:
-            "the password is right, the controller's key (Kg) is not, or it is missing here or there"
+            "the password is correct, but the BMC key (Kg) is wrong or set on only one side"
         case .otherController(let guid):
-            "another controller than the expected one answered; if it is the right one, say guid=\(guid)"
-        case .privilege(let code): "the controller does not grant the privilege that was asked for: \(code)"
-        case .lost: "the controller stopped answering"
-        case .cryptography: "this machine's libcrypto refuses the algorithms of the cipher suite"
+            "a BMC with an unexpected GUID answered; if it is the right one, set guid=\(guid)"
+        case .privilege(let code): "the BMC does not grant the requested privilege level: \(code)"
+        case .lost: "the BMC stopped answering"
+        case .cryptography: "this node's libcrypto rejects the algorithms of the cipher suite"
         }
     }
 }

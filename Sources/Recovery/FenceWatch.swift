@@ -106,7 +106,7 @@ public struct FenceWatch: Sendable {
         }
         let unanswered = running.filter { now >= $0.value.until }.keys
         for number in unanswered.sorted() {
-            end(number, .failed("no answer in time", nodes: nil), now: now, wallClock: wallClock)
+            end(number, .failed("the check timed out", nodes: nil), now: now, wallClock: wallClock)
         }
         begin(now: now, into: &effects)
         let present = known(now: now)
@@ -179,7 +179,7 @@ public struct FenceWatch: Sendable {
         entry.dueAt = max(entry.dueAt, now) + (pause - interval)
     }
 
-    private static let givenUp = "; not asked again before the device is changed, or: haven stonith check"
+    private static let givenUp = "; not checked again until the device is changed or you run: haven stonith check"
 
     private mutating func begin(now: Instant, into effects: inout [Effect]) {
         let busy = Set(running.values.map(\.device))

@@ -104,13 +104,13 @@ extension RecoveryCore {
                 // stand behind the end of the fence in the log.
                 attempt.result = .verifiedOff
             } else if isBack(view, record, attempt, round.state, node) {
-                attempt.result = .failed("called off: the node was back before anything was done to it")
+                attempt.result = .failed("cancelled: the node came back before fencing began")
                 round.effects.append(.notice(.fenceCalledOff(node)))
             } else if watchdogHasReset(node, record.incarnation, &round) {
                 attempt.result = .verifiedOff
                 attempt.means = FenceMeans(node: leader, devices: [FenceMeans.watchdog])
             } else if round.state.lacksFencing(node, record.incarnation) {
-                attempt.result = .failed("no fence device can power the node off")
+                attempt.result = .failed("no fence device can fence the node")
             } else if node == leader {
                 return stepDown(because: nil, &round)
             } else if !canFence(node, round.state.configuration) {
@@ -222,7 +222,7 @@ extension RecoveryCore {
                 && !isForgotten(entry, on: node, state)
         }
         guard let resource = failed?.map(\.resource).min() else { return nil }
-        return (resource, "\(resource) failed there, and has on-fail=fence")
+        return (resource, "\(resource) failed there and has on-fail=fence")
     }
 
     /// A resource that was given to a node, or was found there while another node has it, and whose state there is not

@@ -198,7 +198,7 @@ public enum Trouble: Hashable, Sendable, CustomStringConvertible {
         switch self {
         case .disconnected(let reason): reason
         case .unreadable(let reason): reason
-        case .busy(let status): "it is busy or broken (HTTP status \(status))"
+        case .busy(let status): "the service is busy or faulty (HTTP status \(status))"
         }
     }
 }

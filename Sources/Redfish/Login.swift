@@ -27,9 +27,9 @@ public struct Login: Hashable, Sendable {
         /// The text form.
         public var description: String {
             switch self {
-            case .host: "the service's address is no host name and no IP address"
-            case .username: "a user name has 1 to \(Login.longest) bytes, and neither a colon nor control characters"
-            case .password: "a password has 1 to \(Login.longest) bytes, and no control characters"
+            case .host: "the service's address is not a host name or an IP address"
+            case .username: "a user name must have 1 to \(Login.longest) bytes, without colons or control characters"
+            case .password: "a password must have 1 to \(Login.longest) bytes, without control characters"
             }
         }
     }

@@ -152,7 +152,7 @@ public struct PowerOperation: PowerDialogue {
             unreadable = nil
             understood(value, now: now, into: &effects)
         } catch {
-            unreadable = .unreadable("its answer was no JSON from byte \(error.offset) on")
+            unreadable = .unreadable("the response is invalid JSON at byte \(error.offset)")
             resumeAt = now + PowerCourse.pollInterval
             if system != nil { _ = course.read(isOn: nil, now: now) }
         }

@@ -77,16 +77,16 @@ public struct PowerFailure: Error, Hashable, Sendable, CustomStringConvertible {
             switch self {
             case .service: "the service did not answer"
             case .command(let name): "\"\(name)\" was not answered"
-            case .reading: "the power could not be read"
-            case .powerOff: "the service accepted \"ForceOff\" and the power stayed on"
-            case .powerOn: "the service accepted \"On\" and the power stayed off"
+            case .reading: "the power state could not be read"
+            case .powerOff: "the service accepted \"ForceOff\" but the power stayed on"
+            case .powerOn: "the service accepted \"On\" but the power stayed off"
             }
         }
     }
 
     /// The text form.
     public var description: String {
-        reason.description + (mayGoOff ? "; \"ForceOff\" was sent, so the machine may still go off" : "")
+        reason.description + (mayGoOff ? "; \"ForceOff\" was sent, so the node may still power off" : "")
     }
 }
 
@@ -95,27 +95,27 @@ extension PowerFailure.Reason: CustomStringConvertible {
     public var description: String {
         switch self {
         case .untrusted(let reason): reason
-        case .wrongPassword: "the service does not accept the user name or the password (HTTP status 401)"
-        case .forbidden: "the user may not do that (HTTP status 403); switching the power takes the role Operator"
+        case .wrongPassword: "the service rejected the user name or password (HTTP status 401)"
+        case .forbidden: "permission denied (HTTP status 403); power control requires the role Operator"
         case .noRight(let role):
-            "the user has the role \(role), which may not switch the power; that takes the role Operator"
-        case .moved(let location): "the service is not here but at \(location)"
+            "the user has the role \(role); power control requires the role Operator"
+        case .moved(let location): "the service redirects to \(location)"
         case .noSystems: "the service lists no systems"
         case .severalSystems(let members):
-            "the service has several systems, and none of them was chosen: "
+            "the service has several systems and none was selected: "
                 + members.map(\.description).joined(separator: ", ")
-        case .noSystem(let path): "\(path) is no computer system whose power can be switched"
-        case .otherSystem(nil): "the system does not tell its UUID, and one is expected"
+        case .noSystem(let path): "\(path) is not a computer system with power control"
+        case .otherSystem(nil): "the system does not report a UUID, but one is expected"
         case .otherSystem(let uuid?):
-            "another system than the expected one answered; if it is the right one, say uuid=\(uuid)"
+            "a system with an unexpected UUID answered; if it is the right one, set uuid=\(uuid)"
         case .unable(let name, let others):
-            "the service has no \"\(name)\" for this system, only \(others.joined(separator: ", "))"
-        case .unknownPower: "the system does not say whether it is on or off"
+            "the service does not support \"\(name)\" for this system, only \(others.joined(separator: ", "))"
+        case .unknownPower: "the system does not report whether it is on or off"
         case .refused(let request, let status, let complaint):
             "\(request) was refused with HTTP status \(status)" + (complaint.map { ": \($0)" } ?? "")
         case .late(.service, let trouble?): "timed out: \(trouble)"
         case .late(let awaited, let trouble): "timed out: \(awaited)" + (trouble.map { "; \($0)" } ?? "")
-        case .withdrawn: "withdrawn: it had lost its purpose"
+        case .withdrawn: "cancelled: no longer needed"
         }
     }
 }

@@ -22,8 +22,8 @@ struct ReplyReader: Sendable {
 
         var description: String {
             switch self {
-            case .malformed: "its answer was no HTTP"
-            case .tooLarge: "its answer was larger than \(ReplyReader.largest / 1024) KiB"
+            case .malformed: "the response is not valid HTTP"
+            case .tooLarge: "the response is larger than \(ReplyReader.largest / 1024) KiB"
             }
         }
     }

@@ -240,7 +240,7 @@ private final class KernelSide: Sendable {
             wish.trouble = trouble
             return true
         }
-        if isNew, let trouble { remark("the kernel does not renew the lease of virtual IPs: \(trouble)") }
+        if isNew, let trouble { remark("the kernel is not renewing the lease of virtual IPs: \(trouble)") }
     }
 }
 

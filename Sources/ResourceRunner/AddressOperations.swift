@@ -134,7 +134,7 @@ final class AddressOperations {
         // The event of a link that went down precedes the loss of its addresses, so it has arrived by now.
         watch.readEvents()
         guard let binding = snapshot.binding(of: virtual.address) else { return try restore(name, in: snapshot) }
-        if let trouble = keeper?.trouble { return .failed("the kernel does not renew its lease: \(trouble)") }
+        if let trouble = keeper?.trouble { return .failed("the kernel is not renewing its lease: \(trouble)") }
         if let obstacle = binding.link.obstacle { return .obstructed(obstacle) }
         if binding.address.isDuplicate { return .failed(Self.duplicate(virtual)) }
         if let entry = held[name], entry.timer == nil { announce(entry, after: virtual.refreshAnnouncements) }
@@ -260,7 +260,7 @@ final class AddressOperations {
                 return abortStart(name, .obstructed(obstacle))
             }
             switch snapshot.binding(of: entry.virtual.address)?.address {
-            case nil: abortStart(name, .failed("\(entry.virtual.address) was removed during its start"))
+            case nil: abortStart(name, .failed("\(entry.virtual.address) was removed while it was starting"))
             case let address? where address.isDuplicate: abortStart(name, .failed(Self.duplicate(entry.virtual)))
             case let address? where address.isTentative: awaitDetection(name, entry, resumes: resumes)
             default: serve(name, entry, resumes: resumes)

@@ -84,7 +84,7 @@ final class AddressWatch {
             apply(try operations.network.list())
             next = obstacles.nextDeadline
         } catch {
-            report(.warning("the network interfaces cannot be watched: \(error)"))
+            report(.warning("cannot watch the network interfaces: \(error)"))
             next = Clock.monotonic() + Self.retryPause
         }
         let cost: Duration = .nanoseconds(Clock.threadCPUNanoseconds() - began)

@@ -94,7 +94,7 @@ final class OCFAgents {
             if call.isCancelled { return finish(.cancelled, nil) }
             guard case .success(let metadata) = result, let action = metadata.reload(of: operation.changed) else {
                 let names = operation.changed.sorted().joined(separator: ", ")
-                return finish(.failed("its agent takes \(names) only when it starts"), nil)
+                return finish(.failed("its agent cannot reload \(names)"), nil)
             }
             begin(operation, specification, action, call, { _ in }, finish)
         }
@@ -192,7 +192,7 @@ final class OCFAgents {
     private func endEarlierCall(of resource: ResourceName, then next: @escaping (_ trouble: String?) -> Void) {
         if settled.contains(resource) { return next(nil) }
         let swept: (OperationOutcome) -> Void = { [self] outcome in
-            if case .failed(let reason) = outcome { return next("an earlier operation cannot be ended: \(reason)") }
+            if case .failed(let reason) = outcome { return next("cannot terminate an earlier operation: \(reason)") }
             calls.remove(resource)
             settled.insert(resource)
             next(nil)
@@ -299,7 +299,7 @@ final class OCFAgents {
             } catch {
                 return .failure(AgentFailure("\(program): \(error) (\(exit))"))
             }
-        case .timedOut: return .failure(AgentFailure("\(program) did not describe itself in time"))
+        case .timedOut: return .failure(AgentFailure("\(program) did not return its metadata in time"))
         case .notStarted(let error): return .failure(AgentFailure(error.description))
         case .cancelled: return .failure(AgentFailure("\(program): cancelled"))
         }

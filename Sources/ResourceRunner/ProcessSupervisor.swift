@@ -167,7 +167,7 @@ final class ProcessSupervisor {
             guard let self else { return }
             guard isGone else {
                 keep(process)
-                return completion(.failed("process \(process.pid) survives SIGKILL"))
+                return completion(.failed("process \(process.pid) survived SIGKILL"))
             }
             processes[resource] = nil
             sweep(resource, group: process.pid, completion)
@@ -188,7 +188,7 @@ final class ProcessSupervisor {
 
     private static func leftovers(_ pids: [Int32]) -> String {
         let list = pids.prefix(5).map(String.init).joined(separator: ", ")
-        return "its process is gone, but has left others behind: \(list)"
+        return "its main process has exited, but other processes remain: \(list)"
     }
 
     /// Looks at the logs for as long as something writes them.

@@ -33,7 +33,7 @@ enum ProcessSweep {
         let now = Clock.monotonic()
         guard now < deadline else {
             let pids = left.prefix(5).map(String.init).joined(separator: ", ")
-            return completion(.failed("processes survive SIGKILL: \(pids)"))
+            return completion(.failed("processes survived SIGKILL: \(pids)"))
         }
         loop.schedule(at: now + RunnerLimits.goneInterval) {
             look(resource, group: group, loop: loop, deadline: deadline, completion: completion)

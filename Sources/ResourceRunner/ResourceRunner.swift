@@ -51,7 +51,11 @@ public final class ResourceRunner: Sendable {
     /// Runs an operation.
     public func run(_ operation: Operation) {
         guard !worker.post(.run(operation, drops: gate.count)) else { return }
-        sink(.ended(operation.end(.failed("more than \(RunnerLimits.mailbox) requests wait for the runner"))))
+        sink(
+            .ended(
+                operation.end(.failed("more than \(RunnerLimits.mailbox) requests are queued for the resource runner"))
+            )
+        )
     }
 
     /// Ends an operation now; its end is told as any other's.
@@ -95,7 +99,9 @@ public final class ResourceRunner: Sendable {
     ) {
         let specification = OCFSpecification(provider: provider, type: type)
         guard !worker.post(.describe(specification, completion)) else { return }
-        completion(.failure(AgentFailure("more than \(RunnerLimits.mailbox) requests wait for the runner")))
+        completion(
+            .failure(AgentFailure("more than \(RunnerLimits.mailbox) requests are queued for the resource runner"))
+        )
     }
 
     /// Asks for the names of all OCF agents on this machine, in order; empty when too many requests wait.
@@ -112,7 +118,7 @@ public final class ResourceRunner: Sendable {
         completion: @escaping @Sendable ([String], _ advised: OperationSettings?) -> Void
     ) {
         guard !worker.post(.objections(resource, completion)) else { return }
-        completion(["more than \(RunnerLimits.mailbox) requests wait for the runner"], nil)
+        completion(["more than \(RunnerLimits.mailbox) requests are queued for the resource runner"], nil)
     }
 
     /// Has an OCF agent start its resource without an order, as an ordered start would: for an operator who wants to see what
@@ -123,7 +129,7 @@ public final class ResourceRunner: Sendable {
         completion: @escaping @Sendable (AgentRun) -> Void
     ) {
         guard !worker.post(.start(resource, agent, completion)) else { return }
-        completion(AgentRun(.failed("more than \(RunnerLimits.mailbox) requests wait for the runner")))
+        completion(AgentRun(.failed("more than \(RunnerLimits.mailbox) requests are queued for the resource runner")))
     }
 
     /// Ends the thread; operations under way are cut short and not told, processes and addresses stay.

@@ -84,7 +84,9 @@ final class ResourceWorker {
 
     private func run(_ operation: Operation, drops: UInt64) {
         guard underWay.count < RunnerLimits.operations, underWay[operation.id] == nil else {
-            let reason = "more than \(RunnerLimits.operations) operations at a time, or one of this number goes on"
+            let reason =
+                "more than \(RunnerLimits.operations) concurrent operations, or an operation with this ID is "
+                + "still running"
             return sink(.ended(operation.end(.failed(reason))))
         }
         underWay[operation.id] = UnderWay(operation: operation, began: Clock.monotonic())

@@ -31,7 +31,7 @@ public struct OperationEnd: Hashable, Sendable {
 
 extension OperationKind {
     /// Why a reload fails of what has no agent that could take new parameters.
-    static let onlyAtStart = "it takes new parameters only when it starts"
+    static let onlyAtStart = "it cannot reload its parameters"
 }
 
 /// Why an agent cannot be described.

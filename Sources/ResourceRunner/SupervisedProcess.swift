@@ -91,7 +91,7 @@ final class SupervisedProcess {
         // Members that it left behind keep the group's number from being given away.
         _ = haven_kill(-pid, SIGKILL)
         release()
-        ended?("it ended; how is not known, an earlier agent had started it")
+        ended?("it exited; the exit status is unknown because an earlier agent started it")
     }
 
     private func release() {

@@ -65,19 +65,20 @@ final class SystemdUnits {
 
     /// What speaks against a unit on this machine.
     func findObjections(to unit: SystemdUnit, _ completion: @escaping ([String]) -> Void) {
-        guard access(directory, F_OK) == 0 else { return completion(["systemd does not run on this node"]) }
+        guard access(directory, F_OK) == 0 else { return completion(["systemd is not running on this node"]) }
         let words = ["show", "--property=LoadState,UnitFileState", unit.name]
         let limit = Clock.monotonic() + RunnerLimits.metadataTime
         ProgramRun.start(SystemdCall.invocation(program, words), on: loop, deadline: limit) { outcome in
             guard case .ended(let exit, let output, let errors) = outcome, exit.isSuccess else {
-                return completion(["systemctl does not answer"])
+                return completion(["systemctl does not respond"])
             }
             let lines = output.text.split(separator: "\n")
             var sentences = errors.text.split(separator: "\n").map(String.init)
             if lines.contains("LoadState=not-found") { sentences.append("there is no unit \(unit) on this node") }
             if lines.contains("UnitFileState=enabled") {
                 sentences.append(
-                    "systemd would start \(unit) at boot, beside the cluster: systemctl disable \(unit) on every node"
+                    "systemd would start \(unit) at boot, outside cluster control: run systemctl disable "
+                        + "\(unit) on every node"
                 )
             }
             completion(sentences)
@@ -111,7 +112,7 @@ final class SystemdUnits {
         switch kind {
         case .probe, .monitor: .notRunning
         case .stop, .kill, .notify: .succeeded
-        case .start, .reload: .failed("start failed: systemd does not run on this machine")
+        case .start, .reload: .failed("start failed: systemd is not running on this node")
         }
     }
 }
@@ -173,7 +174,7 @@ final class SystemdCall {
     private func look() {
         call(["show", "--property=\(SystemdUnitState.properties),After", unit.name]) { [self] exit, output, errors in
             guard exit.isSuccess, let state = SystemdUnitState(parsing: output.bytes) else {
-                let reason = errors.text.split(separator: "\n").first ?? "it does not say how \(unit) stands"
+                let reason = errors.text.split(separator: "\n").first ?? "it did not report the state of \(unit)"
                 return end(.failed("systemctl: \(reason)"))
             }
             let properties: [Substring] = output.text.split(separator: "\n")
@@ -196,13 +197,13 @@ final class SystemdCall {
         case (_, .changing): nil
         case (.probe, .active), (.monitor, .active), (.start, .active): .succeeded
         case (.probe, _), (.monitor, .inactive): .notRunning
-        case (.stop, .active), (.kill, .active): .failed("stop failed: \(unit) is active still, or again")
+        case (.stop, .active), (.kill, .active): .failed("stop failed: \(unit) is still active or was restarted")
         case (.stop, _), (.kill, _), (.notify, _): .succeeded
         case (.reload, _): .failed(OperationKind.onlyAtStart)
         case (.start, .inactive):
-            .failed("start failed: \(unit) ended at once; a oneshot service needs RemainAfterExit=yes")
+            .failed("start failed: \(unit) exited immediately; a oneshot service needs RemainAfterExit=yes")
         case (_, .failed(let result)): .failed("\(operation.kind.rawValue) failed: \(unit) has failed (\(result))")
-        case (_, .missing): .failed("\(operation.kind.rawValue) failed: there is no unit \(unit) on this machine")
+        case (_, .missing): .failed("\(operation.kind.rawValue) failed: there is no unit \(unit) on this node")
         }
     }
 

@@ -92,6 +92,6 @@ extension Database {
     }
 
     private func require(_ whole: Bool, _ path: String, _ what: String) throws {
-        guard whole else { throw StoreError.damaged(path: path, detail: "wrong checksum or order: \(what)") }
+        guard whole else { throw StoreError.damaged(path: path, detail: "wrong checksum or sequence: \(what)") }
     }
 }

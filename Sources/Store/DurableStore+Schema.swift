@@ -62,7 +62,7 @@ extension Database {
         let insert = try cachedStatement(sql: "INSERT INTO entry VALUES (?, ?, ?, ?, ?)")
         for entry in entries {
             guard try checked(entry.index) == expected else {
-                throw StoreError.invalid(detail: "entry \(entry.index) where \(expected) was due")
+                throw StoreError.invalid(detail: "entry \(entry.index) where \(expected) was expected")
             }
             guard entry.payload.count <= StoreLimit.entryBytes else {
                 throw StoreError.invalid(detail: "an entry of \(entry.payload.count) bytes")

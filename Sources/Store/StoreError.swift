@@ -33,13 +33,13 @@ public enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     public var description: String {
         switch self {
         case .damaged(let path, let detail):
-            "\(path) is damaged (\(detail)). The node must not go on with it, because it may have forgotten a vote. "
+            "\(path) is damaged (\(detail)). The node must not use it, because it may have lost a vote. "
                 + Self.rejoin(path)
         case .missing(let path): "\(path) is missing although this node belongs to a cluster. \(Self.rejoin(path))"
         case .inUse(let path): "\(path) is in use by another process"
         case .diskFull(let path): "no space is left to write \(path)"
         case .failed(let path, let detail): "\(path) could not be read or written: \(detail)"
-        case .exposed(let path): "\(path) holds secrets and must be readable by its owner only: chmod 600 \(path)"
+        case .exposed(let path): "\(path) holds secrets and must be readable only by its owner: chmod 600 \(path)"
         case .invalid(let detail): "invalid use of the store: \(detail)"
         case .newer(let path, let detail):
             "\(path) was written by a newer version of Haven (\(detail)). Keep the file, and install the newer "
@@ -53,7 +53,7 @@ public enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     }
 
     private static func rejoin(_ path: String) -> String {
-        "To let this node join again: keep a copy of \(path) if you want one, then haven cluster destroy here, "
+        "To let this node join again: back up \(path) if you want to keep it, then run haven cluster destroy here, "
             + "haven cluster token on another node, and haven cluster join here with that token"
     }
 }

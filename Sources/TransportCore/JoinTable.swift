@@ -108,5 +108,5 @@ public struct JoinRefusal: Error, Hashable, Sendable {
     public init(_ sentence: String) { self.sentence = sentence }
 
     /// For a second attempt with one token.
-    public static let used = JoinRefusal("this token was used already; make a new one with: haven cluster token")
+    public static let used = JoinRefusal("this token has already been used; create a new one with: haven cluster token")
 }

@@ -76,5 +76,5 @@ public struct XMLError: Error, Hashable, Sendable, CustomStringConvertible {
     }
 
     /// The text form.
-    public var description: String { "XML unreadable at byte \(offset): \(reason)" }
+    public var description: String { "invalid XML at byte \(offset): \(reason)" }
 }

@@ -37,11 +37,13 @@ struct XMLReader {
         // Some agents print warnings first.
         if !limits.isStrict { while let byte = reader.peek(), byte != UInt8(ascii: "<") { reader.position += 1 } }
         try reader.skipProlog()
-        guard reader.peek() == UInt8(ascii: "<") else { throw reader.failure("no element") }
+        guard reader.peek() == UInt8(ascii: "<") else { throw reader.failure("no root element") }
         let root = try reader.element(depth: 0)
         if limits.isStrict {
             try reader.skipProlog()
-            guard reader.peek() == nil else { throw reader.failure("something follows the end of <\(root.name)>") }
+            guard reader.peek() == nil else {
+                throw reader.failure("unexpected content after the end of <\(root.name)>")
+            }
         }
         return root
     }
@@ -83,7 +85,7 @@ struct XMLReader {
             }
             index += 1
         }
-        throw failure("no \"\(text.rawValue)\"")
+        throw failure("expected \"\(text.rawValue)\"")
     }
 
     private mutating func skipSpace() {
@@ -109,7 +111,9 @@ struct XMLReader {
             } else if starts(.comment) {
                 _ = try skip(past: .commentEnd)
             } else if starts(.declaration) {
-                if limits.isStrict { throw failure("a document type is refused: it could define entities") }
+                if limits.isStrict {
+                    throw failure("document type declarations are rejected because they can define entities")
+                }
                 try skipDocumentType()
             } else {
                 return
@@ -136,19 +140,19 @@ struct XMLReader {
             default: break
             }
         }
-        throw failure("document type without end")
+        throw failure("unterminated document type declaration")
     }
 
     private mutating func name() throws(XMLError) -> String {
         let start = position
         while let byte = peek(), !Self.isSpace(byte), !Self.endsName(byte) { position += 1 }
-        guard position > start else { throw failure("no name") }
+        guard position > start else { throw failure("expected a name") }
         return String(decoding: bytes[start..<position], as: UTF8.self)
     }
 
     private mutating func element(depth: Int) throws(XMLError) -> XMLElement {
         elements += 1
-        guard depth < limits.deepest else { throw failure("more than \(limits.deepest) elements inside each other") }
+        guard depth < limits.deepest else { throw failure("elements are nested more than \(limits.deepest) deep") }
         guard elements <= limits.mostElements else { throw failure("more than \(limits.mostElements) elements") }
         let line = currentLine()
         position += 1
@@ -167,7 +171,7 @@ struct XMLReader {
             let key = try name()
             skipSpace()
             // Not by name: after a quote too many it is a part of a value, which may be a password.
-            guard peek() == UInt8(ascii: "=") else { throw failure("an attribute without value") }
+            guard peek() == UInt8(ascii: "=") else { throw failure("attribute without a value") }
             position += 1
             skipSpace()
             element.attributes[key] = try quoted()
@@ -176,12 +180,12 @@ struct XMLReader {
 
     private mutating func quoted() throws(XMLError) -> String {
         guard let quote = peek(), quote == UInt8(ascii: "\"") || quote == UInt8(ascii: "'") else {
-            throw failure("value without quotes")
+            throw failure("unquoted attribute value")
         }
         position += 1
         let start = position
         while let byte = peek(), byte != quote { position += 1 }
-        guard peek() == quote else { throw failure("value without end") }
+        guard peek() == quote else { throw failure("unterminated attribute value") }
         defer { position += 1 }
         return try text(start..<position)
     }
@@ -198,9 +202,9 @@ struct XMLReader {
             if starts(.closing) {
                 position += 2
                 let closed = try name()
-                guard closed == element.name else { throw failure("</\(closed)> closes <\(element.name)>") }
+                guard closed == element.name else { throw failure("</\(closed)> does not match <\(element.name)>") }
                 skipSpace()
-                guard peek() == UInt8(ascii: ">") else { throw failure("</\(closed) without end") }
+                guard peek() == UInt8(ascii: ">") else { throw failure("unterminated </\(closed)") }
                 position += 1
                 element.text = Self.trimmed(collected)
                 return
@@ -218,7 +222,7 @@ struct XMLReader {
                 element.children.append(try self.element(depth: depth + 1))
             }
         }
-        throw failure("<\(element.name)> without end")
+        throw failure("<\(element.name)> is not closed")
     }
 
     private static func trimmed(_ text: String) -> String {
@@ -239,7 +243,7 @@ struct XMLReader {
                 let replacement = Self.reference(bytes[index + 1..<end])
             else {
                 if limits.isStrict, bytes[index] == UInt8(ascii: "&") {
-                    throw XMLError(offset: index, in: bytes, reason: "a reference to something that is not known")
+                    throw XMLError(offset: index, in: bytes, reason: "unknown entity or character reference")
                 }
                 result.append(bytes[index])
                 index += 1

@@ -60,8 +60,8 @@ struct DecisionFileTests {
         let cases: [(String, DecisionFileError)] = [
             ("", .foreign), ("resources: []\n", .foreign), ("{}", .foreign), (newer, .newer(2)),
             ("{\"format\":1}", .damaged("its first line cannot be read")),
-            (firstLine, .damaged("it ends after its first line")),
-            (String(text.dropLast(20)), .damaged("the situation cannot be read")),
+            (firstLine, .damaged("it is truncated after the first line")),
+            (String(text.dropLast(20)), .damaged("the scheduler input cannot be read")),
         ]
         for (text, error) in cases { #expect(throws: error) { try DecisionFile(text: text) } }
     }

@@ -39,7 +39,7 @@ struct FenceSequenceTests {
         #expect(play.send(.answered(.failed("no power"))) == [.poweredOn(failure: "bmc: no power"), .ended])
         #expect(play.sequence.nextDeadline == nil)
         // Another fence of the node begins: the answer comes too late for anything.
-        #expect(again.send(.superseded) == [.poweredOn(failure: "the node is powered off again"), .ended])
+        #expect(again.send(.superseded) == [.poweredOn(failure: "the node is being fenced again"), .ended])
         #expect(again.send(.answered(.done)) == [])
     }
 
@@ -100,7 +100,7 @@ struct FenceSequenceTests {
         _ = play.send(.answered(.done))
         #expect(play.send(.answered(.failed("no plug"))) == [.run(device: 2, .off, deadline: play.end)])
         let end = play.send(.answered(.failed("silent")), after: .seconds(57))
-        #expect(end == [.failed("b: no plug (a switched off, and stays so); c: silent"), .ended])
+        #expect(end == [.failed("b: no plug (a switched off and stays off); c: silent"), .ended])
     }
 
     @Test
@@ -111,7 +111,7 @@ struct FenceSequenceTests {
         #expect(play.send(.timePassed, after: .milliseconds(1)) == [.run(device: 0, .off, deadline: play.end)])
         var back = Play(["bmc"], delay: .seconds(5))
         _ = back.send(.begin)
-        #expect(back.send(.withdrawn) == [.failed("withdrawn: it had lost its purpose"), .ended])
+        #expect(back.send(.withdrawn) == [.failed("cancelled: no longer needed"), .ended])
     }
 
     @Test
@@ -148,13 +148,13 @@ struct FenceSequenceTests {
         }
         _ = play.send(.answered(.done))
         let end = play.send(.answered(.on), after: .seconds(57))
-        #expect(end == [.failed("bmc: the power was on again after off, 4 times"), .ended])
+        #expect(end == [.failed("bmc: the power came back on after off, 4 times"), .ended])
     }
 
     @Test
     func `A withdrawn fence sends no off any more, neither a first nor another one, and no other device is tried`() {
         var early = Play(["bmc", "pdu"])
-        let failure = "withdrawn: it had lost its purpose"
+        let failure = "cancelled: no longer needed"
         #expect(early.send(.withdrawn) == [.failed(failure), .ended])
         #expect(early.send(.begin) == [])
         var refused = Play(["bmc", "pdu"])
@@ -165,7 +165,7 @@ struct FenceSequenceTests {
         _ = back.send(.begin)
         _ = back.send(.answered(.done))
         _ = back.send(.withdrawn)
-        let reason = "bmc: the power was on again after off, 1 times; \(failure)"
+        let reason = "bmc: the power came back on after off, 1 times; \(failure)"
         #expect(back.send(.answered(.on)) == [.failed(reason), .ended])
     }
 
@@ -202,7 +202,7 @@ struct FenceSequenceTests {
         _ = play.send(.begin)
         #expect(play.send(.begin) == [])
         #expect(play.send(.timePassed, after: .seconds(57)) == [])
-        #expect(play.send(.answered(.off)) == [.failed("bmc: off was answered by a reading"), .ended])
+        #expect(play.send(.answered(.off)) == [.failed("bmc: the agent answered off with a power status"), .ended])
         #expect(play.send(.answered(.done)) == [])
     }
 
@@ -243,7 +243,7 @@ struct FenceSequenceTests {
         var back = Play(["bmc"])
         _ = back.send(.begin)
         _ = back.send(.answered(.failed("busy")))
-        #expect(back.send(.withdrawn) == [.failed("bmc: busy; withdrawn: it had lost its purpose"), .ended])
+        #expect(back.send(.withdrawn) == [.failed("bmc: busy; cancelled: no longer needed"), .ended])
     }
 
     @Test
@@ -251,7 +251,7 @@ struct FenceSequenceTests {
         var none = Play([])
         #expect(none.send(.begin) == [.failed("no fence device for this node"), .ended])
         var late = Play(["bmc"], seconds: 1)
-        #expect(late.send(.begin) == [.failed("bmc: no time was left for it"), .ended])
+        #expect(late.send(.begin) == [.failed("bmc: no time was left to try it"), .ended])
     }
 
     /// All sequences of answers up to a length: success is only ever told after done, off, off.

@@ -100,11 +100,11 @@ struct MetadataTests {
         #expect(agent.violations(of: ["root": ""], supplied: ["ip"]) == [])
         #expect(
             agent.violations(of: ["prot": "80", "port": "x", "mode": "slow", "tls": "maybe", "ip": "::1"]) == [
-                "\"mode\" is one of fast, safe, not \"slow\"",
-                "\"port\" is a whole number, not \"x\"",
+                "\"mode\" must be one of fast, safe, not \"slow\"",
+                "\"port\" must be an integer, not \"x\"",
                 "Web has no parameter \"prot\"; did you mean \"port\"?",
-                "\"tls\" is true or false, not \"maybe\"",
-                "Web needs the parameter \"root\" (Where pages are)",
+                "\"tls\" must be true or false, not \"maybe\"",
+                "Web requires the parameter \"root\" (Where pages are)",
             ]
         )
         #expect(agent.violations(of: ["root": "/", "ip": "::1", "zzzzzz": ""]) == ["Web has no parameter \"zzzzzz\""])
@@ -126,7 +126,7 @@ struct OCFTests {
         #expect(verdict(.start, 7) == .failed("start failed: not running"))
         #expect(verdict(.stop, 7) == .failed("stop failed: not running"))
         #expect(verdict(.monitor, 5) == .failed("monitor failed: not installed"))
-        #expect(verdict(.monitor, 77) == .failed("monitor failed: exit code 77, which the OCF API does not know"))
+        #expect(verdict(.monitor, 77) == .failed("monitor failed: exit code 77, which the OCF API does not define"))
         let explained = OCFVerdict(action: .start, code: OCFExitCode(rawValue: 6), reason: "no ip")
         #expect(explained == .failed("start failed: not configured (no ip)"))
     }
@@ -231,7 +231,7 @@ struct OCFTests {
         #expect(verdict(.monitor, 9, true) == .failed("monitor failed: failed (promoted)"))
         #expect(verdict(.stop, 8, false) == .failed("stop failed: promoted"))
         let astray = OCFVerdict(action: .monitor, code: .runningPromoted, reason: nil, mayLead: false)
-        #expect(astray == .failed("monitor failed: it is promoted, and nobody has promoted it"))
+        #expect(astray == .failed("monitor failed: it is promoted, but the cluster did not promote it"))
     }
 
     @Test

@@ -50,7 +50,7 @@ struct AddressCheckTests {
         #expect(try refusal(change("n3", "10.2.0.1")) == "10.2.0.1 is an address of node n1")
         #expect(try refusal(change("n3", "127.0.0.1"))?.contains("loopback") == true)
         #expect(try refusal(change("n2", "fd00::2"))?.contains("one is IPv4, the other IPv6") == true)
-        #expect(try refusal(change("n2", "10.2.0.2"), level: 2)?.contains("needs protocol level 3") == true)
+        #expect(try refusal(change("n2", "10.2.0.2"), level: 2)?.contains("requires protocol level 3") == true)
         let all = Dictionary(uniqueKeysWithValues: (1...3).map { ("n\($0)", Self.addresses("fd00::\($0)")) })
         #expect(try refusal(.setAddresses(all)) == nil)
     }

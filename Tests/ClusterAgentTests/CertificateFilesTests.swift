@@ -83,9 +83,9 @@ struct CertificateFilesTests {
             &files
         )
         #expect(found[0].fault == "there is no such file" && found[0].path == "/gone.pem")
-        #expect(found[1].fault == "there is no key in it, and none in \(folder.path)/nokey.pem.key")
+        #expect(found[1].fault == "it contains no private key, and neither does \(folder.path)/nokey.pem.key")
         #expect(found[2].fault?.contains("larger than") == true)
-        #expect(found[3].fault == "there is no file with .pem or .crt in it")
+        #expect(found[3].fault == "it contains no .pem or .crt file")
     }
 
     @Test

@@ -93,7 +93,7 @@ final class DecisionStoreTests {
         let changes = view.entries.flatMap(\.changes)
         #expect(
             changes == [
-                PlacementChange(resource: "app", .started, from: nil, to: "ctl1", cause: "no other node can take it"),
+                PlacementChange(resource: "app", .started, from: nil, to: "ctl1", cause: "no other node can run it"),
                 PlacementChange(
                     resource: "app",
                     .stopped,

@@ -35,11 +35,11 @@ struct ForecastTests {
         let version = leader.core.state.version
         #expect(try forecast(leader, Supposition()).moves.isEmpty)
         let standby = try forecast(leader, Supposition(standby: ["ctl1"]))
-        #expect(standby.moves == [.init(resource: "app", from: "ctl1", to: nil, reason: "no node can take it")])
+        #expect(standby.moves == [.init(resource: "app", from: "ctl1", to: nil, reason: "no node can run it")])
         #expect(standby.notes.isEmpty)
         let lost = try forecast(leader, Supposition(lost: ["ctl1"]))
         #expect(lost.moves.first?.reason.contains("no fence device") == true)
-        #expect(lost.notes.first?.contains("no quorum") == true)
+        #expect(lost.notes.first?.contains("quorum would be lost") == true)
         var file = leader.core.state.configuration
         file.resources = []
         let emptied = try forecast(leader, Supposition(configuration: file))
@@ -73,7 +73,7 @@ struct ForecastTests {
         var order = OrderConstraint(id: "relay", first: "new", then: "app", kind: kind, symmetrical: false)
         order.thenAction = .stop
         file.orders = [order]
-        let note = "but app would stay on ctl1, with what must run with it, until new runs (order relay)"
+        let note = "but app would stay on ctl1, with its colocated resources, until new runs (order relay)"
         let notes = try forecast(leader, Supposition(configuration: file)).notes
         #expect(notes == (kind == .mandatory && !starts ? [note] : []))
     }

@@ -22,7 +22,7 @@ struct HealthStatusTests {
         #expect(try warnings(nil).isEmpty)
         #expect(
             try warnings(.migrateOnRed)
-                == ["ctl1 is not healthy (#health-fan=red): it is worth -INFINITY to resources"]
+                == ["ctl1 is unhealthy (#health-fan=red): its node health score is -INFINITY"]
         )
     }
 }

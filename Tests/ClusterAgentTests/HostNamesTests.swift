@@ -38,7 +38,9 @@ struct HostNamesTests {
     func `A name that is this machine on every node means nothing, but for localhost`() {
         var table = NameTable()
         var isNews = table.receive(addresses("127.0.1.1"), for: "a")
-        #expect(!isNews && table.addresses.isEmpty && table.faults["a"]?.hasPrefix("it is 127.0.1.1 here") == true)
+        #expect(
+            !isNews && table.addresses.isEmpty && table.faults["a"]?.hasPrefix("it resolves to 127.0.1.1 here") == true
+        )
         isNews = table.receive(addresses("127.0.1.1", "10.0.0.1"), for: "a")
         #expect(isNews && table.addresses["a"] == IPAddress("10.0.0.1"))
         isNews = table.receive(addresses("::1", "127.0.0.1"), for: "localhost")

@@ -86,7 +86,7 @@ struct LateHandoverTests {
         )
         let old = try #require(rig.process)
         unlink(path)
-        #expect(HandoverRig.eventually { rig.warnings.contains { $0.contains("keeps its certificates") } })
+        #expect(HandoverRig.eventually { rig.warnings.contains { $0.contains("keeps its previous certificates") } })
         try rig.install()
         #expect(HandoverRig.eventually { rig.process != old || rig.warnings.count == 2 })
         #expect(rig.process == old && rig.warnings.last?.hasPrefix("the new haven-proxy waits") == true)
@@ -106,7 +106,7 @@ struct LateHandoverTests {
             kept.append(try #require(rig.connect()))
             #expect(kept.allSatisfy { $0.isWhole })
         }
-        #expect(rig.warnings == Array(repeating: "an earlier haven-proxy still finishes 1 connection", count: 2))
+        #expect(rig.warnings == Array(repeating: "an earlier haven-proxy is still draining 1 connection", count: 2))
         former.append(try replace(rig))
         #expect(former[0].waitForEnd(deadline: Clock.monotonic() + .seconds(20)))
         var byte: UInt8 = 0

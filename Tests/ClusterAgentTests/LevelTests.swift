@@ -154,7 +154,7 @@ struct LevelTests {
         #expect(view.level == ProtocolLevel.newest)
         #expect(view.nodes.map(\.level) == [ProtocolLevel.newest])
         var builder = StatusBuilder(core: leader.core, now: leader.now)
-        builder.foreignLevels = ["n3 speaks level 1"]
-        #expect(builder.status(digest: 0).warnings.contains("n3 speaks level 1"))
+        builder.foreignLevels = ["n3 supports only protocol level 1"]
+        #expect(builder.status(digest: 0).warnings.contains("n3 supports only protocol level 1"))
     }
 }

@@ -26,11 +26,13 @@ struct PlacementAnswerTests {
     @Test
     func `What is left to the operator is not started, and why says so`() throws {
         let unmanaged = try answer { $0.resources[0].managed = false }
-        #expect(unmanaged.obstacle == "is left to the operator: it is not managed (haven resource manage app)")
+        #expect(unmanaged.obstacle == "is left to the operator: it has is-managed=false (haven resource manage app)")
         let still = try answer { $0.properties.maintenanceMode = true }
         let reason = "the cluster is in maintenance (haven property set maintenance-mode=false)"
-        #expect(still.obstacle == "is left to the operator: \(reason)")
+        #expect(still.obstacle == "is unmanaged: \(reason)")
         let node = try answer { $0.nodes[0].maintenance = true }
-        #expect(node.node == nil && node.candidates.map(\.terms) == [["is in maintenance, and takes nothing new"]])
+        #expect(
+            node.node == nil && node.candidates.map(\.terms) == [["is in maintenance and accepts no new resources"]]
+        )
     }
 }

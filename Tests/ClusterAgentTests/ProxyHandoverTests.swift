@@ -29,7 +29,7 @@ struct ProxyHandoverTests {
         try rig.install()
         #expect(HandoverRig.eventually { rig.process != nil && rig.process != old.process })
         #expect(HandoverRig.eventually { rig.supervisor?.finishing == 1 })
-        #expect(rig.warnings == ["an earlier haven-proxy still finishes 1 connection"])
+        #expect(rig.warnings == ["an earlier haven-proxy is still draining 1 connection"])
         #expect(kept.isWhole)
         let fresh = try #require(rig.connect())
         #expect(fresh.isWhole)
@@ -40,7 +40,7 @@ struct ProxyHandoverTests {
         #expect(fresh.isWhole)
     }
 
-    @Test(arguments: [("no program", "Exec format error"), ("#!/bin/sh\nexit 1\n", "it ended")])
+    @Test(arguments: [("no program", "Exec format error"), ("#!/bin/sh\nexit 1\n", "it exited")])
     func `A program that cannot start changes nothing, and is tried again when it has changed`(
         text: String,
         reason: String

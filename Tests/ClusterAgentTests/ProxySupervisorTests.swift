@@ -102,7 +102,7 @@ struct ProxySupervisorTests {
         #expect(Rig.eventually { rig.answers() && rig.supervisor.isRunning })
         #expect(
             rig.supervisor.warnings
-                == ["haven-proxy was started again once within 10 minutes: it gave no answer"]
+                == ["haven-proxy was restarted once within 10 minutes: it did not respond"]
         )
     }
 
@@ -262,7 +262,7 @@ struct ProxySupervisorTests {
         let rig = try HandoverRig()
         let other = try StreamSocket.listen(on: rig.endpoint, StreamSocket.ListenOptions()).release()
         rig.start()
-        #expect(HandoverRig.eventually { rig.warnings.contains { $0.contains("cannot be listened on") } })
+        #expect(HandoverRig.eventually { rig.warnings.contains { $0.contains("cannot listen on") } })
         _ = haven_close(other)
         #expect(HandoverRig.eventually { rig.warnings.isEmpty })
         #expect(rig.connect()?.isWhole == true)

@@ -57,7 +57,7 @@ struct TimingAndStateTests {
         #expect(DurableState().violation() == nil)
         #expect(DurableState(term: 2, log: [noop(1, 1), noop(3, 1)]).violation() == "log entry 2 is missing")
         #expect(DurableState(term: 2, log: [noop(2, 1)]).violation()?.contains("missing") == true)
-        #expect(DurableState(term: 2, log: [noop(1, 2), noop(2, 1)]).violation() == "log terms go back")
+        #expect(DurableState(term: 2, log: [noop(1, 2), noop(2, 1)]).violation() == "log terms decrease")
         #expect(DurableState(term: 1, log: [noop(1, 2)]).violation()?.contains("vote record") == true)
         #expect(DurableState(term: 2, snapshot: snapshot, log: [noop(7, 2)]).violation()?.contains("missing") == true)
         #expect(

@@ -77,7 +77,7 @@ struct NativeAgentTests {
         for refused in [["-ps3cret"], ["--password=s3cret"], ["--passwd", "s3cret"], ["--hexadecimal-kg=s3cret"]] {
             let result = try AgentProgram.run([], words: words + refused)
             #expect(result.exit == .exited(code: 1))
-            #expect(result.errors.text.contains("not taken from a command line"))
+            #expect(result.errors.text.contains("not accepted on the command line"))
             #expect(!result.errors.text.contains("s3cret"))
         }
     }
@@ -85,8 +85,10 @@ struct NativeAgentTests {
     @Test
     func `What cannot work is refused in words`() throws {
         for (line, words) in [
-            ("password=wrong", "different passwords"), ("cipher=0", "others are not safe"), ("lanplus=0", "IPMI 1.5"),
-            ("method=cycle", "known to be off"), ("action=cycle", "unrecognised action"), ("ip=", "ip is missing"),
+            ("password=wrong", "wrong password"), ("cipher=0", "other cipher suites are insecure"),
+            ("lanplus=0", "IPMI 1.5"),
+            ("method=cycle", "never confirms that the node is off"), ("action=cycle", "unrecognised action"),
+            ("ip=", "ip is missing"),
             ("power_timeout=soon", "number of seconds"),
         ] {
             let result = try AgentProgram.run(lines + ["action=off", line])

@@ -58,16 +58,16 @@ struct NativeDeviceTests {
     func `A closed port, a silent one and a wrong password are told apart`() throws {
         let server = try serve()
         let wrong = try NativeDevice.ipmi(#require(server.endpoint), ["password": "wr0ng-Pw"]).perform(.off)
-        #expect(wrong.reason == "the controller and we have different passwords for this user")
+        #expect(wrong.reason == "wrong password for this BMC user")
         let loopback = try #require(IPAddress("127.0.0.1"))
         let silent = try DatagramSocket(binding: loopback, port: 0)
         let port = try #require(SocketAddress.local(of: silent.descriptor.number)?.endpoint?.port)
         let device = try NativeDevice.ipmi(Endpoint(address: loopback, port: port), ["power_timeout": "0"])
-        #expect(try device.perform(.off).reason == "timed out: the controller did not answer")
+        #expect(try device.perform(.off).reason == "timed out: the BMC did not answer")
         _ = consume silent
         #expect(
             try device.perform(.off).reason
-                == "timed out: the controller did not answer; the network says: Connection refused"
+                == "timed out: the BMC did not answer; network error: Connection refused"
         )
     }
 
@@ -75,7 +75,7 @@ struct NativeDeviceTests {
     func `Answers of a third host are not even heard`() throws {
         let server = try serve([.speaksFromElsewhere])
         let device = try NativeDevice.ipmi(#require(server.endpoint), ["power_timeout": "0"])
-        #expect(try device.perform(.off).reason == "timed out: the controller did not answer")
+        #expect(try device.perform(.off).reason == "timed out: the BMC did not answer")
         #expect(server.withController { $0.heard.count } > 1)
     }
 
@@ -92,11 +92,12 @@ struct NativeDeviceTests {
         #expect(login.suites == .only3)
         #expect(login.guid == Random128("00112233445566778899aabbccddeeff"))
         let wrong = [
-            ("ipaddr", "bmc1", "ip=bmc1"), ("ipport", "0", "ipport is"), ("cipher", "0", "17, 3 or auto"),
-            ("privlvl", "callback", "privlvl is one of"), ("guid", "12", "guid is"), ("login", "", "user name"),
-            ("passwd", "", "password has"), ("hexadecimal_kg", "xyz", "hexadecimal digits"),
+            ("ipaddr", "bmc1", "ip=bmc1"), ("ipport", "0", "ipport must be"), ("cipher", "0", "17, 3 or auto"),
+            ("privlvl", "callback", "privlvl must be one of"), ("guid", "12", "guid must be"),
+            ("login", "", "user name"),
+            ("passwd", "", "password must have"), ("hexadecimal_kg", "xyz", "hexadecimal digits"),
             ("ipaddr", "", "ip is missing"), ("delay", "soon", "number of seconds"), ("lanplus", "0", "IPMI 1.5"),
-            ("method", "cycle", "known to be off"),
+            ("method", "cycle", "never confirms that the node is off"),
         ]
         for (name, value, words) in wrong {
             let error = #expect(throws: FenceFailure.self) {
@@ -146,15 +147,18 @@ struct NativeFenceTests {
         let (server, device) = try serve()
         var wrong = device
         wrong.secrets["password"] = Secret("wr0ng-Pw")
-        let words = "the controller and we have different passwords for this user"
+        let words = "wrong password for this BMC user"
         #expect(await stand.fence([wrong]).failure == "bmc: \(words)")
         #expect(await stand.check(wrong) == .failure(FenceFailure(words, .refused)))
         wrong = device
         wrong.parameters["cipher"] = "0"
-        #expect(await stand.power(wrong) == .unknown("cipher is 17, 3 or auto, not \"0\": others are not safe"))
+        #expect(
+            await stand.power(wrong)
+                == .unknown("cipher must be 17, 3 or auto, not \"0\": other cipher suites are insecure")
+        )
         // The name service may keep one waiting, so that is the program's business.
         wrong.parameters["ip"] = "bmc1.example.com"
-        #expect(await stand.fence([wrong]).failure?.contains("is not in /nonexistent") == true)
+        #expect(await stand.fence([wrong]).failure?.contains("was not found in /nonexistent") == true)
         #expect(server.withController { $0.carriedOut }.isEmpty)
     }
 
@@ -164,7 +168,7 @@ struct NativeFenceTests {
         server.withController { $0.privilege = 2 }
         let result = await stand.check(device)
         guard case .failure(let failure) = result else { return #expect(Bool(false), "\(result)") }
-        #expect(failure.reason.contains("the user may not have this privilege"), "\(failure)")
+        #expect(failure.reason.contains("unauthorized role or privilege level"), "\(failure)")
     }
 
     @Test
@@ -174,7 +178,7 @@ struct NativeFenceTests {
         stand.runner.fence(FenceOrder(id: 1, node: "n1", plan: plan, timeout: .seconds(30)))
         stand.runner.withdraw(order: 1)
         for await event in stand.events {
-            #expect([event].failure?.contains("withdrawn: it had lost its purpose") == true, "\(event)")
+            #expect([event].failure?.contains("cancelled: no longer needed") == true, "\(event)")
             break
         }
         #expect(server.withController { $0.carriedOut }.isEmpty)
@@ -186,8 +190,8 @@ struct NativeFenceTests {
         #expect((try? await stand.check(device).get()) != nil)
         server.withController { $0.guid[15] = 0 }
         let expected =
-            "another controller than the expected one answered; "
-            + "if it is the right one, say guid=00112233445566778899aabbccddee00"
+            "a BMC with an unexpected GUID answered; if it is the right one, set "
+            + "guid=00112233445566778899aabbccddee00"
         #expect(await stand.check(device) == .failure(FenceFailure(expected, .lasting)))
         #expect(await stand.fence([device]).failure == "bmc: \(expected)")
         #expect(server.withController { $0.carriedOut }.isEmpty)
@@ -218,7 +222,7 @@ struct NativeFenceTests {
         let port = try #require(server.endpoint?.port)
         #expect(scratch.read("controllers") == "bmc 127.0.0.1:\(port) 00112233445566778899aabbccddeeff\n")
         server.withController { $0.guid[15] = 0 }
-        #expect(try await check(device)?.reason.hasPrefix("another controller than the expected one") == true)
+        #expect(try await check(device)?.reason.hasPrefix("a BMC with an unexpected GUID") == true)
         var any = device
         any.parameters["guid"] = "any"
         #expect(try await check(any) == nil)
@@ -254,7 +258,7 @@ struct NativeFenceTests {
         let (_, device) = try serve()
         #expect(NativeAgent.ipmi.verdict(on: device) == NativeAgent.Verdict())
         let wrong = [
-            ("ip", "", "ip is missing"), ("ip", "10.0.0.256", "ip=10.0.0.256"), ("guid", "12", "guid is"),
+            ("ip", "", "ip is missing"), ("ip", "10.0.0.256", "ip=10.0.0.256"), ("guid", "12", "guid must be"),
             ("cipher", "0", "one of auto, 17, 3"), ("colour", "red", "no parameter \"colour\""),
         ]
         for (name, value, words) in wrong {
@@ -269,7 +273,7 @@ struct NativeFenceTests {
         #expect(NativeAgent.ipmi.verdict(on: long).warnings.count == 1)
         #expect(NativeAgent.ipmi.verdict(on: long).objections.isEmpty)
         long.secrets["password"] = Secret(String(repeating: "x", count: 21))
-        #expect(NativeAgent.ipmi.verdict(on: long).objections == ["a controller's password has 1 to 20 bytes"])
+        #expect(NativeAgent.ipmi.verdict(on: long).objections == ["a BMC password must have 1 to 20 bytes"])
         long.secrets = [:]
         long.parameters["password_file"] = "/etc/haven/password"
         #expect(NativeAgent.ipmi.verdict(on: long) == NativeAgent.Verdict())

@@ -87,7 +87,7 @@ struct RedfishClientTests {
         #expect(try stand.perform(.off, ["ssl_fingerprint": digest]).isOn == false)
         let other = try ServiceStand()
         let refusal = try other.perform(.off, ["ssl_fingerprint": digest]).reason
-        #expect(refusal?.contains("another certificate than the expected one") == true)
+        #expect(refusal?.contains("does not match the expected fingerprint") == true)
         #expect(other.heard.isEmpty)
     }
 
@@ -138,7 +138,7 @@ struct RedfishClientTests {
             }
             return { _ in loop.stop() }
         }
-        #expect(try outcome(port).contains("no encrypted connection: "))
+        #expect(try outcome(port).contains("TLS connection failed: "))
         _ = chatty.post(())
         let free = try StreamSocket.listen(on: Endpoint(address: loopback, port: 0), StreamSocket.ListenOptions())
         let closed = try #require(SocketAddress.local(of: free.number)?.endpoint?.port)
@@ -182,9 +182,12 @@ struct RedfishClientTests {
         #expect(login.system == .preferring("ctl1"))
         #expect(trust == .certificate([UInt8](repeating: 0xAB, count: 32)))
         let wrong = [
-            ("ipaddr", "bmc1", "ip=bmc1"), ("ipaddr", "10.0.0.1:0", "ipport is"), ("login", "a:b", "a colon"),
-            ("passwd", "", "password has"), ("uuid", "12", "uuid is"), ("ssl_fingerprint", "AB:CD", "64 hexadecimal"),
-            ("ssl_insecure", "1", "stands alone"), ("systems_uri", "Systems/1", "systems_uri is a path"),
+            ("ipaddr", "bmc1", "ip=bmc1"), ("ipaddr", "10.0.0.1:0", "ipport must be"),
+            ("login", "a:b", "without colons"),
+            ("passwd", "", "password must have"), ("uuid", "12", "uuid must be"),
+            ("ssl_fingerprint", "AB:CD", "64 hexadecimal"),
+            ("ssl_insecure", "1", "cannot be combined with"),
+            ("systems_uri", "Systems/1", "systems_uri must be a path"),
         ]
         for (name, value, words) in wrong {
             let error = #expect(throws: FenceFailure.self) {

@@ -84,7 +84,7 @@ struct ScriptedAgentTests {
 
     @Test(arguments: [
         ("strange", "off returned 77"), ("die", "off was killed by signal 9"),
-        ("stuck", "the power was on again after off"),
+        ("stuck", "the power came back on after off"),
     ])
     func `Anything but a verified off is a failure`(fault: String, words: String) async throws {
         let events = await stand.fence([ScriptedAgent.device(scratch, fault: fault)], seconds: 3)
@@ -123,7 +123,7 @@ struct ScriptedAgentTests {
         let last = ScriptedAgent.device(scratch, name: "last")
         #expect(await stand.fence(FencingPlan(levels: [half, [last]])).verifiedBy == "last")
         let reason = try #require(await stand.fence(FencingPlan(levels: [half]), seconds: 3).failure)
-        #expect(reason == "b: off returned 77 (a switched off, and stays so)")
+        #expect(reason == "b: off returned 77 (a switched off and stays off)")
     }
 
     @Test
@@ -172,9 +172,9 @@ struct ScriptedAgentTests {
         var device = ScriptedAgent.device(scratch)
         device.agent = "fence_nowhere"
         let reason = try #require(await stand.fence([device]).failure)
-        #expect(reason == "dev: the fence agent \"fence_nowhere\" is not in /nonexistent, \(scratch.path)")
+        #expect(reason == "dev: the fence agent \"fence_nowhere\" was not found in /nonexistent, \(scratch.path)")
         device.agent = "../../bin/sh"
-        #expect(try #require(await stand.fence([device]).failure).contains("is not in"))
+        #expect(try #require(await stand.fence([device]).failure).contains("was not found in"))
         #expect(await stand.fence([]).failure == "no fence device for this node")
     }
 
@@ -196,7 +196,7 @@ struct ScriptedAgentTests {
         }
         let first = try await describe()
         let device = ScriptedAgent.device(scratch)
-        #expect(first.violations(of: device) == ["fence_scripted needs the parameter \"must\" ()"])
+        #expect(first.violations(of: device) == ["fence_scripted requires the parameter \"must\" ()"])
         try scratch.write("new", "#!/bin/sh\necho '<resource-agent name=\"newer\"/>'\n", mode: 0o700)
         #expect(rename("\(scratch.path)/new", "\(scratch.path)/\(ScriptedAgent.name)") == 0)
         let newer = try await describe()

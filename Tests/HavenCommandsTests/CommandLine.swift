@@ -97,7 +97,7 @@ final class CommandLineHarness {
         case .decision(let number, _):
             let decision = exampleDecision()
             if number == decision.entry.number { return .decision(decision) }
-            return .failed(AdminFailure(.refused, "no decision \(number) is kept"))
+            return .failed(AdminFailure(.refused, "decision \(number) is not in the history"))
         case .debugStart:
             return .agentRun(
                 AgentRunView(agentName: "ocf::heartbeat:Dummy", node: "controller1", exitCode: 0, result: "ok")
@@ -112,15 +112,15 @@ final class CommandLineHarness {
             let candidate = PlacementView.Candidate(
                 node: "controller1",
                 score: Score(100),
-                terms: ["has it already 100"]
+                terms: ["stickiness 100"]
             )
-            let reason = "no other node can take it"
+            let reason = "no other node can run it"
             return .placement(
                 PlacementView(resource: resource, node: "controller1", reason: reason, candidates: [candidate])
             )
         case .forecast(let supposition):
             let target = supposition.lost.isEmpty ? "controller2" : nil
-            let reason = target == nil ? "no node can take it" : "the node has the highest score"
+            let reason = target == nil ? "no node can run it" : "the node has the highest score"
             return .forecast(
                 Forecast(moves: [.init(resource: "VirtualIP", from: "controller1", to: target, reason: reason)])
             )

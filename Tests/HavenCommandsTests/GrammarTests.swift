@@ -248,7 +248,7 @@ struct GrammarTests {
         #expect(
             wrong.output == """
                 controller1: by pdu
-                controller2: CANNOT BE POWERED OFF (pdu FAILED - it does not know the power of controller2: no outlet 22)
+                controller2: CANNOT BE POWERED OFF (pdu FAILED - it cannot read the power state of controller2: no outlet 22)
                 """
         )
         #expect(verify(.init(node: "controller2", isOn: false)).code == 0)

@@ -42,7 +42,7 @@ struct HistoryCommandTests {
         let text = """
             Decision 7.3 of controller2 at 2026-11-22 18:04:05 UTC
               App failed over from controller1 to controller2: controller1 is lost
-            App should run on controller2: no other node can take it
+            App should run on controller2: no other node can run it
               controller1: -INFINITY - is lost
               controller2: 0
             """
@@ -53,7 +53,7 @@ struct HistoryCommandTests {
         #expect(cluster.run("replay d.json App").output == text)
         #expect(cluster.run("replay d.json Nobody").errors.contains("there is no resource \"Nobody\""))
         #expect(cluster.requests.isEmpty)
-        #expect(cluster.run("history show 7.4").errors.contains("no decision 7.4 is kept"))
+        #expect(cluster.run("history show 7.4").errors.contains("decision 7.4 is not in the history"))
         #expect(cluster.run("history show last").code == 2)
     }
 
@@ -76,7 +76,7 @@ struct HistoryCommandTests {
         cluster.files["new.json"] = "{\"format\":9}"
         #expect(cluster.run("replay new.json").errors.contains("a newer version of Haven (format 9)"))
         cluster.files["no.json"] = "cluster: {}"
-        #expect(cluster.run("replay no.json").errors.contains("no decision of Haven"))
+        #expect(cluster.run("replay no.json").errors.contains("not a Haven decision file"))
     }
 }
 

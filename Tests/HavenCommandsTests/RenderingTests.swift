@@ -132,7 +132,7 @@ struct RenderingTests {
         #expect(
             LoadBalancerText.text(report) == """
                 Seen by controller1
-                  an earlier haven-proxy still finishes 2 connections
+                  an earlier haven-proxy is still draining 2 connections
                   web  tcp: 1 of 1 server serve, 0 connections
                     controller1 192.168.0.10:80: UP for 1h 1m, L7OK 200, 1 connection
                 Seen by controller2, whose proxy does NOT run

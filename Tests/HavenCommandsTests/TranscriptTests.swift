@@ -42,8 +42,8 @@ struct TranscriptTests {
     func `A resource's place is explained`() {
         #expect(
             CommandLineHarness().run("why VirtualIP").output == """
-                VirtualIP should run on controller1: no other node can take it
-                  controller1: 100 - has it already 100
+                VirtualIP should run on controller1: no other node can run it
+                  controller1: 100 - stickiness 100
                 """
         )
     }
@@ -172,7 +172,7 @@ struct TranscriptTests {
         )
         #expect(
             cluster.run("plan --lost controller1").output
-                == "VirtualIP would stop on controller1, and run nowhere: no node can take it"
+                == "VirtualIP would stop on controller1, and run nowhere: no node can run it"
         )
         #expect(cluster.version == 1, "plan changes nothing")
         #expect(cluster.run("apply -f f.yaml").code == 0)

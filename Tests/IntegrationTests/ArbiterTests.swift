@@ -89,7 +89,7 @@ extension IntegrationTests {
             try cluster.wait("the other address answers, its own does not count") {
                 let addresses = Self.arbiter("ctl1", cluster)?.addresses ?? []
                 return addresses.map(\.state) == [.silent, .answers]
-                    && addresses.first?.failure == "it is an address of this node itself"
+                    && addresses.first?.failure == "it is an address of this node"
             }
             try cluster.shell("ctl1", "ip addr del 10.99.0.77/32 dev lo")
             let six = cluster.lab.specification.address6(of: LabSpecification.client)

@@ -240,7 +240,7 @@ extension IntegrationTests {
             try cluster.haven(other, "property", "set", "self-fence=none")
             try cluster.lab.power(.on, active)
             try cluster.waitUntil("the node is back", on: other) { $0.online.count == 3 }
-            let line = "processes survive the lease: the machine is rebooted"
+            let line = "processes are still running after the lease expired: rebooting the node"
             #expect(try cluster.shell(active, "cat /var/log/haven/havend.log").contains(line))
         }
 

@@ -70,7 +70,7 @@ extension IntegrationTests {
             #expect(Int(sent.prefix { $0 != "\n" }).map { $0 > 10_000 } == true, "\(sent)")
             for (host, peer) in [("ctl1", "ctl2"), ("ctl2", "ctl1")] {
                 // It did come as the peer's, and did not fill the log.
-                let line = "\(peer) speaks version 9 of the protocol"
+                let line = "\(peer) uses the incompatible protocol version 9"
                 try cluster.wait("\(host) tells of it") {
                     cluster.status(host)?.warnings.contains { $0.hasPrefix(line) } == true
                 }
@@ -115,7 +115,7 @@ extension IntegrationTests {
                 """
             )
             let view = try cluster.waitUntil("it is told", on: "ctl1") {
-                $0.warnings.contains { $0.contains("speaks version 1 of the protocol") }
+                $0.warnings.contains { $0.contains("uses the incompatible protocol version 1") }
             }
             #expect(view.online == ["ctl1", "ctl2"])
         }

@@ -75,7 +75,7 @@ extension IntegrationTests {
             try cluster.shell("ctl1", "nft -f -", input: "table inet outage { \(rule); }")
             try cluster.lab.power(.off, "ctl2")
             try cluster.waitUntilSaid(["Quorate: NO", half, "ctl2: being powered off"], by: "ctl1")
-            let failure = "They cannot be powered off: the fence devices of ctl2 do not answer: outlets: "
+            let failure = "They cannot be powered off: the fence devices of ctl2 do not respond: outlets: "
             try cluster.waitUntilSaid(["Quorate: NO", half, failure], by: "ctl1")
             try cluster.shell("ctl1", "nft delete table inet outage")
             try cluster.waitUntilSaid(["Quorate: yes", "Votes: 1 of 1 heard, 1 needed"], by: "ctl1")

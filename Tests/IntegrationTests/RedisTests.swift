@@ -60,7 +60,7 @@ extension IntegrationTests {
             let data = try cluster.shell(first, "redis-cli get words")
             #expect(data == "two\n")
             let warnings = cluster.status(second)?.warnings ?? ["no status"]
-            #expect(!warnings.contains { $0.contains("did not take what it was told") }, "\(warnings)")
+            #expect(!warnings.contains { $0.contains("the notify action of") }, "\(warnings)")
         }
 
         /// Waits until a copy leads, and the address is there.

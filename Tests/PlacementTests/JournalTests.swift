@@ -39,7 +39,7 @@ struct JournalTests {
         let entries = journal.take(Situation("a").on("a", 3).plan, assigned: ["a": NodeID(3)])
         #expect(
             entries.flatMap(\.changes) == [
-                PlacementChange(resource: "a", .moved, from: "n1", to: "n3", cause: "it was ordered by an operator")
+                PlacementChange(resource: "a", .moved, from: "n1", to: "n3", cause: "it was moved by an operator")
             ]
         )
         #expect(entries.first?.plan.input == moving.on("a", 1, active: false).input)
@@ -49,7 +49,7 @@ struct JournalTests {
     func `The cause is what ended it where it was, else what speaks for the other node, else what chose it`() {
         let situations: [(Situation, PlacementChange.Kind, String)] = [
             (Situation("a").without(1), .failedOver, "n1 is lost"),
-            (Situation("a").without(1, .unavailable(.fencing)), .failedOver, "n1 is being powered off"),
+            (Situation("a").without(1, .unavailable(.fencing)), .failedOver, "n1 is being fenced"),
             (Self.settled.standby(1), .moved, "n1 is in standby"),
             (Self.settled.failed("a", 1, 3), .failedOver, "it failed 3 times there, 2 are allowed"),
             (Self.settled.failed("a", 1, 1, stop: true), .failedOver, "a stop failed there"),
@@ -67,12 +67,12 @@ struct JournalTests {
     func `Starts and stops say why there, and why nowhere`() {
         let start = Self.changes(Situation(nodes: 1, "a"), from: [:], to: ["a": NodeID(1)])
         #expect(
-            start == [PlacementChange(resource: "a", .started, from: nil, to: "n1", cause: "no other node can take it")]
+            start == [PlacementChange(resource: "a", .started, from: nil, to: "n1", cause: "no other node can run it")]
         )
         let stops: [(Situation, String)] = [
             (Self.settled.disabled("a"), "it is disabled (haven resource enable)"),
-            (Situation(nodes: 1, "a").without(1), "n1 is lost; no other node can take it"),
-            (Situation("b"), "it is not in the configuration any more"),
+            (Situation(nodes: 1, "a").without(1), "n1 is lost; no other node can run it"),
+            (Situation("b"), "it was removed from the configuration"),
         ]
         for (situation, cause) in stops {
             let change = PlacementChange(resource: "a", .stopped, from: "n1", to: nil, cause: cause)

@@ -43,7 +43,7 @@ struct OrderTests {
         #expect(neither.places == [0, 0, 0])
         let verdict = neither.plan.decision(for: "log")?.verdict
         #expect(verdict == .withoutFirst("db or web", order: "either"))
-        #expect(verdict?.text == "it starts after db or web (constraint either), which runs nowhere")
+        #expect(verdict?.text == "it is ordered after db or web (constraint either), which is not running")
     }
 
     /// `db` is cloned, and its copy on node 1 wants to be promoted.

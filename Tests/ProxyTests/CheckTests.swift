@@ -61,7 +61,7 @@ struct CheckTests {
         }
         try proxy.apply([planned])
         #expect(try proxy.eventually { $0.listeners[0].servers[0].status == .down })
-        #expect(try proxy.listener("raw").servers[0].lastCheck?.info == "it says too much")
+        #expect(try proxy.listener("raw").servers[0].lastCheck?.info == "response too long")
     }
 
     @Test
@@ -99,7 +99,7 @@ struct CheckTests {
             peer.send("-LOADING\r\n")
         }
         #expect(report.result == .invalidResponse)
-        #expect(report.info == "expected answer missing at rule 3 of tcp-check")
+        #expect(report.info == "expected response missing at rule 3 of tcp-check")
     }
 
     @Test

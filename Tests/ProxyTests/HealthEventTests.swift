@@ -120,7 +120,7 @@ struct HealthEventTests {
             #expect(try TestClient(endpoint).get(path).status == status)
         }
         #expect(try proxy.eventually { $0.listeners[0].servers[0].status == .down })
-        #expect(try proxy.listener().servers[0].lastCheck?.info == "2 errors in a row")
+        #expect(try proxy.listener().servers[0].lastCheck?.info == "2 consecutive errors")
     }
 
     @Test

@@ -344,7 +344,7 @@ struct TLSTests {
         stricter.tls?.authority = try authority.own
         stricter.tls?.certificates[0].content = Secret("no certificate")
         let result = try proxy.client.apply(proxy.plan([stricter]), deadline: TestProxy.soon)
-        #expect(result.faults.first?.contains("serves nobody") == true, "\(result)")
+        #expect(result.faults.first?.contains("cannot serve clients") == true, "\(result)")
         let refused = try curl(endpoint, "/", expectSuccess: false)
         #expect(!refused.contains("X-Forwarded-Proto"), "\(refused)")
         // Laxer again, it serves again.

@@ -43,28 +43,40 @@ struct FaultTests {
         Row(fault: .comesBack(.milliseconds(500)), expected: .proven(2000...2020), offs: 2...2),
         Row(fault: .forgets(after: 2), expected: .proven(6500...8000), offs: 2...2),
 
-        Row(fault: .forgesRAKP2, expected: .refused("different passwords"), offs: 0...0),
-        Row(fault: .forgesRAKP4, expected: .refused("key (Kg) is not"), offs: 0...0),
-        Row(fault: .downgrades, expected: .refused("another cipher suite"), offs: 0...0),
-        Row(fault: .onlyIPMI15, expected: .refused("no IPMI 2.0"), offs: 0...0),
+        Row(fault: .forgesRAKP2, expected: .refused("wrong password"), offs: 0...0),
+        Row(fault: .forgesRAKP4, expected: .refused("key (Kg) is wrong"), offs: 0...0),
+        Row(fault: .downgrades, expected: .refused("a different cipher suite"), offs: 0...0),
+        Row(fault: .onlyIPMI15, expected: .refused("BMC does not offer IPMI 2.0"), offs: 0...0),
         Row(fault: .refusesOpen(0x11, short: false), expected: .refused("no such cipher suite (11h)"), offs: 0...0),
         Row(fault: .refusesOpen(0x04, short: true), expected: .refused("algorithm (04h)"), offs: 0...0),
         Row(fault: .wantsLongNames, expected: .refused("illegal parameter (12h)"), offs: 0...0),
-        Row(fault: .completes(0x02, with: 0xD4), expected: .refused("\"off\" was refused: the user's"), offs: 0...0),
+        Row(
+            fault: .completes(0x02, with: 0xD4),
+            expected: .refused("\"off\" was refused: insufficient privilege"),
+            offs: 0...0
+        ),
         Row(fault: .completes(0x02, with: 0xD1), expected: .refused("firmware is being updated (D1h)"), offs: 0...0),
-        Row(fault: .completes(0x3B, with: 0x81), expected: .refused("does not grant the privilege"), offs: 0...0),
+        Row(
+            fault: .completes(0x3B, with: 0x81),
+            expected: .refused("does not grant the requested privilege"),
+            offs: 0...0
+        ),
 
-        Row(fault: .wrongSession, expected: .late("no answer to the open question"), offs: 0...0),
-        Row(fault: .wrongTag, expected: .late("opening a session: the controller did not answer"), offs: 0...0),
-        Row(fault: .refusesOpen(0x01, short: false), expected: .late("no room for another session (01h)"), offs: 0...0),
+        Row(fault: .wrongSession, expected: .late("not a response to the pending request"), offs: 0...0),
+        Row(fault: .wrongTag, expected: .late("opening a session: the BMC did not answer"), offs: 0...0),
+        Row(
+            fault: .refusesOpen(0x01, short: false),
+            expected: .late("insufficient resources for another session (01h)"),
+            offs: 0...0
+        ),
         Row(fault: .wrongSignature, expected: .late("with a wrong signature"), offs: 0...0),
         Row(fault: .wrongPadding, expected: .late("with wrong padding"), offs: 0...0),
         Row(fault: .wrongChecksum, expected: .late("with a wrong checksum"), offs: 0...0),
         Row(fault: .plainAnswers, expected: .late("not signed and encrypted"), offs: 0...0),
         Row(fault: .unsignedAnswers, expected: .late("not signed and encrypted"), offs: 0...0),
-        Row(fault: .sameSequence, expected: .late("may still go off"), offs: 1...20),
+        Row(fault: .sameSequence, expected: .late("may still power off"), offs: 1...20),
         Row(fault: .completes(0x02, with: 0xD5), expected: .late("the present state (D5h)"), offs: 0...0),
-        Row(fault: .stuck, expected: .late("accepted \"off\" and the power stayed on"), offs: 2...2),
+        Row(fault: .stuck, expected: .late("accepted \"off\" but the power stayed on"), offs: 2...2),
         Row(fault: .completes(0x01, with: 0xFF), expected: .late("unspecified error (FFh)"), offs: 1...1),
     ]
 

@@ -185,11 +185,11 @@ struct TaskTests {
         var controller = SimulatedBMC()
         controller.privilege = 2
         var asOperator = Encounter(.check, controller)
-        #expect(asOperator.run()?.failure?.description.contains("may not have this privilege") == true)
+        #expect(asOperator.run()?.failure?.description.contains("unauthorized role or privilege") == true)
         var asUser = Encounter(.check, controller, login: .with(privilege: .user))
         #expect(asUser.run()?.isOn == true)
         var off = Encounter(.off, controller, login: .with(privilege: .user))
-        #expect(off.run()?.failure?.description.contains("privilege does not suffice (D4h)") == true)
+        #expect(off.run()?.failure?.description.contains("insufficient privilege level (D4h)") == true)
         #expect(off.count(.off) == 0)
     }
 
@@ -215,7 +215,7 @@ struct TaskTests {
             Issue.record("\(effects)")
             return
         }
-        #expect(failure.description == "timed out: the controller did not answer; the network says: Connection refused")
+        #expect(failure.description == "timed out: the BMC did not answer; network error: Connection refused")
         // 0, 0.5, 1.25, 2.375 and 4.0625 s.
         #expect(effects.count { if case .send = $0 { true } else { false } } == 5)
     }

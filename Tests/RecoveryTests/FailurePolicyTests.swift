@@ -178,7 +178,7 @@ struct FailurePolicyTests {
     @Test
     func `on-fail=fence powers the node off once, and not when it is back`() {
         var script = Self.reported(.fence, .stopping)
-        let reason = "app failed there, and has on-fail=fence"
+        let reason = "app failed there and has on-fail=fence"
         #expect(script.proposed.contains(.fenceOrdered(node: Self.two, incarnation: 1, reason: reason)))
         script.commit()
         #expect(script.fenced == [Self.two])

@@ -127,7 +127,7 @@ struct FenceWatchTests {
         #expect(script.failures.isEmpty)
         script.now = script.now + .seconds(10)
         script.give(.tick)
-        #expect(script.failures == ["no answer in time", "no answer in time"])
+        #expect(script.failures == ["the check timed out", "the check timed out"])
         for number in late.values { script.give(.ended(number: number, .passed)) }
         #expect(script.failures.count == 2 && script.fenceable.isEmpty)
     }
@@ -185,7 +185,7 @@ struct FenceWatchTests {
         let names = script.asked
         let device = try #require(names.first)
         script.end(device, .refused("wrong password"))
-        #expect(script.failures.count == 1 && script.failures[0].hasPrefix("wrong password; not asked again"))
+        #expect(script.failures.count == 1 && script.failures[0].hasPrefix("wrong password; not checked again"))
         #expect(script.fenceable.count == 1)
         for _ in 0..<500 {
             script.now = script.now + .seconds(10)

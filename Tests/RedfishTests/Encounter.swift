@@ -67,7 +67,9 @@ struct Encounter {
             case .send(let bytes):
                 guard let answer = service.receive(bytes, now: now) else { preconditionFailure("half a request") }
                 for piece in answer.bytes.map(network) ?? [] { arrivals.append((now + Self.wayBack, .received(piece))) }
-                if answer.isLast { arrivals.append((now + Self.wayBack, .disconnected("it closed the connection"))) }
+                if answer.isLast {
+                    arrivals.append((now + Self.wayBack, .disconnected("the service closed the connection")))
+                }
             case .ended(let result): outcome = result
             }
         }

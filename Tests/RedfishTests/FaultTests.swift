@@ -27,20 +27,22 @@ struct FaultTests {
 
     /// What must never look like success, and what the operator is told.
     private static let doubts: [(faults: Set<ServiceFault>, words: String)] = [
-        ([.stuck], "the service accepted \"ForceOff\" and the power stayed on"),
-        ([.saysPower(nil)], "the power could not be read"), ([.saysPower("Standby")], "the power could not be read"),
-        ([.saysPower("off")], "the power could not be read"), ([.saysPower("PoweringOff")], "the power stayed on"),
-        ([.slowOff(.seconds(30))], "may still go off"), ([.answers(.any, 401, times: 1)], "HTTP status 401"),
+        ([.stuck], "the service accepted \"ForceOff\" but the power stayed on"),
+        ([.saysPower(nil)], "the power state could not be read"),
+        ([.saysPower("Standby")], "the power state could not be read"),
+        ([.saysPower("off")], "the power state could not be read"),
+        ([.saysPower("PoweringOff")], "the power stayed on"),
+        ([.slowOff(.seconds(30))], "may still power off"), ([.answers(.any, 401, times: 1)], "HTTP status 401"),
         ([.answers(.reset, 403, times: 1)], "role Operator"), ([.answers(.reset, 400, times: 99)], "HTTP status 400"),
         ([.answers(.reset, 405, times: 1)], "\"ForceOff\" was refused with HTTP status 405"),
-        ([.answers(.any, 503, times: 99)], "it is busy or broken (HTTP status 503)"),
+        ([.answers(.any, 503, times: 99)], "the service is busy or faulty (HTTP status 503)"),
         ([.silent(.any, times: 99)], "timed out: the service did not answer"),
-        ([.hangsUp(.any, times: 99)], "it closed the connection"),
-        ([.cuts(10, times: 99)], "its answer was no JSON from byte 10 on"),
-        ([.talks(1 << 20)], "its answer was larger than 1024 KiB"),
-        ([.knows(["GracefulShutdown"])], "no \"ForceOff\" for this system, only GracefulShutdown"),
-        ([.wantsSlashes(host: "https://bmc1:8443")], "not here but at https://bmc1:8443/redfish/v1/Systems/"),
-        ([.wantsSlashes(host: "http://bmc1")], "not here but at http://bmc1/redfish/v1/Systems/"),
+        ([.hangsUp(.any, times: 99)], "the service closed the connection"),
+        ([.cuts(10, times: 99)], "the response is invalid JSON at byte 10"),
+        ([.talks(1 << 20)], "the response is larger than 1024 KiB"),
+        ([.knows(["GracefulShutdown"])], "does not support \"ForceOff\" for this system, only GracefulShutdown"),
+        ([.wantsSlashes(host: "https://bmc1:8443")], "redirects to https://bmc1:8443/redfish/v1/Systems/"),
+        ([.wantsSlashes(host: "http://bmc1")], "redirects to http://bmc1/redfish/v1/Systems/"),
     ]
 
     @Test(arguments: doubts)

@@ -37,7 +37,9 @@ struct TaskTests {
             var encounter = Encounter(.monitor, service)
             let outcome = encounter.run()
             #expect(outcome?.isOn == (isFine ? true : nil), "\(role)")
-            if !isFine { #expect(outcome?.failure?.description.contains("the role \(role), which may not") == true) }
+            if !isFine {
+                #expect(outcome?.failure?.description.contains("the role \(role); power control requires") == true)
+            }
         }
         // It shows no accounts, or not this one, or takes too long: then nothing speaks against the user.
         var silent = Encounter(.monitor)
@@ -107,7 +109,7 @@ struct TaskTests {
             Issue.record("\(String(describing: encounter.outcome))")
             return
         }
-        #expect(failure.description == "the service has no \"On\" for this system, only ForceOff")
+        #expect(failure.description == "the service does not support \"On\" for this system, only ForceOff")
     }
 
     @Test

@@ -76,10 +76,10 @@ struct OCFTests {
         }
         #expect(try await reload(1_000_001, ["level"]) == .succeeded)
         #expect(readFile("\(scratch.path)/level", limit: 10) == Array("7\n".utf8))
-        let refusal = OperationOutcome.failed("its agent takes dir, level only when it starts")
+        let refusal = OperationOutcome.failed("its agent cannot reload dir, level")
         #expect(try await reload(1_000_002, ["level", "dir"]) == refusal)
         let process = process(scratch.resource("p"), ["/bin/true"])
-        #expect(try await stand.run(.reload, process) == .failed("it takes new parameters only when it starts"))
+        #expect(try await stand.run(.reload, process) == .failed("it cannot reload its parameters"))
     }
 
     @Test(.enabled(if: hasAgents, "resource-agents is not installed"))
@@ -183,7 +183,7 @@ struct OCFTests {
 
     @Test(arguments: [
         ("flood", "monitor failed: error (after the flood)"),
-        ("strange", "monitor failed: exit code 77, which the OCF API does not know"),
+        ("strange", "monitor failed: exit code 77, which the OCF API does not define"),
         ("die", "monitor failed: the agent was killed by signal 9"),
         ("missing", "monitor failed: not installed"),
     ])

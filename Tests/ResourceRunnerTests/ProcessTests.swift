@@ -113,7 +113,7 @@ struct ProcessTests {
         #expect(try await second.end(of: probe).outcome == .succeeded)
         #expect(try await second.run(.monitor, app) == .succeeded)
         #expect(haven_kill(first, SIGKILL) == 0)
-        let reason = "it ended; how is not known, an earlier agent had started it"
+        let reason = "it exited; the exit status is unknown because an earlier agent started it"
         #expect(await second.next() == .processExited(app.name, startedBy: probe, reason: reason))
         #expect(try await second.run(.stop, app) == .succeeded)
 
@@ -146,7 +146,7 @@ struct ProcessTests {
         let orphan = try ChildProcess(call)
         try scratch.write("run/resources/\(app.name).process", "haven-process-1 starting\n")
         let outcome = try await stand.run(.probe, app)
-        #expect(outcome == .failed("its process is gone, but has left others behind: \(orphan.pid)"))
+        #expect(outcome == .failed("its main process has exited, but other processes remain: \(orphan.pid)"))
         #expect(try await stand.run(.start, app) == outcome)
         #expect(try await stand.run(.stop, app) == .succeeded)
         #expect(isGone(orphan.pid))

@@ -109,7 +109,7 @@ struct SystemdTests {
 
     @Test(arguments: [
         ("broken", "start failed: Job for broken.service failed because the control process exited with error code."),
-        ("once", "start failed: once ended at once; a oneshot service needs RemainAfterExit=yes"),
+        ("once", "start failed: once exited immediately; a oneshot service needs RemainAfterExit=yes"),
         ("nothing", "start failed: Failed to start nothing.service: Unit nothing.service not found."),
     ])
     func `A start that brings nothing up has failed, and says why`(name: String, reason: String) async throws {
@@ -138,7 +138,8 @@ struct SystemdTests {
     @Test(arguments: [
         ("web", []), ("nothing", ["there is no unit nothing on this node"]),
         (
-            "boot", ["systemd would start boot at boot, beside the cluster: systemctl disable boot on every node"]
+            "boot",
+            ["systemd would start boot at boot, outside cluster control: run systemctl disable boot on every node"]
         ),
     ])
     func `Units that are missing or that systemd starts by itself are objected to`(
@@ -158,7 +159,7 @@ struct SystemdTests {
         let stand = try Stand(scratch, systemd: ("/bin/false", "\(scratch.path)/none"))
         #expect(try await stand.run(.probe, unit("web")) == .notRunning)
         #expect(try await stand.run(.stop, unit("web")) == .succeeded)
-        let reason = "start failed: systemd does not run on this machine"
+        let reason = "start failed: systemd is not running on this node"
         #expect(try await stand.run(.start, unit("web")) == .failed(reason))
     }
 }

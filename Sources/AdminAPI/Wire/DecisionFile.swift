@@ -58,11 +58,11 @@ public struct DecisionFile: Hashable, Codable, Sendable {
     public init(text: String) throws(DecisionFileError) {
         let lines = text.split(separator: "\n", maxSplits: 1)
         entry = try Self.entry(firstLine: (lines.first ?? "").utf8)
-        guard lines.count == 2 else { throw .damaged("it ends after its first line") }
+        guard lines.count == 2 else { throw .damaged("it is truncated after the first line") }
         do {
             let situation = try JSONDecoder().decode(Situation.self, from: Data(lines[1].utf8))
             (places, input) = (situation.places, situation.input)
-        } catch { throw .damaged("the situation cannot be read") }
+        } catch { throw .damaged("the scheduler input cannot be read") }
     }
 
     /// Reads what was decided.
@@ -112,9 +112,10 @@ public enum DecisionFileError: Error, Hashable, Sendable, CustomStringConvertibl
     /// The sentence.
     public var description: String {
         switch self {
-        case .foreign: "no decision of Haven; haven history show NUMBER --save FILE stores one"
+        case .foreign: "not a Haven decision file; create one with haven history show NUMBER --save FILE"
         case .newer(let format):
-            "written by a newer version of Haven (format \(format)); this one reads up to format \(DecisionFile.format)"
+            "written by a newer version of Haven (format \(format)); this version reads up to format "
+                + "\(DecisionFile.format)"
         case .damaged(let how): "damaged: \(how)"
         }
     }

@@ -69,8 +69,8 @@ public struct FenceCheckView: Hashable, Codable, Sendable {
     /// the word that it was given for the node is wrong; nil when it could.
     public func failure(for node: NodeName) -> String? {
         if let failure { return failure }
-        guard let power = nodes.first(where: { $0.node == node }) else { return "it says nothing of \(node)" }
+        guard let power = nodes.first(where: { $0.node == node }) else { return "it reports nothing for \(node)" }
         guard power.isOn == nil else { return nil }
-        return "it does not know the power of \(node): \(power.failure ?? "no reason given")"
+        return "it cannot read the power state of \(node): \(power.failure ?? "no reason given")"
     }
 }

@@ -32,7 +32,7 @@ public struct DecisionNumber: Hashable, Comparable, Codable, Sendable, CustomStr
         guard let number = DecisionNumber(text) else {
             throw DecodingError.dataCorruptedError(
                 in: container,
-                debugDescription: "\"\(text)\" is no number of a decision"
+                debugDescription: "\"\(text)\" is not a decision number"
             )
         }
         self = number

@@ -57,7 +57,7 @@ struct AgentConversation {
         }
     }
 
-    private static let broken = CheckStep.end(CheckVerdict(.invalidResponse, info: "no whole line"))
+    private static let broken = CheckStep.end(CheckVerdict(.invalidResponse, info: "incomplete line"))
 
     private mutating func judge(_ line: ArraySlice<UInt8>) -> CheckStep {
         reply = AgentReply(line)

@@ -34,8 +34,9 @@ struct HTTPConversation {
 
     private func judge(isEnd: Bool) -> CheckStep {
         switch HTTPReply.status(answer[...]) {
-        case .invalid: return .end(CheckVerdict(.invalidResponse, info: "no HTTP"))
-        case .incomplete: return isEnd ? .end(CheckVerdict(.invalidResponse, info: "closed before an answer")) : .wait
+        case .invalid: return .end(CheckVerdict(.invalidResponse, info: "invalid HTTP response"))
+        case .incomplete:
+            return isEnd ? .end(CheckVerdict(.invalidResponse, info: "connection closed before a response")) : .wait
         case .status(let status): return judge(status, isEnd: isEnd)
         }
     }
@@ -102,7 +103,7 @@ extension HTTPExpectation {
     fileprivate var failure: String {
         switch subject {
         case .status, .statusPattern: "unexpected status"
-        case .string(let text): isNegated ? "holds \"\(text)\"" : "does not hold \"\(text)\""
+        case .string(let text): isNegated ? "contains \"\(text)\"" : "does not contain \"\(text)\""
         case .pattern(let text): isNegated ? "matches \"\(text)\"" : "does not match \"\(text)\""
         }
     }

@@ -25,7 +25,7 @@ struct MySQLConversation {
     mutating func next(_ event: CheckEvent) -> CheckStep {
         switch event {
         case .connected, .sent: return read()
-        case .closed: return .end(CheckVerdict(.invalidResponse, info: "closed before an answer"))
+        case .closed: return .end(CheckVerdict(.invalidResponse, info: "connection closed before a response"))
         case .received(let bytes):
             answer += bytes.prefix(CheckLimits.answerBytes - answer.count)
             return read()
@@ -39,7 +39,7 @@ struct MySQLConversation {
         }
         // A packet that does not fit is none that a check expects.
         let isFull = answer.count == CheckLimits.answerBytes
-        return isFull ? .end(CheckVerdict(.invalidResponse, info: "the answer is too long")) : .wait
+        return isFull ? .end(CheckVerdict(.invalidResponse, info: "response too long")) : .wait
     }
 
     private struct Packet {
@@ -64,7 +64,7 @@ struct MySQLConversation {
     private mutating func readGreeting(_ packet: Packet) -> CheckStep {
         guard packet.payload.first != 0xFF else { return .end(Self.failure(packet.payload)) }
         guard let greeting = MySQLGreeting(packet.payload) else {
-            return .end(CheckVerdict(.invalidResponse, info: "no greeting of MySQL"))
+            return .end(CheckVerdict(.invalidResponse, info: "invalid MySQL greeting"))
         }
         guard let user else { return .end(CheckVerdict(.passed, info: greeting.version)) }
         hasLoggedIn = true
@@ -95,14 +95,14 @@ struct MySQLConversation {
             return .send(Self.packet(packet.number &+ 1, []))
         // What was sent is enough; the end of the login follows.
         case 0x01 where packet.payload.count == 2 && packet.payload[1] == 3: return .wait
-        case 0x01, 0xFE: return .end(CheckVerdict(.wrongStatus, info: "the user has a password"))
-        default: return .end(CheckVerdict(.invalidResponse, info: "no answer of MySQL"))
+        case 0x01, 0xFE: return .end(CheckVerdict(.wrongStatus, info: "the user requires a password"))
+        default: return .end(CheckVerdict(.invalidResponse, info: "invalid MySQL response"))
         }
     }
 
     /// What an error packet says: `1045 Access denied …`.
     private static func failure(_ payload: [UInt8]) -> CheckVerdict {
-        guard payload.count >= 3 else { return CheckVerdict(.invalidResponse, info: "a broken error of MySQL") }
+        guard payload.count >= 3 else { return CheckVerdict(.invalidResponse, info: "malformed MySQL error packet") }
         let code = Int(payload[1]) | Int(payload[2]) << 8
         var text = payload[3...]
         // A marker and five characters of the SQL state.

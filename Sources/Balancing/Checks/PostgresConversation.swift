@@ -15,7 +15,7 @@ struct PostgresConversation {
         switch event {
         case .connected: return .send(Self.startup(user))
         case .sent: return .wait
-        case .closed: return .end(CheckVerdict(.invalidResponse, info: "closed before an answer"))
+        case .closed: return .end(CheckVerdict(.invalidResponse, info: "connection closed before a response"))
         case .received(let bytes):
             answer += bytes.prefix(CheckLimits.answerBytes - answer.count)
             return read()
@@ -51,7 +51,7 @@ struct PostgresConversation {
         return .wait
     }
 
-    private static let unknown = CheckStep.end(CheckVerdict(.invalidResponse, info: "no answer of PostgreSQL"))
+    private static let unknown = CheckStep.end(CheckVerdict(.invalidResponse, info: "invalid PostgreSQL response"))
 
     /// Any question for a password shows that the server takes sessions.
     private static func readAuthentication(_ payload: ArraySlice<UInt8>) -> CheckStep {

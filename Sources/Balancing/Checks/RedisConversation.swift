@@ -13,12 +13,12 @@ struct RedisConversation {
         switch event {
         case .connected: return .send(Array("PING\r\n".utf8))
         case .sent: return asksRole ? readRole() : .wait
-        case .closed: return .end(CheckVerdict(.invalidResponse, info: "closed before an answer"))
+        case .closed: return .end(CheckVerdict(.invalidResponse, info: "connection closed before a response"))
         case .received(let bytes):
             answer += bytes.prefix(CheckLimits.answerBytes - answer.count)
             let step = asksRole ? readRole() : readPong()
             if step == .wait, answer.count == CheckLimits.answerBytes {
-                return .end(CheckVerdict(.invalidResponse, info: "the answer is too long"))
+                return .end(CheckVerdict(.invalidResponse, info: "response too long"))
             }
             return step
         }
@@ -34,7 +34,7 @@ struct RedisConversation {
         let text = String(decoding: line.dropFirst(), as: UTF8.self)
         let isError = line.first == UInt8(ascii: "-")
         return .end(
-            CheckVerdict(isError ? .wrongStatus : .invalidResponse, info: isError ? text : "no answer of Redis")
+            CheckVerdict(isError ? .wrongStatus : .invalidResponse, info: isError ? text : "invalid Redis response")
         )
     }
 
@@ -60,7 +60,7 @@ struct RedisConversation {
         let found = text.split(separator: 0x0A).first { $0.starts(with: "role:".utf8) }
         guard let found, text.count == count || found.endIndex < text.endIndex else {
             return text.count == count
-                ? .end(CheckVerdict(.invalidResponse, info: "no role"), farewell: Self.farewell) : .wait
+                ? .end(CheckVerdict(.invalidResponse, info: "no role reported"), farewell: Self.farewell) : .wait
         }
         let word = String(decoding: found.last == 0x0D ? found.dropLast() : found, as: UTF8.self)
         let verdict = word == "role:\(role ?? "")" ? CheckVerdict(.passed) : CheckVerdict(.wrongStatus, info: word)

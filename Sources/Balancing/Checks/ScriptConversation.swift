@@ -63,7 +63,7 @@ struct ScriptConversation {
         case .closed:
             isClosed = true
             if isExpecting { return look() }
-            return .end(CheckVerdict(.invalidResponse, info: "closed \(place)"))
+            return .end(CheckVerdict(.invalidResponse, info: "connection closed \(place)"))
         }
     }
 
@@ -86,7 +86,7 @@ struct ScriptConversation {
             isClosed = false
             return .connect(port: port)
         case .send(let bytes):
-            if isClosed { return .end(CheckVerdict(.invalidResponse, info: "closed \(place)")) }
+            if isClosed { return .end(CheckVerdict(.invalidResponse, info: "connection closed \(place)")) }
             at += 1
             forget()
             return .send(bytes)
@@ -106,7 +106,7 @@ struct ScriptConversation {
         let isFound = find(needle)
         guard isFound || isEnd else { return .wait }
         if isFound == isNegated {
-            let what = isFound ? "unwanted answer" : "expected answer missing"
+            let what = isFound ? "unwanted response" : "expected response missing"
             return .end(CheckVerdict(.invalidResponse, info: "\(what) \(place)"))
         }
         at += 1

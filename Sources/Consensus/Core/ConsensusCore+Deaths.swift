@@ -31,7 +31,7 @@ extension ConsensusCore {
         if fact.node == id, fact.incarnation >= incarnation, !own.hasLeft {
             // Whoever hears this knows that the device which reported it proves nothing.
             sendHeartbeats()
-            stopTakingPart("this start of the agent was reported powered off, and it runs")
+            stopTakingPart("this incarnation of the agent was reported fenced, but it is still running")
             return
         }
         switch currentRole {

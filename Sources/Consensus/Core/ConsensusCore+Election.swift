@@ -58,7 +58,7 @@ extension ConsensusCore {
     /// - Returns: false when this node leads that term itself, which election safety excludes.
     mutating func follow(_ peer: NodeID, term: Term) -> Bool {
         if term == currentTerm, currentRole == .leader {
-            stopTakingPart("\(peer) leads term \(term) as this node does")
+            stopTakingPart("\(peer) and this node are both leader in term \(term)")
             return false
         }
         let isNews = term != currentTerm || currentLeader != peer

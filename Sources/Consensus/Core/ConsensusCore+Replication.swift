@@ -258,7 +258,9 @@ extension ConsensusCore {
         guard let first = fresh.first else { return true }
         if first.index <= log.last.index {
             guard first.index > committed else {
-                stopTakingPart("entry \(first.index) is committed, and the leader of term \(currentTerm) has another")
+                stopTakingPart(
+                    "committed entry \(first.index) conflicts with the log of the leader of term \(currentTerm)"
+                )
                 return false
             }
             log.truncate(from: first.index)

@@ -173,7 +173,7 @@ public struct AddressLease: ~Copyable, Sendable {
             lateRenewals += 1
             attempts += 1
         }
-        let subject: String = "lease packets on the interface lo (is it filtered? see firewall.md)"
+        let subject: String = "lease renewal packets on the interface lo (does a firewall drop them?)"
         throw SystemError(call: "deliver", subject: subject, code: ETIMEDOUT)
     }
 

@@ -85,7 +85,7 @@ struct InstalledTables: ~Copyable, Sendable {
             ruleCount += rules.ruleCount
         }
         for (set, keys) in Self.keys(wanted) { LeaseTables.add(keys, to: set, in: &batch) }
-        try socket.commit(batch, "make tables")
+        try socket.commit(batch, "create tables")
         self.token = token
         contents = wanted
         installations += 1

@@ -116,7 +116,7 @@ struct CheckProbe: ~Copyable {
             }
             // While bytes keep coming nothing here waits, and no time is looked at.
             if received > ProxyLimits.checkBytes {
-                return .ended(report(CheckVerdict(.invalidResponse, info: "it says too much"), now: now), nil)
+                return .ended(report(CheckVerdict(.invalidResponse, info: "response too long"), now: now), nil)
             }
         }
     }

@@ -59,7 +59,7 @@ final class ControlSession {
 
     /// Answers with descriptors, which the other side gets copies of; nothing else may wait to be sent.
     func send(_ frame: ControlFrame, lending descriptors: [Int32]) throws(ProxyControlError) {
-        guard output.isEmpty else { throw .protocolBreach("a question before the last was answered") }
+        guard output.isEmpty else { throw .protocolBreach("a request arrived before the previous one was answered") }
         let bytes = frame.encoded
         let sent = haven_send_descriptors(socket.number, bytes, bytes.count, descriptors, Int32(descriptors.count))
         guard sent > 0 else { throw .closed }

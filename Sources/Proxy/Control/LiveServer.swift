@@ -207,7 +207,7 @@ struct LiveServer {
         let reaction = observe.onError ?? .failCheck
         if reaction != .fastinter {
             let limit = observe.errorLimit ?? Observation.usualErrorLimit
-            lastCheck = CheckReport(result: .observed, milliseconds: 0, info: "\(limit) errors in a row")
+            lastCheck = CheckReport(result: .observed, milliseconds: 0, info: "\(limit) consecutive errors")
         }
         _ = health.receive(reaction)
         if !health.isUp { isStopping = false }

@@ -45,7 +45,7 @@ final class StickBook {
         let size = settings.size ?? Stickiness.usualSize
         let seed = UInt64.random(in: 0 ... .max)
         guard let fresh = StickTable(size: size, expire: settings.lifetime?.count, seed: seed) else {
-            return Journal.write("listener \(name): no memory for its stick table")
+            return Journal.write("listener \(name): out of memory for its stick table")
         }
         let table = UnsafeMutablePointer<StickTable>.allocate(capacity: 1)
         table.initialize(to: fresh)

@@ -18,7 +18,7 @@ extension Supervisor {
             return
         }
         do throws(TLSFault) {
-            guard let planned = live.planned.tls else { throw TLSFault("no certificate came with the plan") }
+            guard let planned = live.planned.tls else { throw TLSFault("the agent sent no certificate") }
             let isHTTP = live.planned.listener.mode == .http
             live.tls = try .listener(live.planned.listener.name, settings, planned, isHTTP: isHTTP)
         } catch {
@@ -91,15 +91,21 @@ extension LiveListener {
         let name = planned.listener.name
         var faults: [String] = []
         if let tlsFault {
-            faults.append("listener \(name) \(tls == nil ? "serves nobody" : "keeps its certificates"): \(tlsFault)")
+            faults.append(
+                "listener \(name) \(tls == nil ? "cannot serve clients" : "keeps its previous certificates"): "
+                    + "\(tlsFault)"
+            )
         }
         for index in servers.indices where servers[index].tlsFault != nil || servers[index].checkFault != nil {
             let server = servers[index]
             let label = "server \(name)/\(server.configuration.name)"
             if let fault = server.tlsFault {
-                faults.append("\(label) \(server.tls == nil ? "is not reached" : "keeps its files"): \(fault)")
+                faults.append(
+                    "\(label) \(server.tls == nil ? "cannot be used" : "keeps its previous TLS files"): \(fault)"
+                )
             } else if let fault = server.checkFault {
-                let effect = server.checkContext == nil ? "fails its checks" : "keeps the files of its checks"
+                let effect =
+                    server.checkContext == nil ? "fails its checks" : "keeps the previous TLS files for its checks"
                 faults.append("\(label) \(effect): \(fault)")
             }
         }

@@ -25,7 +25,7 @@ final class TLSContext {
     let pointer: OpaquePointer
 
     private init(_ method: OpaquePointer?) throws(TLSFault) {
-        guard let pointer = SSL_CTX_new(method) else { throw TLSFault("no memory for certificates") }
+        guard let pointer = SSL_CTX_new(method) else { throw TLSFault("out of memory for certificates") }
         self.pointer = pointer
         haven_tls_set_defaults(pointer)
         haven_tls_cache_nothing(pointer)
@@ -43,7 +43,7 @@ final class TLSContext {
         isHTTP: Bool
     ) throws(TLSFault) -> TLSContext {
         let certificates = planned.certificates.map(PlannedCertificate.init) + (planned.listed ?? [])
-        guard !certificates.isEmpty else { throw TLSFault("there is no certificate in crt") }
+        guard !certificates.isEmpty else { throw TLSFault("crt contains no certificate") }
         var contexts: [Named] = []
         for certificate in certificates {
             let context = try TLSContext(TLS_server_method())
@@ -80,20 +80,20 @@ final class TLSContext {
         let hasOwn = certificate.settings != nil
         try setVersions(settings.lowestVersion)
         if let ciphers = settings.ciphers, SSL_CTX_set_cipher_list(pointer, ciphers) != 1 {
-            throw TLSFault("no cipher is known", path: "ciphers \(ciphers)")
+            throw TLSFault("no known cipher", path: "ciphers \(ciphers)")
         }
         if let suites = settings.cipherSuites, SSL_CTX_set_ciphersuites(pointer, suites) != 1 {
-            throw TLSFault("no cipher suite is known", path: "ciphersuites \(suites)")
+            throw TLSFault("no known cipher suite", path: "ciphersuites \(suites)")
         }
         // A session of one listener is worth nothing at another, which may ask more of its clients.
         var identity = Array(listener.utf8.prefix(Int(SSL_MAX_SID_CTX_LENGTH)))
         if let verify = settings.verify, verify != .none {
             let authority = hasOwn ? certificate.authority : planned.authority
-            guard let authority else { throw TLSFault("clients are verified, but by no ca-file") }
+            guard let authority else { throw TLSFault("verify requires ca-file") }
             try trust(authority, isListener: true)
             let revocations = hasOwn ? certificate.revocations : planned.revocations
             guard (settings.revocations == nil) == (revocations == nil) else {
-                throw TLSFault("no crl-file came with the plan")
+                throw TLSFault("the agent sent no crl-file")
             }
             if let revocations { try distrust(revocations) }
             let mode = SSL_VERIFY_PEER | (verify == .required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0)
@@ -107,7 +107,7 @@ final class TLSContext {
         let protocols = settings.protocols ?? (isHTTP ? ["http/1.1"] : [])
         let list = protocols.flatMap { [UInt8($0.utf8.count)] + Array($0.utf8) }
         if !list.isEmpty, haven_tls_set_protocols(pointer, list, list.count) != 0 {
-            throw TLSFault("no memory for protocols")
+            throw TLSFault("out of memory for ALPN protocols")
         }
         try setTickets(settings, planned)
     }
@@ -131,17 +131,17 @@ final class TLSContext {
         if settings.hasNoTickets == true { return haven_tls_refuse_tickets(pointer) }
         let keys = planned.ticketKeys.prefix(Int(HAVEN_TICKET_KEYS)).map { Hex.decode($0.exposed) ?? [] }
         guard keys.allSatisfy({ $0.count == PlannedTLS.ticketKeyBytes }) else {
-            throw TLSFault("a key of session tickets has not \(PlannedTLS.ticketKeyBytes) bytes")
+            throw TLSFault("a session ticket key must have \(PlannedTLS.ticketKeyBytes) bytes")
         }
         let joined = keys.flatMap { $0 }
         guard haven_tls_set_ticket_keys(pointer, joined, keys.count) == 0 else {
-            throw TLSFault("no memory for session tickets")
+            throw TLSFault("out of memory for session tickets")
         }
     }
 
     private func setVersions(_ lowest: TLSVersion?) throws(TLSFault) {
         let version = lowest == .tls13 ? TLS1_3_VERSION : TLS1_2_VERSION
-        guard haven_tls_set_versions(pointer, version) == 1 else { throw TLSFault("ssl-min-ver is not possible") }
+        guard haven_tls_set_versions(pointer, version) == 1 else { throw TLSFault("ssl-min-ver cannot be applied") }
     }
 
     /// Lets the server name that a client sends pick among contexts; this one is the first of them.
@@ -164,7 +164,7 @@ final class TLSContext {
         let list = UnsafeMutablePointer<haven_tls_name>(
             OpaquePointer(calloc(max(1, ordered.count), MemoryLayout<haven_tls_name>.stride))
         )
-        guard let list else { throw TLSFault("no memory for server names") }
+        guard let list else { throw TLSFault("out of memory for server names") }
         for (index, (name, owner)) in ordered.enumerated() {
             // The first one refers to itself by no reference, or it would never be freed.
             let other = owner === self ? nil : owner?.pointer
@@ -176,7 +176,7 @@ final class TLSContext {
             )
         }
         guard haven_tls_set_names(pointer, list, ordered.count, isStrict ? 1 : 0) == 0 else {
-            throw TLSFault("no memory for server names")
+            throw TLSFault("out of memory for server names")
         }
     }
 
@@ -214,18 +214,18 @@ final class TLSContext {
         try context.setVersions(nil)
         // They go with the context, and so with the settings that the server was verified by.
         guard haven_tls_keep_sessions(context.pointer, ProxyLimits.sessionSeconds) == 0 else {
-            throw TLSFault("no memory for sessions")
+            throw TLSFault("out of memory for TLS sessions")
         }
         if let certificate = planned.certificate { _ = try context.takeIdentity(certificate) }
         guard settings.isVerified else { return context }
-        guard let authority = planned.authority else { throw TLSFault("the server is verified, but by no ca-file") }
+        guard let authority = planned.authority else { throw TLSFault("verifying the server requires ca-file") }
         guard (settings.revocations == nil) == (planned.revocations == nil) else {
-            throw TLSFault("no crl-file came with the plan")
+            throw TLSFault("the agent sent no crl-file")
         }
         let believing = try authorities.context(authority, planned.revocations)
         SSL_CTX_set1_cert_store(context.pointer, SSL_CTX_get_cert_store(believing.pointer))
         SSL_CTX_set_verify(context.pointer, SSL_VERIFY_PEER, nil)
-        guard let name = settings.verifiedName else { throw TLSFault("the server is verified, but by no name") }
+        guard let name = settings.verifiedName else { throw TLSFault("verifying the server requires a host name") }
         let parameters = SSL_CTX_get0_param(context.pointer)
         X509_VERIFY_PARAM_set_hostflags(parameters, UInt32(X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS))
         // Certificates have entries of their own for addresses, which no name matches.
@@ -233,7 +233,7 @@ final class TLSContext {
             IPAddress(name) != nil
             ? X509_VERIFY_PARAM_set1_ip_asc(parameters, name) : X509_VERIFY_PARAM_set1_host(parameters, name, 0)
         guard isNamed == 1 else {
-            throw TLSFault("it is no host name and no address", path: "verifyhost \(name)")
+            throw TLSFault("it is not a host name or an IP address", path: "verifyhost \(name)")
         }
         return context
     }
@@ -247,7 +247,7 @@ final class TLSContext {
         let source = try Self.open(file)
         defer { BIO_free(source) }
         guard let leaf = PEM_read_bio_X509(source, nil, nil, nil) else {
-            throw TLSFault("there is no certificate in it", path: file.path)
+            throw TLSFault("it contains no certificate", path: file.path)
         }
         defer { X509_free(leaf) }
         guard SSL_CTX_use_certificate(pointer, leaf) == 1 else {
@@ -264,11 +264,11 @@ final class TLSContext {
         defer { BIO_free(keys) }
         // A key that wants a passphrase is refused, and nobody asked for one at a terminal.
         guard let key = PEM_read_bio_PrivateKey(keys, nil, { _, _, _, _ in -1 }, nil) else {
-            throw TLSFault("there is no key in it that can be read without a passphrase", path: file.path)
+            throw TLSFault("it contains no private key that can be read without a passphrase", path: file.path)
         }
         defer { EVP_PKEY_free(key) }
         guard SSL_CTX_use_PrivateKey(pointer, key) == 1, SSL_CTX_check_private_key(pointer) == 1 else {
-            throw TLSFault("the key is not that of the certificate", path: file.path)
+            throw TLSFault("the private key does not match the certificate", path: file.path)
         }
         return Self.names(of: leaf)
     }
@@ -301,7 +301,7 @@ final class TLSContext {
             count += 1
         }
         ERR_clear_error()
-        if count == 0 { throw TLSFault("there is no certificate in it", path: file.path) }
+        if count == 0 { throw TLSFault("it contains no certificate", path: file.path) }
     }
 
     /// Believes no certificate that an authority has revoked, and none of an authority without a list.
@@ -313,13 +313,13 @@ final class TLSContext {
         while let list = PEM_read_bio_X509_CRL(source, nil, nil, nil) {
             defer { X509_CRL_free(list) }
             guard X509_STORE_add_crl(store, list) == 1 else {
-                throw TLSFault("a list of revoked certificates cannot be used", path: file.path)
+                throw TLSFault("a certificate revocation list cannot be used", path: file.path)
             }
             count += 1
         }
         // Half a file would believe again whom the other half revokes.
         guard count > 0, haven_tls_has_read_all() != 0 else {
-            throw TLSFault("there is no whole list of revoked certificates in it", path: file.path)
+            throw TLSFault("it contains no complete certificate revocation list", path: file.path)
         }
         ERR_clear_error()
         X509_STORE_set_flags(store, UInt(X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL))
@@ -329,7 +329,7 @@ final class TLSContext {
         if let fault = file.fault { throw TLSFault("\(file.path): \(fault)") }
         let bytes = Array(file.content.exposed.utf8)
         // A BIO of its own memory: the array may go.
-        guard let source = BIO_new(BIO_s_mem()) else { throw TLSFault("no memory for \(file.path)") }
+        guard let source = BIO_new(BIO_s_mem()) else { throw TLSFault("out of memory for \(file.path)") }
         guard BIO_write(source, bytes, Int32(bytes.count)) == Int32(bytes.count) else {
             BIO_free(source)
             throw TLSFault("it is empty or too large", path: file.path)

@@ -109,7 +109,7 @@ struct HTTPCheckTests {
         dialogue.hear("HTTP/1.0 200 X\r\n\r\n")
         for _ in 0..<4 { dialogue.hear([UInt8](repeating: 0x2E, count: 4096)) }
         #expect(dialogue.verdict?.result == .invalidResponse)
-        #expect(dialogue.verdict?.info == "does not hold \"ready\"")
+        #expect(dialogue.verdict?.info == "does not contain \"ready\"")
     }
 
     @Test

@@ -41,7 +41,7 @@ struct ScriptCheckTests {
         #expect(unwanted.verdict == nil)
         unwanted.hear("R x")
         #expect(unwanted.verdict?.result == .invalidResponse)
-        #expect(unwanted.verdict?.info == "unwanted answer at rule 1 of tcp-check")
+        #expect(unwanted.verdict?.info == "unwanted response at rule 1 of tcp-check")
     }
 
     @Test
