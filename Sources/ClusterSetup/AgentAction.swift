@@ -66,7 +66,7 @@ public enum AgentAction: String, Sendable {
         if self == .stop, result.exit == Self.agentDownExit { return "\(node.name): already stopped" }
         var reason: String = RemoteShell.reason(result, timeout: timeout)
         if self == .enable || self == .disable, result.exit == Self.usageExit {
-            reason = "its version of Haven lacks this command; run there: systemctl \(rawValue) havend"
+            reason = "its version of Haven lacks this command; run on that node: systemctl \(rawValue) havend"
         }
         throw .step(node: node.name, step: rawValue, reason: reason)
     }

@@ -33,17 +33,17 @@ public struct AgentService: Sendable {
 
     /// Starts the agent and waits until its socket is there. An agent that is leaving finishes that first.
     public func start() throws(SetupError) {
-        try wait(Self.stopPatience, "is still leaving") {
+        try wait(Self.stopPatience, "is still shutting down") {
             !isRunning || !FileManager.default.fileExists(atPath: paths.leaving)
         }
-        try wait(Self.startPatience, "runs but does not answer") { !isRunning || answers }
+        try wait(Self.startPatience, "is running but does not respond") { !isRunning || answers }
         if isRunning { return }
         do {
             if usesSystemd {
                 do throws(SetupError) { try systemctl(["start", Self.unit]) } catch {
                     let reason: String? = try? systemctl(["show", "--property=StatusText", "--value", Self.unit])
                     guard let reason, !reason.isEmpty else { throw error }
-                    throw SetupError.failed("the agent does not start: \(reason)")
+                    throw SetupError.failed("the agent failed to start: \(reason)")
                 }
             } else {
                 let logged = Self.logLength
@@ -58,7 +58,7 @@ public struct AgentService: Sendable {
         } catch let error as SetupError {
             throw error
         } catch {
-            throw .failed("the agent could not be started: \(error)")
+            throw .failed("cannot start the agent: \(error)")
         }
     }
 
@@ -73,9 +73,9 @@ public struct AgentService: Sendable {
 
     /// Waits until an agent that was asked to leave has ended, and everything that it ran with it.
     public func waitForEnd() throws(SetupError) {
-        try wait(Self.stopPatience, "still runs") { !isRunning }
+        try wait(Self.stopPatience, "is still running") { !isRunning }
         try stopRemains()
-        try wait(Self.helperTimeout, "has left, but haven-guard still runs") {
+        try wait(Self.helperTimeout, "has exited, but haven-guard is still running") {
             AgentProcesses.find([.leaseGuard], of: paths).isEmpty
         }
     }
@@ -88,10 +88,10 @@ public struct AgentService: Sendable {
         if usesSystemd { try systemctl(["stop", Self.unit], timeout: Self.stopPatience) }
         let supervisors: [ProcessIdentity] = AgentProcesses.find([.supervisor], of: paths)
         for supervisor in supervisors { _ = kill(supervisor.pid, SIGTERM) }
-        try wait(Self.stopPatience, "still runs") { !supervisors.contains(where: \.isRunning) }
+        try wait(Self.stopPatience, "is still running") { !supervisors.contains(where: \.isRunning) }
         if isRunning { return }
         for proxy in AgentProcesses.find([.proxy], of: paths) where !proxy.kill(patience: Self.helperTimeout) {
-            throw .failed("haven-proxy (process \(proxy.pid)) cannot be killed")
+            throw .failed("cannot kill haven-proxy (process \(proxy.pid))")
         }
     }
 
@@ -117,13 +117,13 @@ public struct AgentService: Sendable {
     /// Has every boot start the agent; does not start it now.
     public func enable() throws(SetupError) {
         guard canStartAtBoot else {
-            throw .failed("there is neither a systemd with \(Self.unit) nor \(Self.bootDirectory); install the package")
+            throw .failed("found neither systemd with \(Self.unit) nor \(Self.bootDirectory); install the package")
         }
         if usesSystemd {
             try systemctl(["enable", Self.unit])
             return
         }
-        do { try enableAtBoot() } catch { throw .failed("the agent could not be enabled: \(error)") }
+        do { try enableAtBoot() } catch { throw .failed("cannot enable the agent: \(error)") }
     }
 
     /// Keeps the next boot from starting the agent; does not stop it now.
@@ -132,7 +132,7 @@ public struct AgentService: Sendable {
         do {
             try DurableFile.remove(Self.bootDirectory + "/havend")
         } catch {
-            throw .failed("the agent could not be disabled: \(error)")
+            throw .failed("cannot disable the agent: \(error)")
         }
     }
 
@@ -140,7 +140,7 @@ public struct AgentService: Sendable {
     ///
     /// Refused while the agent runs.
     public func destroy() throws(SetupError) {
-        guard !isRunning else { throw .failed("the agent still runs; stop it first: haven cluster stop") }
+        guard !isRunning else { throw .failed("the agent is still running; stop it first: haven cluster stop") }
         do {
             for path in [paths.state, paths.run] where FileManager.default.fileExists(atPath: path) {
                 try FileManager.default.removeItem(atPath: path)
@@ -162,14 +162,14 @@ public struct AgentService: Sendable {
     /// Returns the first line of its output.
     @discardableResult
     private func systemctl(_ words: [String], timeout: Duration = systemctlTimeout) throws(SetupError) -> String {
-        guard let program = Invocation.find("systemctl") else { throw .failed("there is no systemctl") }
+        guard let program = Invocation.find("systemctl") else { throw .failed("systemctl was not found") }
         let result: RunResult
         do throws(SystemError) {
             result = try ChildProcess.run(Invocation(program, ["--no-ask-password"] + words), timeout: timeout)
         } catch { throw .failed("\(error)") }
         guard result.isSuccess else {
             let errors: String = result.errors.text.split(separator: "\n").joined(separator: " ")
-            let reason: String = result.timedOut ? "no end after \(timeout); see systemctl list-jobs" : errors
+            let reason: String = result.timedOut ? "timed out after \(timeout); see systemctl list-jobs" : errors
             throw .failed("systemctl \(words.joined(separator: " ")): \(reason)")
         }
         return String(result.output.text.prefix { !$0.isNewline })
@@ -181,7 +181,7 @@ public struct AgentService: Sendable {
         let beside = (own as NSString).deletingLastPathComponent + "/havend"
         if FileManager.default.isExecutableFile(atPath: beside) { return beside }
         if let found = Invocation.find("havend") { return found }
-        throw .failed("havend is neither beside haven nor in \(Invocation.searchPath)")
+        throw .failed("havend was not found next to haven or in \(Invocation.searchPath)")
     }
 
     private func startDaemon() throws(SetupError) -> ChildProcess {
@@ -244,7 +244,7 @@ public struct AgentService: Sendable {
                 return
             }
             daemon?.progress()
-            if daemon?.exit != nil { throw .failed("the agent does not start; see \(Self.log)") }
+            if daemon?.exit != nil { throw .failed("the agent failed to start; see \(Self.log)") }
             pause()
         }
         daemon?.detach()

@@ -99,7 +99,7 @@ public struct Identity: Codable, Sendable {
 
     /// The cluster's secret as 32 bytes.
     public func secretBytes() throws(IdentityError) -> [UInt8] {
-        guard let bytes = Hex.decode(secret.exposed), bytes.count == 32 else { throw .damaged("the cluster secret") }
+        guard let bytes = Hex.decode(secret.exposed), bytes.count == 32 else { throw .damaged("the cluster key") }
         return bytes
     }
 
@@ -156,11 +156,11 @@ public enum IdentityError: Error, CustomStringConvertible, Sendable {
     public var description: String {
         switch self {
         case .missing(let path):
-            "this node belongs to no cluster (\(path) does not exist); "
-                + "set one up with: haven cluster setup, or join one with: haven cluster join"
-        case .unreadable(let path): "\(path) cannot be read; the agent must run as root"
+            "this node belongs to no cluster (\(path) does not exist); create one with haven cluster setup, or "
+                + "join one with haven cluster join"
+        case .unreadable(let path): "cannot read \(path); the agent must run as root"
         case .damaged(let path):
-            "\(path) is damaged; run haven cluster destroy on this node, then let it join again with a new token "
+            "\(path) is damaged; run haven cluster destroy on this node, then join again with a new token "
                 + "(haven cluster token on another node)"
         case .newer(let path, let detail): StoreError.newer(path: path, detail: detail).description
         }

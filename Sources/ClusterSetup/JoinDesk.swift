@@ -29,7 +29,7 @@ public final class JoinDesk {
     /// - Throws: what the kernel refused.
     public init(identity: Identity, shared: Bool) throws {
         guard let address = identity.own?.addresses.first else {
-            throw SetupError.failed("this node's identity names no address")
+            throw SetupError.failed("this node's identity has no address")
         }
         self.identity = identity
         endpoint = Endpoint(address: address, port: Self.port)
@@ -86,13 +86,13 @@ public final class JoinDesk {
     private func issue(now: Instant, _ document: @escaping (Identity) -> Identity) throws(SetupError) -> String {
         do {
             guard let issued = try issuer.issue(endpoints: [endpoint], clusterName: identity.clusterName, now: now)
-            else { throw SetupError.failed("too many tokens are open; each ends by itself after 15 minutes") }
+            else { throw SetupError.failed("too many unused tokens; each expires after 15 minutes") }
             documents[issued.name] = document
             return issued.token.text
         } catch let error as SetupError {
             throw error
         } catch {
-            throw .failed("no token could be made: \(error)")
+            throw .failed("cannot create a token: \(error)")
         }
     }
 
@@ -133,7 +133,7 @@ public final class JoinDesk {
                 continue
             }
             guard let joiner = documents[request.token]?(identity), let document = try? joiner.encoded() else {
-                issuer.settle(request, .failure(JoinRefusal("the token is for no node of this cluster")))
+                issuer.settle(request, .failure(JoinRefusal("the token is not for a node of this cluster")))
                 continue
             }
             issuer.settle(request, .success(document))

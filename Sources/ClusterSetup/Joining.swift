@@ -19,11 +19,11 @@ public enum Joining {
     @discardableResult
     public static func join(token text: String, paths: AgentPaths) throws(SetupError) -> Identity {
         try refuseMember(paths)
-        guard let token = JoinToken(text: text) else { throw .badToken("it is cut off or mistyped") }
+        guard let token = JoinToken(text: text) else { throw .badToken("it is truncated or mistyped") }
         let document = try fetch(token)
         let identity: Identity
         do {
-            identity = try Identity(parsing: document, source: "the cluster's answer")
+            identity = try Identity(parsing: document, source: "the cluster's response")
         } catch { throw .failed("\(error)") }
         try install(identity, paths: paths)
         return identity
@@ -62,7 +62,7 @@ public enum Joining {
             var client = try JoinClient(token, payload: LevelOffer().joining, now: now, deadline: now + patience)
             guard let first = token.endpoints.first,
                 let any = IPAddress(bytes: [UInt8](repeating: 0, count: first.address.bytes.count))
-            else { throw SetupError.badToken("it names no address") }
+            else { throw SetupError.badToken("it contains no address") }
             let socket = try DatagramSocket(binding: any, port: 0)
             var poller = try Poller()
             try poller.add(socket.descriptor.number, .read, token: 0)
@@ -95,12 +95,12 @@ public enum Joining {
         switch state {
         case .joined(let document): return document
         case .refused(let reason): throw .badToken(reason)
-        case .timedOut(answered: true): throw .failed("the cluster did not decide in time; try again")
+        case .timedOut(answered: true): throw .failed("the cluster did not complete the join in time; try again")
         case .timedOut(answered: false), .waiting:
             let places = token.endpoints.map(\.description).joined(separator: ", ")
             throw .failed(
-                "no answer from \(places) within \(patience.components.seconds) s: open UDP port \(JoinDesk.port) "
-                    + "in the firewall of every node; if it is open, the token may be used or too old"
+                "no response from \(places) within \(patience.components.seconds) s: open UDP port "
+                    + "\(JoinDesk.port) in the firewall of every node; if it is open, the token may be used or expired"
             )
         }
     }

@@ -11,7 +11,7 @@ public enum PendingAddresses {
         }
         // A running agent would overwrite the file.
         if AgentService(paths: paths).isRunning {
-            throw .failed("the agent of this node runs; stop it first: haven cluster stop")
+            throw .failed("the agent on this node is running; stop it first: haven cluster stop")
         }
         let known: ClusterConfiguration = ClusterConfiguration(name: identity.clusterName, nodes: identity.known)
         let pending: [NodeName: [IPAddress]] = (identity.pendingAddresses ?? [:]).merging(addresses) { $1 }
@@ -22,6 +22,6 @@ public enum PendingAddresses {
         identity.pendingAddresses = pending
         do {
             try DurableFile.replace(paths.identity, content: try identity.encoded(), mode: 0o600)
-        } catch { throw .failed("\(paths.identity) cannot be written: \(error)") }
+        } catch { throw .failed("cannot write \(paths.identity): \(error)") }
     }
 }

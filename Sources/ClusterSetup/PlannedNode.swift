@@ -18,21 +18,23 @@ public struct PlannedNode: Hashable, Sendable {
         if let violation = NameRule.violation(name) { throw .badWord(word, violation) }
         if parts.count == 1 {
             guard let found = Self.resolve(name) else {
-                throw .badWord(word, "the name does not resolve; write \(name)=ADDRESS")
+                throw .badWord(word, "the name does not resolve; use \(name)=ADDRESS")
             }
             addresses = [found]
             return
         }
         addresses = []
         for text in parts[1].split(separator: ",", omittingEmptySubsequences: false) {
-            guard let address = IPAddress(String(text)) else { throw .badWord(word, "\"\(text)\" is no IP address") }
+            guard let address = IPAddress(String(text)) else {
+                throw .badWord(word, "\"\(text)\" is not an IP address")
+            }
             addresses.append(address)
         }
         guard addresses.count <= Self.mostAddresses else {
             throw .badWord(word, "more than \(Self.mostAddresses) addresses")
         }
         if let twin = addresses.first(where: { address in addresses.count { $0 == address } > 1 }) {
-            throw .badWord(word, "\(twin) stands twice")
+            throw .badWord(word, "\(twin) is listed twice")
         }
     }
 
@@ -70,7 +72,7 @@ public struct PlannedNode: Hashable, Sendable {
             guard index < 32 else { throw .badWord(word, "a cluster has at most 32 nodes") }
             let planned = try PlannedNode(parsing: word)
             if let twin = nodes.first(where: { $0.name == planned.name }) {
-                throw .badWord(word, "the name \(twin.name) stands twice")
+                throw .badWord(word, "the name \(twin.name) is listed twice")
             }
             for address in planned.addresses {
                 if let twin = nodes.first(where: { $0.addresses.contains(address) }) {
@@ -88,7 +90,7 @@ public struct PlannedNode: Hashable, Sendable {
             nodes.append(node)
         }
         if let stranger = roles.keys.sorted().first(where: { name in !nodes.contains { $0.name == name } }) {
-            throw .badWord(stranger, "it has a role and is not among the nodes")
+            throw .badWord(stranger, "it has a role but is not among the nodes")
         }
         if !nodes.isEmpty, !nodes.contains(where: \.role.votes) {
             throw .failed("no node votes; satellites need at least one member or witness")
@@ -101,12 +103,12 @@ public struct PlannedNode: Hashable, Sendable {
         guard planned.addresses.count == first.addresses.count else {
             throw .badWord(
                 word,
-                "\(planned.addresses.count) addresses, but \(first.name) has \(first.addresses.count): "
-                    + "give every node one address for each link, in the same order"
+                "\(planned.addresses.count) addresses, but \(first.name) has \(first.addresses.count): give "
+                    + "every node one address per link, in the same order"
             )
         }
         for (own, other) in zip(planned.addresses, first.addresses) where own.family != other.family {
-            throw .badWord(word, "\(own) and \(other) of \(first.name) cannot make a link: one is IPv4, the other IPv6")
+            throw .badWord(word, "\(own) and \(other) of \(first.name) cannot form a link: one is IPv4, the other IPv6")
         }
     }
 

@@ -66,7 +66,7 @@ public struct RemoteShell: Sendable, Hashable {
         timeout: Duration
     ) throws(SetupError) -> RunResult {
         guard let first = words.first, let program = first.contains("/") ? first : Invocation.find(first) else {
-            throw .step(node: node.name, step: step, reason: "there is no program \"\(words.first ?? "")\"")
+            throw .step(node: node.name, step: step, reason: "the program \"\(words.first ?? "")\" was not found")
         }
         var invocation = Invocation(program, Array(words.dropFirst()) + [node.name] + command)
         invocation.input = input.isEmpty ? .nothing : .bytes(input)
@@ -80,7 +80,7 @@ public struct RemoteShell: Sendable, Hashable {
     /// Why a command failed, with the end of its error output.
     static func reason(_ result: RunResult, timeout: Duration) -> String {
         let said: String = result.errors.text.split(separator: "\n").suffix(3).joined(separator: "; ")
-        let reason: String = result.timedOut ? "no end after \(timeout)" : result.exit.description
+        let reason: String = result.timedOut ? "timed out after \(timeout)" : result.exit.description
         return said.isEmpty ? reason : "\(said) (\(reason))"
     }
 }

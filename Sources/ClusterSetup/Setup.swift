@@ -33,7 +33,7 @@ public struct Setup: Sendable {
         starts: Bool,
         progress: @escaping @Sendable (String) -> Void
     ) throws(SetupError) {
-        if let violation = NameRule.violation(name) { throw .failed("the cluster's name: \(violation)") }
+        if let violation = NameRule.violation(name) { throw .failed("cluster name: \(violation)") }
         self.name = name
         self.nodes = nodes
         self.shell = shell
@@ -124,7 +124,7 @@ public struct Setup: Sendable {
         for node in joined {
             do throws(SetupError) {
                 try shell.run(["haven", "cluster", "destroy"], on: node, step: "undo")
-                progress("\(node.name): undone")
+                progress("\(node.name): rolled back")
             } catch { progress("\(error); run there: haven cluster destroy") }
         }
         try? AgentService(paths: paths).destroy()

@@ -18,12 +18,13 @@ public enum SetupError: Error, Sendable, CustomStringConvertible {
         switch self {
         case .badWord(let word, let reason): "\(word): \(reason)"
         case .notLocal(let names):
-            "none of \(names.joined(separator: ", ")) has an address of this machine; "
-                + "run cluster setup on one of the nodes it names, or write NAME=ADDRESS"
+            "none of \(names.joined(separator: ", ")) has an address of this host; run haven cluster setup on "
+                + "one of these nodes, or use NAME=ADDRESS"
         case .alreadyMember(let name):
-            "this node is already in the cluster \"\(name)\"; to leave it for good: haven cluster destroy"
+            "this node is already in the cluster \"\(name)\"; to leave it permanently: haven cluster destroy"
         case .step(let node, let step, let reason): "\(node): \(step) failed: \(reason)"
-        case .badToken(let reason): "the token is not usable: \(reason); make a new one with: haven cluster token NODE"
+        case .badToken(let reason):
+            "the token is not usable: \(reason); create a new one with: haven cluster token NODE"
         case .failed(let reason): reason
         }
     }

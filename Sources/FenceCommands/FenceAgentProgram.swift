@@ -58,7 +58,7 @@ public struct FenceAgentProgram {
         case "diag": return try change(.diagnosticInterrupt, values, "Diagnostic interrupt sent")
         default:
             let known = interface.actions.joined(separator: ", ")
-            throw FenceFailure("unrecognised action \"\(action)\"; there are \(known)")
+            throw FenceFailure("unrecognised action \"\(action)\"; expected one of \(known)")
         }
         return 0
     }
@@ -80,7 +80,7 @@ public struct FenceAgentProgram {
         case .staysOff(let failure):
             // The machine is fenced. That it does not come up again is for its operator.
             say("Success: Powered OFF")
-            say("powered off, and not on again: \(failure)", to: 2)
+            say("powered off, but the power-on failed: \(failure)", to: 2)
         case .failed(let failure): throw failure
         }
         return 0
@@ -102,7 +102,7 @@ public struct FenceAgentProgram {
             guard result.isSuccess else { throw FenceFailure("password_script \(path) failed (\(result.exit))") }
             text = result.output.bytes
         } else {
-            throw FenceFailure("no password: give password on standard input, password_file or password_script")
+            throw FenceFailure("no password; pass password on standard input, or use password_file or password_script")
         }
         return String(decoding: text.prefix { $0 != 10 && $0 != 13 }, as: UTF8.self)
     }

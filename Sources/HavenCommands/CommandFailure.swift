@@ -38,21 +38,27 @@ public struct CommandFailure: Error, Hashable, Sendable {
     public init(_ error: AdminClientError) {
         switch error {
         case .agentDown(let path):
-            let remedy = "start it with haven cluster start, or set a cluster up with haven cluster setup"
-            self.init(.unreachable, "the agent on this node does not run (\(path)); \(remedy)")
+            let remedy = "start it with haven cluster start, or create a cluster with haven cluster setup"
+            self.init(.unreachable, "the agent on this node is not running (\(path)); \(remedy)")
         case .denied(let path):
-            self.init(.failed, "you may not use \(path); become root, or a member of the group \(AdminLimits.group)")
+            self.init(
+                .failed,
+                "permission denied for \(path); run as root or as a member of the group \(AdminLimits.group)"
+            )
         case .timeout(let seconds):
-            let remedy = "whether it is carried out, haven status shows"
-            self.init(.failed, "the agent did not answer within \(seconds) seconds; \(remedy)")
+            let remedy = "check haven status to see whether the request took effect"
+            self.init(.failed, "the agent did not respond within \(seconds) seconds; \(remedy)")
         case .disconnected:
             self.init(
                 .unreachable,
-                "the agent ended the connection; whether it carried the request out, see haven status"
+                "the agent closed the connection; check haven status to see whether the request took effect"
             )
         case .malformed(let text):
-            self.init(.failed, "the answer of the agent is not understood; is it of the same version? (\(text))")
-        case .system(let text): self.init(.failed, "the agent cannot be reached: \(text)")
+            self.init(
+                .failed,
+                "cannot parse the agent's response; check that haven and havend have the same version (\(text))"
+            )
+        case .system(let text): self.init(.failed, "cannot reach the agent: \(text)")
         }
     }
 

@@ -68,8 +68,8 @@ protocol AgentCommand: ParsableCommand {
 struct HavenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "haven",
-        abstract: "Keeps a control plane reachable: virtual IPs, services, fencing and load balancing on one cluster.",
-        discussion: "Exit codes: 0 done, 1 failed, 2 usage, 3 no quorum or no agent.",
+        abstract: "Manage a high-availability cluster: virtual IPs, services, fencing and load balancing.",
+        discussion: "Exit codes: 0 success, 1 failure, 2 usage error, 3 no quorum or no agent, 4 incomplete import.",
         version: BuildVersion.text(),
         subcommands: [
             ClusterCommand.self, StatusCommand.self, PlacementCommand.self, QuorumCommand.self, LinkCommand.self,
@@ -89,7 +89,7 @@ enum Words {
         var settings: [Setting] = []
         for word in words {
             guard let setting = Setting(word) else {
-                throw CommandFailure(.usage, "\"\(word)\" is no NAME=VALUE; give for example \(example)")
+                throw CommandFailure(.usage, "\"\(word)\" is not NAME=VALUE, such as \(example)")
             }
             settings.append(setting)
         }
@@ -109,7 +109,7 @@ enum Words {
     static func discovery(_ text: String) throws(CommandFailure) -> ResourceDiscovery? {
         if text.lowercased() == "always" { return nil }
         if let discovery = ResourceDiscovery(rawValue: text.lowercased()) { return discovery }
-        throw CommandFailure(.usage, "resource-discovery cannot be \"\(text)\"; give always, never or exclusive")
+        throw CommandFailure(.usage, "resource-discovery cannot be \"\(text)\"; expected always, never or exclusive")
     }
 
     /// A rule about attributes of nodes: its words one by one, or all in one.
@@ -142,7 +142,10 @@ enum Words {
         let names = try session.configuration().0.resources.map(\.name)
         let matching = names.filter { pattern.matches(Array($0.utf8)) }
         if matching.isEmpty {
-            throw CommandFailure(.failed, "no resource matches \(parts[1]); there are \(names.joined(separator: ", "))")
+            throw CommandFailure(
+                .failed,
+                "no resource matches \(parts[1]); resources: \(names.joined(separator: ", "))"
+            )
         }
         return matching
     }
@@ -150,7 +153,7 @@ enum Words {
     /// Yes or no, as in `symmetrical=false`.
     static func boolean(_ name: String, _ text: String) throws(CommandFailure) -> Bool {
         guard let value = Bool(word: text) else {
-            throw CommandFailure(.usage, "\(name) cannot be \"\(text)\"; give true or false")
+            throw CommandFailure(.usage, "\(name) cannot be \"\(text)\"; expected true or false")
         }
         return value
     }
@@ -158,7 +161,7 @@ enum Words {
     /// A score, as in `score=50` or `50`.
     static func score(_ text: String) throws(CommandFailure) -> Score {
         guard let score = Score(text) else {
-            let remedy = "give a whole number up to 1000000, INFINITY or -INFINITY"
+            let remedy = "expected an integer up to 1000000, INFINITY or -INFINITY"
             throw CommandFailure(.usage, "score cannot be \"\(text)\"; \(remedy)")
         }
         return score

@@ -7,7 +7,7 @@ extension Lab.PowerAction: ExpressibleByArgument {}
 struct LabPower: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "power",
-        abstract: "Use a host's power switch; its disk stays as it is."
+        abstract: "Power a host on or off; its disk is kept."
     )
 
     @OptionGroup var options: LabOptions
@@ -22,7 +22,7 @@ struct LabLink: ParsableCommand {
 
     static let configuration = CommandConfiguration(
         commandName: "link",
-        abstract: "Plug or pull a host's service and heartbeat cables; its BMC stays reachable."
+        abstract: "Connect or disconnect a host's service and heartbeat links; its BMC stays reachable."
     )
 
     @OptionGroup var options: LabOptions
@@ -35,12 +35,15 @@ struct LabLink: ParsableCommand {
 struct LabPartition: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "partition",
-        abstract: "Split the hosts into groups that cannot reach each other, as in: partition ctl1,ctl2/ctl3",
-        discussion: "The client and the BMCs reach everybody, and so does a host that is in no group."
+        abstract: "Partition the network, as in: partition ctl1,ctl2/ctl3",
+        discussion: """
+            Hosts in different groups cannot reach each other. The client, the BMCs and hosts in no group still reach \
+            all hosts.
+            """
     )
 
     @OptionGroup var options: LabOptions
-    @Argument(help: "Groups with slashes, hosts with commas between them.") var groups: String
+    @Argument(help: "Groups separated by slashes, hosts by commas.") var groups: String
 
     private var parsed: [[String]] {
         groups.split(separator: "/", omittingEmptySubsequences: false).map { $0.split(separator: ",").map(String.init) }
@@ -49,7 +52,7 @@ struct LabPartition: ParsableCommand {
     func validate() throws {
         let hosts = parsed.flatMap(\.self)
         guard parsed.count > 1, !parsed.contains([]), Set(hosts).count == hosts.count else {
-            throw ValidationError("\"\(groups)\" are no groups; give for example ctl1,ctl2/ctl3")
+            throw ValidationError("\"\(groups)\" is not a list of groups, such as ctl1,ctl2/ctl3")
         }
     }
 
@@ -59,7 +62,7 @@ struct LabPartition: ParsableCommand {
 struct LabHeal: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "heal",
-        abstract: "End a partition and plug all cables in."
+        abstract: "End a partition and reconnect all links."
     )
 
     @OptionGroup var options: LabOptions
@@ -70,8 +73,8 @@ struct LabHeal: ParsableCommand {
 struct LabExec: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "exec",
-        abstract: "Run a program on a host, or on the client: exec HOST -- PROGRAM ARGUMENT…",
-        discussion: "Its output, input and exit code are those of this command. It starts in / and as root."
+        abstract: "Run a program on a host or on the client: exec HOST -- PROGRAM ARGUMENT…",
+        discussion: "The program runs as root in /. Its input, output and exit code are passed through."
     )
 
     @OptionGroup var options: LabOptions
@@ -81,7 +84,7 @@ struct LabExec: ParsableCommand {
     func run() throws {
         let words = command.first == "--" ? Array(command.dropFirst()) : command
         guard !words.isEmpty else {
-            throw ValidationError("name a program, as in: haven lab exec \(host) -- ip address")
+            throw ValidationError("specify a program, as in: haven lab exec \(host) -- ip address")
         }
         try options.open().host(host).invocation(words).replaceThisProcess()
     }
@@ -90,7 +93,7 @@ struct LabExec: ParsableCommand {
 struct LabInit: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init",
-        abstract: "Be the first process of a host.",
+        abstract: "Run as the init process of a host.",
         shouldDisplay: false
     )
 

@@ -18,30 +18,31 @@ struct LabSoak: ParsableCommand {
 
     static let configuration = CommandConfiguration(
         commandName: "soak",
-        abstract: "Make a lab and a cluster in it, keep all processors busy, and look whether a node is given up.",
+        abstract: "Run a lab cluster under full CPU load and check for false failovers.",
         discussion: """
-            First what idle agents and proxies take is measured. Exit code 1: a peer that lived was given up, the leader \
-            changed, a lease ended, something moved, or idle programs take too much. The lab is removed afterwards.
+            The resource use of idle agents and proxies is measured first. Exits with 1 if a live peer was declared \
+            lost, the leader changed, a lease expired, a resource moved, or idle programs used too much. The lab is \
+            removed afterwards.
             """
     )
 
     @OptionGroup var options: LabOptions
 
-    @Option(help: "How long the processors are busy, for each priority.")
+    @Option(help: "How long to keep the CPUs busy, for each priority.")
     var minutes = 10.0
 
-    @Option(help: "How the agents run: realtime, normal, or both after each other.")
+    @Option(help: "The agents' scheduling priority: realtime, normal, or both in turn.")
     var priority = Priorities.both
 
-    @Flag(help: "Stop each agent at random as well, for up to 80% of the time after which a node is lost.")
+    @Flag(help: "Also pause each agent at random, for up to 80% of the time after which a node is declared lost.")
     var pauses = false
 
-    @Option(help: "Decides which agent is stopped when.")
+    @Option(help: "The random seed for the pauses.")
     var seed: UInt64 = 1
 
     func validate() throws {
         guard minutes > 0, minutes <= Soak.mostMinutes else {
-            throw ValidationError("--minutes takes more than 0 and up to \(Int(Soak.mostMinutes))")
+            throw ValidationError("--minutes must be more than 0 and at most \(Int(Soak.mostMinutes))")
         }
     }
 
@@ -60,11 +61,11 @@ struct LabSoak: ParsableCommand {
 struct LabBurn: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "burn",
-        abstract: "Keep a processor busy.",
+        abstract: "Keep a CPU busy.",
         shouldDisplay: false
     )
 
-    @Option(help: "How long.") var seconds: Int
+    @Option(help: "How long to run.") var seconds: Int
 
     func run() throws {
         if Burner.run(seconds: seconds) == 0 { throw ExitCode.failure }

@@ -9,26 +9,26 @@ internal import Tour
 struct LabTour: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "tour",
-        abstract: "Make a lab and a cluster in it, do to it what can happen, and measure what clients see.",
-        discussion: "The lab is removed afterwards, also by ^C. Exit code 1: the verdict is not good."
+        abstract: "Build a lab cluster, inject faults and measure what clients see.",
+        discussion: "The lab is removed afterwards, also after Ctrl-C. Exits with 1 if a check fails."
     )
 
     @OptionGroup var options: LabOptions
 
-    @Option(help: "How often everything is done.")
+    @Option(help: "How many times to run all steps.")
     var runs = 1
 
     @Flag(help: "Leave the lab running.")
     var keep = false
 
-    @Option(help: "The cluster's profile: fast, lan or wan.")
+    @Option(help: "The cluster's timing profile: fast, lan or wan.")
     var profile = TimingProfile.lan
 
-    @Option(help: "Write the figures into this file, as JSON.")
+    @Option(help: "Write the measurements to this file as JSON.")
     var report: String?
 
     func validate() throws {
-        guard (1...Tour.mostRuns).contains(runs) else { throw ValidationError("--runs takes 1 to \(Tour.mostRuns)") }
+        guard (1...Tour.mostRuns).contains(runs) else { throw ValidationError("--runs must be 1 to \(Tour.mostRuns)") }
     }
 
     func run() throws {
@@ -59,12 +59,12 @@ final class Interruption {
 struct LabProbe: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "probe",
-        abstract: "Ask a service again and again, and print a line per attempt.",
+        abstract: "Send requests to a service continuously, and print a line per attempt.",
         shouldDisplay: false
     )
 
     @Argument(help: "ADDRESS:PORT.") var endpoint: Endpoint
-    @Option(help: "How many sessions are held; 0 for attempts without any.") var sessions = 0
+    @Option(help: "How many sessions to keep; 0 sends requests without a session.") var sessions = 0
 
     func run() throws {
         var settings = ConnectionProbe.Settings(endpoint: endpoint)
@@ -82,11 +82,11 @@ struct LabProbe: ParsableCommand {
 struct LabOwners: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "owners",
-        abstract: "Ask by ARP again and again who has an address, and print a line per question.",
+        abstract: "Send ARP requests for an address continuously, and print a line per request.",
         shouldDisplay: false
     )
 
-    @Argument(help: "An IPv4 address of the service network.") var address: IPAddress
+    @Argument(help: "An IPv4 address on the service network.") var address: IPAddress
 
     func run() throws {
         let question = try OwnerQuestion(address, interface: LabNetwork.service.interface)

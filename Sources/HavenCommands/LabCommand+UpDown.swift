@@ -8,15 +8,15 @@ struct LabUp: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "up",
         abstract: "Build the lab and boot its hosts.",
-        discussion: "The remains of a lab that crashed are removed first; ^C removes everything again."
+        discussion: "Anything left by a crashed lab is removed first. Ctrl-C during the build removes the new lab."
     )
 
     @OptionGroup var options: LabOptions
 
-    @Option(help: "The hosts' names, with commas between them.")
+    @Option(help: "The host names, separated by commas.")
     var hosts = LabSpecification.defaultHosts.joined(separator: ",")
 
-    @Option(help: "A directory with own fence agents, for all hosts (default: the fence-agents of these sources).")
+    @Option(help: "A directory of extra fence agents for all hosts (default: fence-agents in the source tree).")
     var fenceAgents: String?
 
     @Flag(help: "Run systemd as PID 1 of every host, with the agent's unit.")
@@ -47,7 +47,10 @@ struct LabDown: ParsableCommand {
 }
 
 struct LabShowStatus: ParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "status", abstract: "Show hosts, power and cables.")
+    static let configuration = CommandConfiguration(
+        commandName: "status",
+        abstract: "Show the hosts with their power and link state."
+    )
 
     @OptionGroup var options: LabOptions
 

@@ -7,7 +7,7 @@ public struct LabCommand: ParsableCommand {
     /// How it is called.
     public static let configuration = CommandConfiguration(
         commandName: "lab",
-        abstract: "Hosts, networks and power switches on this machine, to try things out on (needs root).",
+        abstract: "Run a test cluster in network namespaces on this host (needs root).",
         subcommands: [
             LabUp.self, LabDown.self, LabShowStatus.self, LabExec.self, LabPower.self, LabLink.self,
             LabPartition.self, LabHeal.self, LabTour.self, LabSoak.self, LabInit.self, LabOutlets.self, LabProbe.self,
@@ -20,7 +20,7 @@ public struct LabCommand: ParsableCommand {
 }
 
 struct LabOptions: ParsableArguments {
-    @Option(help: "Which lab, if there are several on this machine (default: the one that HAVEN_LAB names).")
+    @Option(help: "The lab's name, if there are several (default: $HAVEN_LAB).")
     var lab: String?
 
     /// Empty for the usual one.

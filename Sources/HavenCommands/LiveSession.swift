@@ -44,7 +44,7 @@ extension Session {
             }
         }
         guard let text = String(validating: bytes, as: UTF8.self) else {
-            throw CommandFailure(.failed, "\(path): no UTF-8 text")
+            throw CommandFailure(.failed, "\(path): not UTF-8 text")
         }
         return text
     }
@@ -63,7 +63,7 @@ extension Session {
                 try DurableFile.replace(path, content: Array(text.utf8), mode: 0o600)
             }
         } catch {
-            throw CommandFailure(.failed, "\(path) cannot be written: \(error)")
+            throw CommandFailure(.failed, "cannot write \(path): \(error)")
         }
     }
 
@@ -72,13 +72,16 @@ extension Session {
         case .stored: return .masked
         case .prompt:
             guard let text = getpass("\(parameter): ").map({ String(cString: $0) }) else {
-                throw CommandFailure(.usage, "there is no terminal to ask for \(parameter); give \(parameter)=@FILE")
+                throw CommandFailure(.usage, "no terminal to prompt for \(parameter); use \(parameter)=@FILE")
             }
-            return try secret(text, parameter, "what was typed")
+            return try secret(text, parameter, "the entered text")
         case .file(let path):
             var information = stat()
             if stat(path, &information) == 0, information.st_mode & 0o077 != 0 {
-                throw CommandFailure(.failed, "\(path): others may read it; chmod 600 \(path), and change the secret")
+                throw CommandFailure(
+                    .failed,
+                    "\(path): accessible to other users; run chmod 600 \(path), and change the secret"
+                )
             }
             return try secret(try readText(path), parameter, path)
         }

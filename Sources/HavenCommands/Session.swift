@@ -100,7 +100,7 @@ public struct Session {
 
     /// An answer to another question than was asked.
     public static var unexpected: CommandFailure {
-        CommandFailure(.failed, "the agent answered another question; is it of the same version?")
+        CommandFailure(.failed, "unexpected response from the agent; check that haven and havend have the same version")
     }
 
     /// Prints a part of an answer as JSON.
@@ -108,7 +108,7 @@ public struct Session {
         do {
             print(try AdminCodec.text(value))
         } catch {
-            throw CommandFailure(.failed, "the answer cannot be written as JSON: \(error)")
+            throw CommandFailure(.failed, "cannot encode the response as JSON: \(error)")
         }
     }
 
@@ -122,7 +122,7 @@ public struct Session {
     /// Goes no further if this node objects to what an operator wants; `command` tells him more.
     func stop(at objections: [String], see command: String) throws(CommandFailure) {
         if objections.isEmpty { return }
-        let remedy = "see haven \(command), or say --force"
+        let remedy = "see haven \(command), or use --force"
         throw CommandFailure(.failed, "\(objections.joined(separator: "\n"))\n\(remedy)")
     }
 }

@@ -23,7 +23,7 @@ public enum HostInit {
     /// - Throws: what went wrong while booting.
     public static func run(_ machine: String, lab: String) throws {
         guard getpid() == 1 else {
-            throw LabError.invalid("“lab init” is the first process of a lab host and does nothing elsewhere")
+            throw LabError.invalid("“lab init” runs only as the init process of a lab host")
         }
         umask(0o022)
         let paths = LabPaths(lab: lab)

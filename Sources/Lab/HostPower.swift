@@ -45,7 +45,7 @@ struct HostPower {
     func off() throws(LabError) {
         try network.darken(machine)
         if let first = firstProcess, !first.kill(patience: Self.timeLimit) {
-            throw .failed("process \(first.pid), the first one of \(machine), cannot be killed")
+            throw .failed("cannot kill process \(first.pid), the init process of \(machine)")
         }
         LabFiles.remove(paths.processFile(machine))
         try network.disconnect(machine)
@@ -72,7 +72,7 @@ struct HostPower {
         }
         guard isUp, let first = Self.readyProcess(child.output.text) else {
             child.signalGroup(9)
-            throw .failed("\(machine) does not boot: \(LabFiles.read(paths.console(machine)) ?? "no reason given")")
+            throw .failed("\(machine) failed to boot: \(LabFiles.read(paths.console(machine)) ?? "no reason given")")
         }
         child.detach()
         try LabFiles.write(paths.processFile(machine), "\(first.pid) \(first.startTicks)\n")

@@ -24,7 +24,7 @@ struct HostShell {
             let path = "\(keys)/\(key)"
             try LabTool.run("ssh-keygen", ["-q", "-t", "ed25519", "-N", "", "-C", "haven-lab", "-f", path])
             guard let secret = LabFiles.read(path), let open = LabFiles.read("\(path).pub") else {
-                throw .failed("ssh-keygen made no \(path)")
+                throw .failed("ssh-keygen did not create \(path)")
             }
             files[key] = secret
             files["\(key).pub"] = open

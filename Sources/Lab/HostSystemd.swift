@@ -48,7 +48,7 @@ struct HostSystemd {
     /// Replaces the real machine's units with the host's own; call it once the host's file system is mounted.
     func installUnits() throws(LabError) {
         guard let path = specification.systemdUnit, let unit = LabFiles.read(path) else {
-            throw .failed("\(specification.systemdUnit ?? "the agent's unit") cannot be read")
+            throw .failed("cannot read \(specification.systemdUnit ?? "the agent's unit")")
         }
         try LabTool.run("sh", ["-s"], input: Self.isolationScript)
         let directory: String = "/lib/systemd/system"
@@ -109,7 +109,7 @@ struct HostSystemd {
         let arguments: [String] = [unshare, "--cgroup", "sh", "-ec", script]
         let copies: [UnsafeMutablePointer<CChar>?] = arguments.map { strdup($0) } + [nil]
         execv(unshare, copies)
-        throw .failed("\(unshare) cannot be started (error \(haven_errno()))")
+        throw .failed("cannot execute \(unshare) (error \(haven_errno()))")
     }
 
     /// Waits until systemd has started what is enabled.
@@ -123,7 +123,7 @@ struct HostSystemd {
             }
             Pause.until(Clock.monotonic() + Self.interval)
         }
-        throw .failed("systemd does not boot on \(machine): \(LabFiles.read(paths.console(machine)) ?? "")")
+        throw .failed("systemd failed to boot on \(machine): \(LabFiles.read(paths.console(machine)) ?? "")")
     }
 
     /// Removes the control group of a host whose processes were killed; does nothing if it has none.
@@ -133,7 +133,7 @@ struct HostSystemd {
         let deadline: Instant = Clock.monotonic() + HostPower.timeLimit
         // A group stays busy until the kernel has ended its last process.
         while !removeTree(group) {
-            guard Clock.monotonic() < deadline else { throw .failed("the control group \(group) cannot be removed") }
+            guard Clock.monotonic() < deadline else { throw .failed("cannot remove the cgroup \(group)") }
             Pause.until(Clock.monotonic() + interval)
         }
         LabFiles.remove(file)

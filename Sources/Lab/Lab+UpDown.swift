@@ -29,7 +29,7 @@ extension Lab {
         // Looked at again: another “up” may have been at work while this one waited.
         guard !LabFiles.exists(lab.paths.complete) else { throw .alreadyUp(lab: specification.name) }
         if LabFiles.exists(lab.paths.root) || !lab.paths.namespaces().isEmpty {
-            progress("removing the remains of an earlier lab")
+            progress("removing what an earlier lab left behind")
             try removeEverything(lab.paths)
         }
         do throws(LabError) {
@@ -50,7 +50,7 @@ extension Lab {
         let lock = try LabLock(paths)
         defer { withExtendedLifetime(lock) {} }
         try removeEverything(paths)
-        progress("the lab is gone")
+        progress("the lab is removed")
     }
 
     private func build(_ isInterrupted: () -> Bool, _ progress: Progress) throws(LabError) {

@@ -99,7 +99,7 @@ public struct Lab: Sendable {
         let named = groups.flatMap { $0 }
         for host in named { _ = try powerSwitch(host) }
         guard groups.count > 1, !groups.contains(where: \.isEmpty), Set(named).count == named.count else {
-            throw .invalid("a partition needs two or more groups, as in “ctl1,ctl2/ctl3”, and each host only once")
+            throw .invalid("a partition needs two or more groups, as in “ctl1,ctl2/ctl3”, with each host listed once")
         }
         try network.partition(groups)
         try LabFiles.write(paths.partition, groups.map { $0.joined(separator: ",") }.joined(separator: "/"))

@@ -22,15 +22,15 @@ public enum LabError: Error, Hashable, Sendable, CustomStringConvertible {
     /// The text form.
     public var description: String {
         switch self {
-        case .notRoot: "the lab makes network namespaces and mounts, so it needs root: run it with sudo"
+        case .notRoot: "the lab creates network namespaces and mounts, so it needs root: run it with sudo"
         case .invalid(let what): what
         case .notUp(let lab): "there is no lab\(Self.named(lab)): start one with “haven lab up”"
         case .alreadyUp(let lab):
-            "there is a lab\(Self.named(lab)) already: end it with “haven lab down”, or choose another --lab NAME"
+            "there is a lab\(Self.named(lab)) already: remove it with “haven lab down”, or choose another --lab NAME"
         case .unknownHost(let host, let known):
-            "no host “\(host)” in this lab; there are \(known.joined(separator: ", "))"
-        case .isOff(let host): "\(host) is powered off: “haven lab power on \(host)”"
-        case .interrupted: "interrupted; everything was removed again"
+            "no host “\(host)” in this lab; hosts: \(known.joined(separator: ", "))"
+        case .isOff(let host): "\(host) is powered off: run “haven lab power on \(host)”"
+        case .interrupted: "interrupted; the lab was removed"
         case .failed(let what): what
         }
     }

@@ -53,7 +53,7 @@ enum LabFiles {
                 attributes: [.posixPermissions: mode]
             )
         } catch {
-            throw .failed("cannot make \(path): \(error)")
+            throw .failed("cannot create \(path): \(error)")
         }
     }
 

@@ -37,15 +37,15 @@ public struct LabSpecification: Codable, Hashable, Sendable {
         fenceAgents: String? = nil
     ) throws(LabError) {
         guard name.isEmpty || Self.isName(name, allowing: "") else {
-            throw .invalid("lab name “\(name)”: up to \(Self.longestName) lower-case letters and digits are possible")
+            throw .invalid("lab name “\(name)”: use up to \(Self.longestName) lower-case letters and digits")
         }
         guard (1...Self.mostHosts).contains(hosts.count) else {
-            throw .invalid("\(hosts.count) hosts: 1 to \(Self.mostHosts) are possible")
+            throw .invalid("\(hosts.count) hosts: a lab has 1 to \(Self.mostHosts)")
         }
         for host in hosts where !Self.isName(host, allowing: "-") || host == Self.client {
             throw .invalid(
-                "host name “\(host)”: up to \(Self.longestName) lower-case letters, digits and dashes are possible, "
-                    + "and “\(Self.client)” is taken"
+                "host name “\(host)”: use up to \(Self.longestName) lower-case letters, digits and dashes; "
+                    + "“\(Self.client)” is reserved"
             )
         }
         guard Set(hosts).count == hosts.count else { throw .invalid("two hosts have the same name") }
@@ -166,7 +166,7 @@ extension LabSpecification {
             .map { "\(executable[..<$0])/cluster-configs/systemd" }
         let installed: [String] = ["/usr/local/lib", "/usr/lib", "/lib"].map { "\($0)/systemd/system" }
         guard let path = (sources + installed).map({ "\($0)/havend.service" }).first(where: LabFiles.exists) else {
-            throw .failed("havend.service is neither in the sources of \(executable) nor installed")
+            throw .failed("havend.service is neither in the source tree of \(executable) nor installed")
         }
         return path
     }

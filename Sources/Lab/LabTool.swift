@@ -12,7 +12,7 @@ enum LabTool {
     @discardableResult
     static func run(_ name: String, _ words: [String], input: String = "") throws(LabError) -> String {
         guard let path = Invocation.find(name) else {
-            throw .failed("the program “\(name)” is not installed; “make” says which packages are needed")
+            throw .failed("the program “\(name)” is not installed; “make” lists the required packages")
         }
         var call = Invocation(path, words)
         call.input = input.isEmpty ? .nothing : .bytes(Array(input.utf8))
@@ -23,7 +23,7 @@ enum LabTool {
             throw .failed("\(error)")
         }
         guard result.isSuccess else {
-            let reason = result.timedOut ? "took longer than \(timeLimit)" : "\(result.exit)"
+            let reason = result.timedOut ? "timed out after \(timeLimit)" : "\(result.exit)"
             throw .failed("\(name) \(words.joined(separator: " ")): \(reason): \(result.errors.text)")
         }
         return result.output.text

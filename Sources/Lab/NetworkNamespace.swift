@@ -12,7 +12,7 @@ enum NetworkNamespace {
             if pids.isEmpty { break }
             for identity in pids.compactMap({ Int32($0) }).compactMap({ ProcessIdentity(runningAs: $0) }) {
                 guard identity.kill(patience: HostPower.timeLimit) else {
-                    throw .failed("process \(identity.pid) of \(namespace) cannot be killed")
+                    throw .failed("cannot kill process \(identity.pid) of \(namespace)")
                 }
             }
         }

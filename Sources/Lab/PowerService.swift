@@ -38,7 +38,7 @@ public struct PowerService: ~Copyable {
         let paths = LabPaths(lab: name)
         let specification = try Lab.readSpecification(paths)
         guard let password = LabFiles.read(Self.passwordFile(paths)), !password.isEmpty else {
-            throw LabError.failed("\(Self.passwordFile(paths)) holds no password")
+            throw LabError.failed("\(Self.passwordFile(paths)) contains no password")
         }
         guard let address = IPAddress(LabSpecification.powerServiceAddress) else {
             throw LabError.invalid(LabSpecification.powerServiceAddress)

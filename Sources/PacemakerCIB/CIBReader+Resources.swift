@@ -24,14 +24,14 @@ extension CIBReader {
         guard let name = element.attributes["id"], !name.isEmpty else {
             throw PacemakerError("a <\(element.name)> has no id")
         }
-        guard positions[name] == nil else { throw PacemakerError("two resources are called \(name)") }
+        guard positions[name] == nil else { throw PacemakerError("duplicate resource id \(name)") }
         let position = input.resources.count
         positions[name] = position
         resourceNames.append(name)
         input.resources.append(SchedulerResource())
         var options = Options(element.children("meta_attributes")).over(inherited)
         if isMember && isGroup || clone >= 0 && isClone || isMember && isClone {
-            throw PacemakerError("\(name) cannot be inside of another group or clone")
+            throw PacemakerError("\(name) cannot be nested in another group or clone")
         }
         if isClone, options.over(resourceDefaults)["resource-stickiness"] == nil {
             // Copies must not change places for nothing.
@@ -51,10 +51,10 @@ extension CIBReader {
         }
         input.resources[position] = settings(of: position)
         if isClone {
-            guard let copied = inside.first else { throw PacemakerError("\(name) is a clone of nothing") }
+            guard let copied = inside.first else { throw PacemakerError("clone \(name) contains no resource") }
             let cloning = cloning(options, element)
             guard cloning.maximum ?? 0 <= Self.mostCopies else {
-                throw PacemakerError("\(name) has more than \(Self.mostCopies) copies")
+                throw PacemakerError("\(name) has more than \(Self.mostCopies) instances")
             }
             input.resources[position].shape = .clone(of: copied, cloning)
         } else if isGroup {

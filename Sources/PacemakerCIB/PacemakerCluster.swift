@@ -24,7 +24,7 @@ public struct PacemakerCluster: Sendable {
             throw PacemakerError("\(error)")
         }
         guard root.name == "cib", let configuration = root.child("configuration") else {
-            throw PacemakerError("<\(root.name)> is no cluster's configuration: <cib> with <configuration> is wanted")
+            throw PacemakerError("<\(root.name)> is not a CIB: expected <cib> with <configuration>")
         }
         var reader = CIBReader(root, configuration, now: now)
         try reader.readResources()

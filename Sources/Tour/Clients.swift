@@ -62,7 +62,7 @@ final class Clients {
         let names = probes.map(\.name).joined(separator: ", ")
         var missing: [ProbeLog] = []
         do {
-            try stage.wait(for: "answers of \(names)", patience: Self.patience, interval: .milliseconds(50)) {
+            try stage.wait(for: "responses to \(names)", patience: Self.patience, interval: .milliseconds(50)) {
                 try read()
                 let since = Clock.monotonic() - Self.calm
                 missing = probes.filter { !$0.isGood(since: since.nanoseconds) }

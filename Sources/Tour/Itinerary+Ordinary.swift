@@ -27,7 +27,7 @@ extension Itinerary {
         try stage.type(["haven", "node", "standby", active], on: other)
         try waitUntilAnswered(after: fault)
         var after: StatusView?
-        try stage.wait(for: "everything has left \(active)", patience: .seconds(60)) {
+        try stage.wait(for: "all resources have left \(active)", patience: .seconds(60)) {
             after = stage.status()
             guard let resources = after?.resources else { return false }
             return resources.allSatisfy { resource in
@@ -36,7 +36,7 @@ extension Itinerary {
             }
         }
         if try stage.lab.host(active).run(["pgrep", "-f", APIService.serverFile]).isSuccess {
-            throw TourError("the API server of \(active) still runs in standby")
+            throw TourError("the API server of \(active) is still running in standby")
         }
         try stage.type(["haven", "node", "unstandby", active], on: other)
         _ = try stage.waitUntilHealthy()
@@ -61,7 +61,7 @@ extension Itinerary {
     mutating func carrierLoss() throws -> StepResult {
         let active: String = try activeHost()
         let before: StatusView = try stage.waitUntilHealthy()
-        stage.tell("the service port of \(active) loses its carrier; its heartbeats go on")
+        stage.tell("the service port of \(active) loses carrier; its heartbeats continue")
         let fault: Instant = Clock.monotonic()
         try stage.lab.setCarrier(of: [active], on: .service, up: false)
         // Redis and the database may have their only writer behind that port.
@@ -74,7 +74,7 @@ extension Itinerary {
 
     mutating func switchReboot() throws -> StepResult {
         let before: StatusView = try stage.waitUntilHealthy()
-        stage.tell("all hosts lose the carrier of their service port for \(Self.switchDowntime.components.seconds) s")
+        stage.tell("all hosts lose carrier on their service port for \(Self.switchDowntime.components.seconds) s")
         let fault: Instant = Clock.monotonic()
         try stage.lab.setCarrier(of: stage.hosts, on: .service, up: false)
         let dark: Instant = Clock.monotonic()
@@ -94,7 +94,7 @@ extension Itinerary {
         let processes: Set<String> = try processIDs(on: survivors)
         let talk: ProbeLog = try start(.talk, avoiding: leader, until: Self.areAllConnected)
         defer { talk.end() }
-        stage.tell("the power of \(leader) is cut; it leads the cluster and runs nothing but clone instances")
+        stage.tell("cutting the power of \(leader), the leader, which runs only clone instances")
         let fault: Instant = Clock.monotonic()
         let wall: Int64 = Clock.wallMilliseconds()
         try stage.lab.power(.off, leader)
@@ -186,7 +186,7 @@ extension Itinerary {
         for host in hosts {
             // grep fails for the files that only another host has.
             let text: String = try stage.lab.host(host).run(["grep", "-s", "."] + Self.processFiles).output.text
-            guard !text.isEmpty else { throw TourError("\(host) has no process id files") }
+            guard !text.isEmpty else { throw TourError("\(host) has no PID files") }
             entries.formUnion(text.split(separator: "\n").map { "\(host) \($0)" })
         }
         return entries

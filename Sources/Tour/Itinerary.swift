@@ -40,7 +40,7 @@ struct Itinerary {
     private mutating func processDeath() throws -> StepResult {
         let before = try stage.waitUntilHealthy()
         guard let active = stage.place(of: Stage.soloResource, in: before) else {
-            throw TourError("\(Stage.soloResource) runs nowhere")
+            throw TourError("\(Stage.soloResource) is not running")
         }
         let fault = Clock.monotonic()
         try stage.type(["sh", "-c", "kill -KILL $(cat \(Stage.soloProcessFile))"], on: active)
@@ -57,9 +57,9 @@ struct Itinerary {
         let before = try activeIsLeader()
         let active = try activeHost()
         guard let victim = stage.hosts.first(where: { $0 != active }) else {
-            throw TourError("there is one host alone")
+            throw TourError("the lab has only one host")
         }
-        stage.tell("the power of \(victim) is cut; \(active) has the address and goes on")
+        stage.tell("cutting the power of \(victim); \(active) keeps the virtual IP")
         let fault = Clock.monotonic()
         let wall = Clock.wallMilliseconds()
         try stage.lab.power(.off, victim)
@@ -78,7 +78,7 @@ struct Itinerary {
         let active = try activeHost()
         let waiting: ProbeLog = try startWaitingClient(avoiding: active)
         defer { waiting.end() }
-        stage.tell("the power of \(active) is cut, while clients wait for answers")
+        stage.tell("cutting the power of \(active) while clients wait for responses")
         let fault = Clock.monotonic()
         let wall = Clock.wallMilliseconds()
         try stage.lab.power(.off, active)
@@ -99,15 +99,15 @@ struct Itinerary {
         let before = stage.status(without: offline)
         if let offline {
             if try !stage.lab.host(offline).isOn {
-                stage.tell("the power of \(offline) is switched on")
+                stage.tell("powering on \(offline)")
                 try stage.lab.power(.on, offline)
             }
-            stage.tell("\(offline) boots")
+            stage.tell("\(offline) is booting")
         }
         let after = try stage.waitUntilHealthy()
         if let offline {
             let seconds = Double((Clock.monotonic() - fault).milliseconds / 100) / 10
-            stage.tell("\(offline) is a member again after \(seconds) s, and everything is healthy")
+            stage.tell("\(offline) rejoined after \(seconds) s; the cluster is healthy")
         }
         try clients.waitUntilAnswered(clients.serving, after: Clock.monotonic())
         // Its server was dead until it booted; sessions that still try it may find out late.
@@ -119,13 +119,13 @@ struct Itinerary {
     private mutating func linkDown() throws -> StepResult {
         let before = try activeIsLeader()
         let active = try activeHost()
-        stage.tell("the cables of \(active) are pulled")
+        stage.tell("disconnecting the links of \(active)")
         let fault = Clock.monotonic()
         let wall = Clock.wallMilliseconds()
         try stage.lab.setLink(of: active, up: false)
         try waitUntilAnswered(after: fault)
         let fence = try waitForFence(of: active, since: wall)
-        stage.tell("the cables of \(active) are plugged in again")
+        stage.tell("reconnecting the links of \(active)")
         try stage.lab.setLink(of: active, up: true)
         return try concludeFenced(.linkDown, fault, before, active, fence)
     }
@@ -135,7 +135,7 @@ struct Itinerary {
         let active = try activeHost()
         let fault = Clock.monotonic()
         let wall = Clock.wallMilliseconds()
-        stage.tell("SIGSTOP to agent and proxy of \(active)")
+        stage.tell("sending SIGSTOP to the agent and proxy of \(active)")
         try stage.run(["sh", "-s"], on: active, input: stopScript)
         try waitUntilAnswered(after: fault)
         let fence = try waitForFence(of: active, since: wall)
@@ -147,7 +147,7 @@ struct Itinerary {
     private func tellOfRivals(seenBy host: String) throws {
         let lines = try stage.run(["sh", "-c", "grep 'another machine' /var/log/haven/havend.log || true"], on: host)
         for line in lines.split(separator: "\n").suffix(1) {
-            stage.tell("\(host) has noticed: \(line.split(separator: "] ", maxSplits: 1).last ?? "")")
+            stage.tell("\(host) logged: \(line.split(separator: "] ", maxSplits: 1).last ?? "")")
         }
     }
 
@@ -176,7 +176,7 @@ struct Itinerary {
         let after = stage.status(without: victim)
         if try !stage.lab.host(victim).isOn { try stage.lab.power(.on, victim) }
         _ = try stage.waitUntilHealthy()
-        stage.tell("\(victim) is a member again, and everything is healthy")
+        stage.tell("\(victim) rejoined; the cluster is healthy")
         return try conclude(step, fault, before, after, victims: [victim], fence: fence)
     }
 
@@ -202,10 +202,11 @@ struct Itinerary {
         let figure = TourReport.figure
         stage.tell(
             "outage: \(figure(result.web)) ms over HTTP, \(figure(result.stream)) ms over TCP, "
-                + "\(figure(result.solo)) ms of the process" + (fence.map { "; fenced after \(figure($0)) ms" } ?? "")
+                + "\(figure(result.solo)) ms for the process resource"
+                + (fence.map { "; fenced after \(figure($0)) ms" } ?? "")
         )
-        let services = TourService.allCases.map { "\(figure(result.services[$0])) ms of \($0.rawValue)" }
-        stage.tell("outages of services: \(services.joined(separator: ", "))")
+        let services = TourService.allCases.map { "\(figure(result.services[$0])) ms for \($0.rawValue)" }
+        stage.tell("service outages: \(services.joined(separator: ", "))")
         // Shorter ones are an attempt or two that fell into the longest.
         let further = result.further.filter { $0 >= 100 }
         if !further.isEmpty {
@@ -222,7 +223,7 @@ struct Itinerary {
 
     func activeHost() throws -> String {
         guard let place = stage.place(of: Stage.addressResource, in: try stage.waitUntilHealthy()) else {
-            throw TourError("\(Stage.addressResource) runs nowhere")
+            throw TourError("\(Stage.addressResource) is not running")
         }
         return place
     }
@@ -252,7 +253,9 @@ struct Itinerary {
     func waitUntilAnswered(after fault: Instant) throws {
         try clients.waitUntilAnswered([clients.web, clients.stream], after: fault)
         let hosts = clients.hostsThatAnswered(after: fault).joined(separator: ", ")
-        stage.tell("clients are answered, by the servers of \(hosts); \(clients.watch.owners.joined()) has the address")
+        stage.tell(
+            "clients get responses from the servers on \(hosts); \(clients.watch.owners.joined()) has the virtual IP"
+        )
         try clients.waitUntilAnswered([clients.solo] + clients.services, after: fault)
     }
 
@@ -267,7 +270,7 @@ struct Itinerary {
             }
             return fenced != nil
         }
-        stage.tell("\(host) is powered off and verified, \(TourReport.figure(fenced)) ms after the fault")
+        stage.tell("\(host) is fenced and verified off, \(TourReport.figure(fenced)) ms after the fault")
         return fenced ?? 0
     }
 }

@@ -18,7 +18,7 @@ public struct ServerLoss: Hashable, Sendable {
     /// What follows “… sent …”.
     var text: String {
         let side = isLate ? "after" : "before"
-        return "its last request \(TourReport.figure(abs(lastRequest))) ms \(side) the cluster gave it up"
+        return "its last request \(TourReport.figure(abs(lastRequest))) ms \(side) the node was declared lost"
     }
 
     /// A server that got nothing for so many milliseconds before the loss was not in use.
@@ -66,14 +66,14 @@ struct LossWatch {
                 return ServerLoss(lastAttempt: try lastAttempt(client), lostAt: lostAt)
             }
             let now = Clock.monotonic()
-            guard now < deadline else { throw TourError("\(server) was not given up in time") }
+            guard now < deadline else { throw TourError("\(server) was not declared lost in time") }
             Pause.until(now + Self.interval)
         }
     }
 
     private func lastAttempt(_ client: AdminClient) throws -> Int64? {
         guard case .exchanges(let view) = try client.send(.exchanges(listener: listener, last: 1)) else {
-            throw TourError("the proxy of \(host.name) does not say what it does")
+            throw TourError("unexpected response when querying the proxy of \(host.name)")
         }
         return view.listeners.first { $0.name == listener }?.servers.first { $0.name == server }?.lastAttemptAt
     }

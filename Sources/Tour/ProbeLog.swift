@@ -39,7 +39,7 @@ final class ProbeLog {
     /// Reads what came since the last call.
     func read() throws {
         child.progress()
-        if let exit = child.exit { throw TourError("the prober “\(name)” has ended: \(exit); see \(path)") }
+        if let exit = child.exit { throw TourError("the probe “\(name)” exited: \(exit); see \(path)") }
         while case let more = try file.read(upTo: Self.readSize), !more.isEmpty { rest += more }
         guard let last = rest.lastIndex(of: UInt8(ascii: "\n")) else { return }
         for line in String(decoding: rest[...last], as: UTF8.self).split(separator: "\n") {

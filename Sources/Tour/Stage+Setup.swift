@@ -5,13 +5,13 @@ internal import Processes
 extension Stage {
     /// Makes a cluster of the lab's hosts, as an operator would, and gives it everything that the tour uses.
     func setUp() throws {
-        guard let first = hosts.first else { throw TourError("a lab without hosts") }
-        tell("\n== every host gets a server of its own: nginx on port \(Self.serverPort)")
+        guard let first = hosts.first else { throw TourError("the lab has no hosts") }
+        tell("\n== a backend server on every host: nginx on port \(Self.serverPort)")
         for host in hosts { try startServer(on: host) }
         tell("\n== a cluster")
         let nodes = try hosts.map { "\($0)=\(try lab.host($0).address(on: .heartbeat))" }
         try type(["haven", "cluster", "setup", "--start", "--name", Self.cluster] + nodes, on: first)
-        tell("\n== what powers a node off")
+        tell("\n== fence devices")
         for host in hosts {
             try type(
                 [
@@ -26,7 +26,7 @@ extension Stage {
         try type(["haven", "stonith", "check"], on: first)
         // Here they lose their power again and again, and are to come back every time.
         try type(["haven", "property", "set", "stonith-loop-limit=100"], on: first)
-        tell("\n== an address, and a process that runs beside it")
+        tell("\n== a virtual IP, and a process colocated with it")
         try type(
             ["haven", "resource", "create", Self.addressResource, "IPaddr2", "ip=\(Self.address)", "cidr_netmask=24"],
             on: first
@@ -45,7 +45,7 @@ extension Stage {
             ],
             on: first
         )
-        tell("\n== two listeners on the address")
+        tell("\n== two listeners on the virtual IP")
         let web = ["mode=http", "cookie=SERVERID insert indirect nocache"]
         try listener(Self.webListener, Self.webPort, web, on: first) { ["cookie", $0, "check", "inter", "1s"] }
         try listener("stream", Self.streamPort, ["mode=tcp"], on: first) { _ in ["check", "inter", "1s"] }

@@ -49,7 +49,7 @@ struct Stage {
         try checkInterruption()
         let result = try lab.host(host).run(words, input: Array(input.utf8), timeout: Self.commandPatience)
         guard result.isSuccess else {
-            let reason = result.timedOut ? "took longer than \(Self.commandPatience)" : "\(result.exit)"
+            let reason = result.timedOut ? "timed out after \(Self.commandPatience)" : "\(result.exit)"
             throw TourError("\(words.joined(separator: " ")) on \(host): \(reason): \(result.errors.text)")
         }
         return result.output.text
@@ -82,14 +82,16 @@ struct Stage {
         while try !holds() {
             try checkInterruption()
             let now = Clock.monotonic()
-            if now >= deadline { throw TourError("\(what): not within \(patience.components.seconds) s") }
+            if now >= deadline {
+                throw TourError("timed out after \(patience.components.seconds) s waiting for: \(what)")
+            }
             Pause.until(now + interval)
         }
     }
 
     /// Waits until every node, resource and server is as it should be, and returns that status.
     func waitUntilHealthy(patience: Duration = .seconds(90)) throws -> StatusView {
-        var complaints = ["no agent answers"]
+        var complaints = ["no agent responds"]
         var healthy: StatusView?
         do {
             try wait(for: "the cluster is healthy", patience: patience) {
@@ -113,7 +115,7 @@ struct Stage {
             complaints.append("\(node.name) is \(node.standby ? "standby" : node.state.rawValue)")
         }
         for node in view.nodes where node.digest != nil && node.digest != view.digest {
-            complaints.append("\(node.name) has another configuration")
+            complaints.append("\(node.name) has a different configuration")
         }
         for resource in view.resources where resource.state != .started {
             complaints.append("\(resource.name) is \(resource.state.rawValue) \(resource.reason)")

@@ -24,16 +24,16 @@ public enum StepName: String, CaseIterable, Codable, Sendable {
     /// What is told when it begins.
     var title: String {
         switch self {
-        case .standby: "planned standby of the active node, under 20 POST requests a second"
-        case .processDeath: "death of the process"
-        case .carrierLoss: "the active node loses the carrier of its service port"
+        case .standby: "planned standby of the active node, under 20 POST requests per second"
+        case .processDeath: "the process resource is killed"
+        case .carrierLoss: "the active node loses carrier on its service port"
         case .switchReboot: "the service switch reboots"
         case .idleLeaderLoss: "power-off of an idle leader"
-        case .serverLoss: "power-off of a node whose servers are in use, and nothing else"
+        case .serverLoss: "power-off of a node that runs only backend servers"
         case .powerOff: "power-off of the active node, which is also the leader"
         case .return: "return of the node"
-        case .linkDown: "the cables of the active node are pulled"
-        case .hang: "agent and proxy of the active node stop where they are"
+        case .linkDown: "the links of the active node are disconnected"
+        case .hang: "the agent and proxy of the active node hang"
         }
     }
 }

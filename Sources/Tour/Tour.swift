@@ -51,7 +51,7 @@ public struct Tour {
         let directory = "/tmp/haven-tour-\(Clock.wallMilliseconds())"
         defer {
             if settings.keeps && !isInterrupted() {
-                tell("the lab stays; what the clients saw is in \(directory). Look around with: haven lab status")
+                tell("the lab is still running; the client logs are in \(directory). See: haven lab status")
             } else {
                 try? FileManager.default.removeItem(atPath: directory)
                 do { try Lab.down(settings.specification.name, progress: tell) } catch { tell("\(error)") }
@@ -100,7 +100,7 @@ public struct Tour {
         if let line = report.lossLine { tell("\n\(line)") }
         if let path = settings.report {
             try Data(try report.json().utf8).write(to: URL(fileURLWithPath: path))
-            tell("\nwritten: \(path)")
+            tell("\nreport written to \(path)")
         }
         let objections = report.objections
         guard objections.isEmpty else {
@@ -108,11 +108,9 @@ public struct Tour {
             return false
         }
         tell(
-            "\nVERDICT: GOOD: all targets met, never two owners of \(Stage.address), "
-                + "sessions kept unless their server died, "
-                + "no wrong answer, never two databases that took writes, no write lost that all replicas had "
-                + "or that the moving database had confirmed, "
-                + "no request to a server of a node that was given up"
+            "\nVERDICT: GOOD: all targets met, never two owners of \(Stage.address), sessions kept unless their "
+                + "server died, no wrong answer, never two database writers, no write lost that all replicas had or "
+                + "that the shared-disk database had confirmed, no request to a server on a node declared lost"
         )
         return true
     }

@@ -62,7 +62,7 @@ public struct TourReport: Sendable {
         var objections: [String] = []
         for step in StepName.allCases {
             let results = results(of: step)
-            if results.isEmpty { objections.append("\(step.rawValue): was not reached") }
+            if results.isEmpty { objections.append("\(step.rawValue): did not run") }
             for service in TourService.allCases where results.contains(where: { $0.services[service] == nil }) {
                 objections.append("\(step.rawValue): \(service.rawValue) was not measured")
             }
@@ -78,7 +78,7 @@ public struct TourReport: Sendable {
                 objections.append("\(step.rawValue): two owners of the address for \(Self.figure(double)) ms")
             }
             let lost = results.map(\.lostSessions).reduce(0, +)
-            if lost > 0 { objections.append("\(step.rawValue): \(lost) sessions left a server that lived") }
+            if lost > 0 { objections.append("\(step.rawValue): \(lost) sessions left a live server") }
             let wrong = results.flatMap(\.wrong)
             if !wrong.isEmpty {
                 let kinds = Set(wrong).sorted().joined(separator: ", ")
@@ -92,7 +92,7 @@ public struct TourReport: Sendable {
         guard step == .serverLoss else { return [] }
         if losses.contains(nil) { return ["\(step.rawValue): the server got no requests, so nothing was measured"] }
         return losses.compactMap(\.self).filter(\.isLate).map {
-            "\(step.rawValue): a server of a dead node got \($0.text)"
+            "\(step.rawValue): a server on a dead node got \($0.text)"
         }
     }
 
@@ -100,7 +100,7 @@ public struct TourReport: Sendable {
     public var lossLine: String? {
         let losses = results.compactMap(\.loss)
         guard let worst = losses.max(by: { $0.lastRequest < $1.lastRequest }) else { return nil }
-        return "a proxy sent a server of a dead node \(worst.text)"
+        return "a proxy sent a server on a dead node \(worst.text)"
     }
 
     /// The table of outages.

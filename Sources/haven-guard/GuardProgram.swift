@@ -27,7 +27,7 @@ enum GuardProgram {
             }
         }
         guard let lease = values["--lease"], let list = values["--list"], let session = values["--session"] else {
-            say("usage: haven-guard --lease FILE --list FILE --session WORD [--no-realtime]; started by havend")
+            say("usage: haven-guard --lease FILE --list FILE --session ID [--no-realtime]; started by havend")
             return 2
         }
         do throws(SystemError) {

@@ -33,7 +33,7 @@ struct ProxyArguments {
             parsed.take(option, value)
         }
         if parsed.fault == nil, (parsed.options.controlPath == nil) == (parsed.standalone == nil) {
-            parsed.fault = "one of --control and --standalone is needed"
+            parsed.fault = "specify exactly one of --control and --standalone"
         }
         return parsed
     }

@@ -10,23 +10,23 @@ import Processes
 struct Havend: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "havend",
-        abstract: "The agent of a Haven cluster: one on every node, started by systemd or by: haven cluster start",
+        abstract: "Run the Haven agent on this node; normally started by systemd or haven cluster start.",
         version: BuildVersion.text()
     )
 
-    @Option(help: "Where the node's durable state is kept.")
+    @Option(help: "The directory for the node's persistent state.")
     var state = AgentPaths.standard.state
 
-    @Option(name: .customLong("run"), help: "Where sockets and the lease are kept; must not survive a reboot.")
+    @Option(name: .customLong("run"), help: "The directory for sockets and the lease; it must not survive a reboot.")
     var runDirectory = AgentPaths.standard.run
 
-    @Option(name: .customLong("fence-agents"), help: "A directory that is searched for fence agents first.")
+    @Option(name: .customLong("fence-agents"), help: "A directory to search for fence agents first.")
     var fenceAgents: String?
 
-    @Flag(help: "Start the agent again when it crashes (for machines without systemd).")
+    @Flag(help: "Restart the agent if it crashes (for hosts without systemd).")
     var supervise = false
 
-    @Flag(name: .customLong("no-realtime"), help: "Do not ask for real-time priority and locked memory.")
+    @Flag(name: .customLong("no-realtime"), help: "Do not request real-time priority or lock memory.")
     var noRealtime = false
 
     func run() throws {

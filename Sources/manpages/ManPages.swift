@@ -6,7 +6,7 @@ import FoundationEssentials
 struct ManPages: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "manpages",
-        abstract: "Writes manual pages from a program's description of itself on standard input."
+        abstract: "Write manual pages from a program's help on standard input."
     )
 
     @Argument(help: "tree for the output of --experimental-dump-help, or a fence agent's name for that of its --help.")
@@ -18,7 +18,7 @@ struct ManPages: ParsableCommand {
     @Argument(help: "The version in the footer.")
     var version: String
 
-    @Argument(help: "Where the pages are written.")
+    @Argument(help: "The output directory.")
     var directory: String
 
     func run() throws {

@@ -85,7 +85,7 @@ struct Manual {
         page.paragraphs(command.abstract)
         page.paragraphs(command.discussion)
         if let aliases: [String] = command.aliases, !aliases.isEmpty {
-            page.paragraphs("Also called: \(aliases.joined(separator: ", ")).")
+            page.paragraphs("Aliases: \(aliases.joined(separator: ", ")).")
         }
         page.paragraphs(command.defaultSubcommand.map { "The default command is \($0)." })
     }

@@ -38,11 +38,11 @@ struct ArbiterTextTests {
                   controller2: MISSING, last heard 1m 5s ago, incarnation 2
                 Arbiter 192.0.2.1: SILENT for 12.3s (Network is unreachable)
                 Arbiter 2001:db8::1: SILENT, no answer in 1m 5s
-                1 more of these must be heard for a quorum: controller2 (last heard 1m 5s ago)
-                If they are gone for ever: haven quorum unblock NODE …
-                This node does not go on alone: no arbiter answers it, so it may be the one that is cut off. \
-                The other node, or an answer of the arbiter, restores the quorum.
-                Or these must be proven dead, by power-off or clean leave: controller2
+                1 more of these must be reachable for quorum: controller2 (last heard 1m 5s ago)
+                If they are permanently lost: haven quorum unblock NODE …
+                This node does not continue alone: no arbiter answers, so it may be the isolated one. Quorum returns \
+                when the other node or the arbiter answers.
+                Or these must be proven dead, by fencing or a clean shutdown: controller2
                 """
         )
     }
@@ -50,16 +50,16 @@ struct ArbiterTextTests {
     @Test
     func `An arbiter that is back, one that answers, one that has no effect`() {
         let back = QuorumText.text(view(.answers, isVetoing: true))
-        #expect(back.contains("the arbiter was silent and has to answer for some seconds first"))
+        #expect(back.contains("the arbiter was silent and must first answer for a few seconds"))
         var quorum = view(.answers)
         quorum.isQuorate = true
         #expect(QuorumText.text(quorum).hasSuffix("Arbiter 192.0.2.1: answers\nArbiter 2001:db8::1: answers"))
-        #expect(QuorumText.text(view(.asked)).contains("Arbiter 192.0.2.1: asked, no answer yet"))
+        #expect(QuorumText.text(view(.asked)).contains("Arbiter 192.0.2.1: pinged, no answer yet"))
         quorum = view(.idle)
         quorum.isQuorate = true
         quorum.arbiter?.idleness = "3 nodes vote"
         let idle = QuorumText.text(quorum)
-        #expect(idle.contains("Arbiter 192.0.2.1: not asked by this node"))
+        #expect(idle.contains("Arbiter 192.0.2.1: not pinged by this node"))
         #expect(idle.hasSuffix("The arbiter has no effect: 3 nodes vote."))
     }
 
@@ -67,7 +67,7 @@ struct ArbiterTextTests {
     func `The property is set, shown and described, with a word where it has no effect`() {
         let cluster = CommandLineHarness()
         let set = cluster.run("property set arbiter=192.0.2.1,2001:db8::1")
-        #expect(set.code == 0 && set.output.hasPrefix("arbiter has no effect for now: stonith-enabled=true"))
+        #expect(set.code == 0 && set.output.hasPrefix("arbiter currently has no effect: stonith-enabled=true"))
         #expect(cluster.run("property show arbiter").output.hasPrefix("arbiter=192.0.2.1,2001:db8::1 (no effect: "))
         cluster.run("property set stonith-enabled=false")
         #expect(cluster.run("property show arbiter").output == "arbiter=192.0.2.1,2001:db8::1")

@@ -47,7 +47,7 @@ struct AttributeCommandTests {
                 Node: controller1
                   rack=7
                   noted by resource agents: db-data-status=LATEST
-                  noted by resource agents until it starts again: master-db=5
+                  noted by resource agents until the node restarts: master-db=5
                 Node: controller2
                 """
         )

@@ -10,7 +10,7 @@ struct DebugStartCommandTests {
         #expect(
             cluster.run("resource debug-start App").output == """
                 Operation start for App (ocf::heartbeat:Dummy) on controller1 returned: 'ok' (0)
-                the cluster leaves it alone until: haven resource manage App
+                the resource stays unmanaged until you run: haven resource manage App
                 """
         )
         let failed = AgentRunView(

@@ -14,7 +14,7 @@ struct ExchangeTextTests {
                 Seen by controller1
                   horizon: cookies V 12, N 3; in responses N 12, I 3
                     answered or cut by the proxy: servers-down 4, server-timeout 2
-                    controller1: cookie 12, noCookie 3, 2 sent again; not served: server-timeout 2
+                    controller1: cookie 12, noCookie 3, 2 retried; not served: server-timeout 2
                     controller2: never picked
                   2026-11-22 18:04:05 UTC controller1 192.0.2.7:4711 200 cookie VN 0/11/12 ms
                   2026-11-22 18:04:05 UTC controller1 192.0.2.7:4711 200 cut redispatch DI +2 retries 0/11/12 ms

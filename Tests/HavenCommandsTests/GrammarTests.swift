@@ -185,7 +185,7 @@ struct GrammarTests {
         #expect(down.code == 3)
         #expect(
             down.errors.hasPrefix(
-                "Error: the agent on this node does not run (/run/x); start it with haven cluster start"
+                "Error: the agent on this node is not running (/run/x); start it with haven cluster start"
             )
         )
         cluster.answer = { _ throws(AdminClientError) in .failed(AdminFailure(.noQuorum, "2 of 3 votes are needed")) }
@@ -271,7 +271,11 @@ struct GrammarTests {
         let cluster = CommandLineHarness()
         let asked = cluster.run("stonith confirm controller3")
         #expect(asked.code == 2 && asked.output.contains("controller2 at 2026-11-22"))
-        #expect(asked.errors.contains("controller3 is fencing, last heard 1m 5s ago; if you have seen that it is off"))
+        #expect(
+            asked.errors.contains(
+                "controller3 is fencing, last heard 1m 5s ago; after you have verified that it is off"
+            )
+        )
         #expect(!cluster.requests.contains(.confirmOff(node: "controller3")))
         let confirmed = cluster.run("stonith confirm controller3 --yes")
         #expect(confirmed.code == 0 && confirmed.output.contains("controller3 is fencing"))
@@ -302,7 +306,7 @@ struct GrammarTests {
                 Times: start 40s, stop 1m, monitor 30s every 10s
                 """
         )
-        #expect(cluster.run("resource describe IPaddr2").output.contains("  ip (required): The address"))
+        #expect(cluster.run("resource describe IPaddr2").output.contains("  ip (required): The IPv4 or IPv6 address"))
         #expect(cluster.run("resource describe systemd:x").output.hasPrefix("systemd:UNIT: "))
         #expect(cluster.run("resource describe lsb:x").code == 2)
     }

@@ -33,7 +33,7 @@ struct HistoryCommandTests {
             view.silent = ["controller2"]
             return .history(view)
         }
-        #expect(cluster.run("history").errors == "no answer from controller2: what they decided is missing")
+        #expect(cluster.run("history").errors == "no response from controller2; their decisions are not listed")
     }
 
     @Test
@@ -67,7 +67,7 @@ struct HistoryCommandTests {
         #expect(other.code == 1)
         #expect(
             other.errors == """
-                Error: this version decides otherwise
+                Error: this version decides differently
                 Error: App: controller2 now, controller1 then
                 """
         )

@@ -71,7 +71,7 @@ struct ImportCommandTests {
         """
 
     private static let expected = """
-        # Made by haven import. How it takes Pacemaker's place is in docs/import.md:
+        # Created by haven import. To migrate from Pacemaker (see docs/guide/import.md):
         #   haven cluster setup --start openstack controller1=192.168.0.10 controller2=192.168.0.11
         #   pcs cluster stop --all && pcs cluster disable --all
         #   haven apply -f cluster.yaml
@@ -123,10 +123,10 @@ struct ImportCommandTests {
         #expect(result.code == 0 && result.output == "" && cluster.requests.isEmpty)
         #expect(
             result.errors == """
-                cib.xml:5: note: dc-version: Pacemaker wrote it down about itself
-                cib.xml:7: note: no-quorum-policy=ignore: half of the nodes goes on only once the others are proven \
-                off; see docs/quorum.md for two nodes without fence devices
-                cib.xml:39: note: rsc_order "o": it is so because they must run together
+                cib.xml:5: note: dc-version: it is Pacemaker's internal state
+                cib.xml:7: note: no-quorum-policy=ignore: half of the nodes continue only after the others are proven \
+                off; see docs/guide/quorum.md for two nodes without fence devices
+                cib.xml:39: note: rsc_order "o": their mandatory colocation already implies it
                 """
         )
         #expect(cluster.files["cluster.yaml"] == Self.expected)
@@ -147,15 +147,15 @@ struct ImportCommandTests {
         #expect(
             result.errors.contains("-:24: not carried over: primitive \"Scheduler\": this version runs no upstart:")
         )
-        #expect(result.errors.contains("passwords of fence devices (1) are not written"))
-        #expect(result.errors.hasSuffix("Error: see the list: 3 not carried over"))
+        #expect(result.errors.contains("fence device passwords (1) were not written"))
+        #expect(result.errors.hasSuffix("Error: see the findings above: 3 not carried over"))
         #expect(!(result.output + result.errors).contains("hunter2"))
     }
 
     @Test(arguments: [
-        ("import a", Int32(1), "Error: a: neither a CIB nor a corosync.conf; pcs cluster cib prints the first"),
-        ("import b b", 2, "Error: b: a second one of its kind; a cluster has one of each"),
-        ("import b", 1, "Error: b:2: this is no XML: </x> closes <cib>"), ("import c", 1, "Error: c: no such file"),
+        ("import a", Int32(1), "Error: a: neither a CIB nor a corosync.conf; use the output of pcs cluster cib"),
+        ("import b b", 2, "Error: b: a second file of the same kind; specify at most one CIB and one corosync.conf"),
+        ("import b", 1, "Error: b:2: invalid XML: </x> closes <cib>"), ("import c", 1, "Error: c: no such file"),
         ("import", 2, "Error: Missing expected argument"),
     ])
     func `What cannot be read is told, and nothing is written`(line: String, code: Int32, text: String) {

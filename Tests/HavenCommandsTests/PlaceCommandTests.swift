@@ -29,7 +29,7 @@ struct PlaceCommandTests {
     func `A time that cannot be is refused before anything is asked`(time: String) {
         let cluster = CommandLineHarness()
         let result = cluster.run("resource ban App --for \(time)")
-        #expect(result.code == 2 && result.errors.contains("give a time from 1s to 30d"))
+        #expect(result.code == 2 && result.errors.contains("expected a time from 1s to 30d"))
         #expect(cluster.run("resource ban App --for 1h --until-back").code == 2)
         #expect(cluster.requests.isEmpty)
     }
@@ -61,7 +61,7 @@ struct PlaceCommandTests {
             text.contains(
                 """
 
-                Ordered by operators (haven resource clear RESOURCE ends it):
+                Bans and temporary moves (haven resource clear RESOURCE ends them):
                   VirtualIP is banned from controller1 for 42m more
                   VirtualIP is banned from controller3 until controller3 is back
                   VirtualIP is kept on controller2 for 1m more

@@ -67,7 +67,7 @@ struct PlacementWordsTests {
         #expect(
             cluster.run("node health").output == """
                 Node Health: (strategy:custom)
-                  controller1: nothing is said of it (score:0)
+                  controller1: no health attributes (score:0)
                   controller2: #health-cpu=red (score:-50)
                 """
         )
@@ -130,8 +130,8 @@ struct PlacementWordsTests {
         let read = try? ClusterDocument(yaml: yaml).configuration.colocationSets
         #expect(read == cluster.configuration.colocationSets)
         for (words, remedy) in [
-            ("A", "give two resources or more"), ("A B score=-5", "give how much they are to be so"),
-            ("A A", "A is in it twice"), ("A B with=C", "give score= and id="),
+            ("A", "expected two or more resources"), ("A B score=-5", "give how much they are to be so"),
+            ("A A", "A is in it twice"), ("A B with=C", "expected score= or id="),
         ] {
             let result = cluster.run("constraint colocation apart \(words)")
             #expect(result.code != 0 && result.errors.contains(remedy), "\(result.errors)")
@@ -155,7 +155,7 @@ struct PlacementWordsTests {
         for (line, words) in [
             ("add A controller2 5 resource-discovery=never", "controller2 is not asked for A, and so cannot run it"),
             ("add A controller2 -5 resource-discovery=exclusive", "it names a node that may run A; give 0 or more"),
-            ("add A controller2 5 resource-discovery=no", "give always, never or exclusive"),
+            ("add A controller2 5 resource-discovery=no", "expected always, never or exclusive"),
             ("A rule resource-discovery=never defined ssd", "name the nodes: haven constraint location add A NODE"),
         ] {
             let result = cluster.run("constraint location \(line)")
@@ -201,7 +201,7 @@ struct PlacementWordsTests {
         for (line, words) in [
             ("order set A B require-all=maybe set C", "require-all cannot be \"maybe\""),
             ("order set A B kind=Optional", "put it behind setoptions"), ("order set A set", "a set names no resource"),
-            ("order set A B setoptions score=5", "an order has no \"score\""),
+            ("order set A B setoptions score=5", "unknown order option \"score\""),
             ("colocation set A role=Slave set B", "role cannot be \"Slave\""),
         ] {
             let result = cluster.run("constraint \(line)")

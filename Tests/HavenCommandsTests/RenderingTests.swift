@@ -23,7 +23,7 @@ struct RenderingTests {
                 Standby: [ controller2 ]
                 Being fenced: [ controller3 ]
                   controller1: lease for 430ms
-                  controller2: has another configuration (ffff0000)
+                  controller2: has a different configuration (ffff0000)
                   controller3: last heard 1m 5s ago
 
                 Full list of resources:
@@ -31,7 +31,7 @@ struct RenderingTests {
                   App (process): Stopped (blocked) - waits for the fence
                   Job (ocf::heartbeat:Dummy): Stopped (disabled)
 
-                Failed actions (haven resource cleanup forgets them):
+                Failed actions (haven resource cleanup clears them):
                   App on controller2: 2 failures, the newest: exit code 1
 
                 Fence devices:
@@ -132,12 +132,12 @@ struct RenderingTests {
         #expect(
             LoadBalancerText.text(report) == """
                 Seen by controller1
-                  an earlier haven-proxy is still draining 2 connections
+                  a previous haven-proxy is still draining 2 connections
                   web  tcp: 1 of 1 server serve, 0 connections
                     controller1 192.168.0.10:80: UP for 1h 1m, L7OK 200, 1 connection
                 Seen by controller2, whose proxy does NOT run
                   no listeners; haven lb listener create adds one
-                controller3 gave no answer; see haven status
+                controller3 did not respond; see haven status
                 """
         )
     }
@@ -152,13 +152,13 @@ struct RenderingTests {
         #expect(
             LoadBalancerText.lines(listener) == [
                 "  web  http: 0 of 1 server serve, 41 connections, 7 waiting for any server",
-                "    controller1 192.168.0.10:80: UP (drain, 7m left) for 1h 1m, L7OK 200, 30 connections, "
-                    + "30 of 30 places taken, 4 waiting",
+                "    controller1 192.168.0.10:80: UP (drain, 7m left) for 1h 1m, L7OK 200, 30 connections, 30 "
+                    + "of 30 slots in use, 4 waiting",
             ]
         )
         var view = exampleExchanges()
         view.exchanges[0].waited = 9
-        #expect(ExchangeText.text(view).contains(" 0/11/12 ms, 9 of them in a queue\n"))
+        #expect(ExchangeText.text(view).contains(" 0/11/12 ms, 9 of them queued\n"))
     }
 
     @Test
@@ -178,7 +178,7 @@ struct RenderingTests {
         var listener = ListenerView(name: "web", binds: [], mode: .http, servers: [server])
         listener.unannounced = 3
         let lines = LoadBalancerText.lines(listener)
-        #expect(lines[0].hasSuffix("1 of 1 server serve, 0 connections, 3 closed that began with no PROXY header"))
+        #expect(lines[0].hasSuffix("1 of 1 server serve, 0 connections, 3 closed for a missing PROXY header"))
         #expect(lines[1] == "    controller1 /run/app.sock: UP for 1h 1m, L7OK 200, 1 connection")
     }
 
@@ -197,8 +197,9 @@ struct RenderingTests {
                   controller1: heard, incarnation 4
                   controller2: MISSING, last heard 0.0s ago, incarnation 2
                   controller3: MISSING, never heard, incarnation 7
-                1 more of these must be heard for a quorum: controller2 (last heard 0.0s ago), controller3 (never heard)
-                If they are gone for ever: haven quorum unblock NODE …
+                1 more of these must be reachable for quorum: controller2 (last heard 0.0s ago), controller3 (never \
+                heard)
+                If they are permanently lost: haven quorum unblock NODE …
                 """
         )
         quorum.voters.removeLast()
@@ -207,14 +208,18 @@ struct RenderingTests {
         quorum.wantedDead = ["controller2"]
         quorum.fencingFailure = "no fence device for controller2"
         let half = QuorumText.text(quorum)
-        #expect(half.contains("Half of the voters answers: what runs keeps running, nothing is started or moved."))
-        #expect(half.contains("Or these must be proven dead, by power-off or clean leave: controller2"))
+        #expect(
+            half.contains(
+                "Only half of the voters are reachable: resources keep running, but nothing is started or moved."
+            )
+        )
+        #expect(half.contains("Or these must be proven dead, by fencing or a clean shutdown: controller2"))
         #expect(half.contains("They cannot be powered off: no fence device for controller2"))
         quorum.holdsLease = false
         let leaseless = QuorumText.text(quorum)
-        #expect(leaseless.contains("its virtual IPs are down") && !leaseless.contains("keeps running"))
+        #expect(leaseless.contains("its virtual IPs are down") && !leaseless.contains("keep running"))
         quorum.isListed = false
-        #expect(QuorumText.text(quorum).contains("is not listed as it runs"))
+        #expect(QuorumText.text(quorum).contains("is not registered yet"))
         quorum.voters.append(QuorumView.Voter(node: "controller3", incarnation: 7, isHeard: false, lastHeard: nil))
         var view = exampleStatus()
         view.quorum = quorum
@@ -239,8 +244,8 @@ struct RenderingTests {
         quorum.voters[1].isForgetful = true
         let text = QuorumText.text(quorum)
         #expect(text.contains("  controller2: heard, incarnation 2, lost its disk: its vote does not count yet"))
-        #expect(text.contains("What controller2 had promised went with its disk: the others decide without it."))
-        #expect(text.contains("too few of them have their disks: haven quorum unblock"))
+        #expect(text.contains("controller2 lost its votes and log with its disk: the other voters decide without it."))
+        #expect(text.contains("too many have lost their disks; run: haven quorum unblock"))
         #expect(!text.contains("they have not elected a leader yet"))
     }
 
@@ -333,9 +338,9 @@ struct RenderingTests {
     func `A rotation under way is told with whom it waits for`() {
         #expect(
             CommandLineHarness().run("key status").output == """
-                generation 2 seals
-                generations from 1 are still opened: haven key retire ends that
-                generation 3 is being handed out
+                generation 2 seals all traffic
+                generations from 1 are still accepted; haven key retire revokes them
+                generation 3 is being distributed
                 waiting for controller2
                 """
         )
@@ -354,7 +359,7 @@ struct RenderingTests {
                 grace               100ms
                 clock-rate-error    10%
                 failover            1200ms, at most 2s
-                not on this profile yet, or not heard: controller3
+                not on this profile yet, or unreachable: controller3
                 """
         )
         #expect(CommandLineHarness().run("property show --derived profile").code == 2)

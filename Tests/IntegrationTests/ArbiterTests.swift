@@ -32,7 +32,7 @@ extension IntegrationTests {
             #expect(try cluster.owners(of: Self.address) == [other])
             let text = try cluster.haven(lost, "quorum", "status")
             #expect(text.contains("Quorate: NO") && text.contains(": SILENT for "), "\(text)")
-            #expect(text.contains("This node does not go on alone: no arbiter answers it"), "\(text)")
+            #expect(text.contains("This node does not continue alone: no arbiter answers"), "\(text)")
             #expect(cluster.status(lost)?.quorum.voters.count == 2)
             try cluster.lab.setLink(of: lost, up: true)
             try expectBoth(cluster)
@@ -68,7 +68,7 @@ extension IntegrationTests {
             try cluster.wait("ctl1 says why it waits") {
                 let text = try cluster.run("ctl1", ["haven", "quorum", "status"]).output.text
                 return text.contains("Quorate: NO")
-                    && text.contains("This node does not go on alone: no arbiter answers it")
+                    && text.contains("This node does not continue alone: no arbiter answers")
             }
             try cluster.shell("ctl1", "nft delete table inet silent")
             try cluster.lab.power(.on, "ctl2")
@@ -105,7 +105,7 @@ extension IntegrationTests {
                 Self.hosts.allSatisfy { Self.arbiter($0, cluster)?.addresses.map(\.state) == [.idle] }
             }
             let note = try cluster.haven("ctl1", "property", "set", "arbiter=\(arbiter(cluster))")
-            #expect(note.contains("arbiter has no effect for now: stonith-enabled=true"), "\(note)")
+            #expect(note.contains("arbiter currently has no effect: stonith-enabled=true"), "\(note)")
             try cluster.haven("ctl1", "property", "set", "stonith-enabled=false")
             try expectBoth(cluster)
         }

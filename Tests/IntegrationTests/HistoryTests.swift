@@ -27,7 +27,7 @@ extension IntegrationTests {
             }
             let loss = "VirtualIP failed over from \(leader) to "
             try cluster.wait("the loss is known") { try cluster.haven(other, "history").contains(loss) }
-            #expect(try cluster.run(other, ["haven", "history"]).errors.text.contains("no answer from \(leader)"))
+            #expect(try cluster.run(other, ["haven", "history"]).errors.text.contains("no response from \(leader)"))
             try cluster.lab.power(.on, leader)
             try cluster.waitUntil("it is back", on: other) { $0.online.count == 3 }
             // That was the word of the new leader; the one that is back answers from what it hears itself.

@@ -49,7 +49,7 @@ extension IntegrationTests {
             for name in ["ctl1", "ctl2", "ctl3"] { #expect(all.contains("Seen by \(name)\n"), "\(all)") }
             try cluster.lab.setLink(of: active, up: false)
             try cluster.wait("the lost node is told") {
-                try cluster.haven(idle, "lb", "status", "--all").contains("\(active) gave no answer")
+                try cluster.haven(idle, "lb", "status", "--all").contains("\(active) did not respond")
             }
             try cluster.lab.setLink(of: active, up: true)
             try cluster.waitUntil("all are back", on: idle) { $0.online.count == 3 }

@@ -55,12 +55,12 @@ extension IntegrationTests {
             try cluster.lab.power(.on, "ctl1")
             let text = try cluster.waitUntilSaid(
                 [
-                    "Quorate: NO", "1 more of these must be heard for a quorum: ctl2 (never heard)",
-                    "This node was started anew and is not listed as it runs",
+                    "Quorate: NO", "1 more of these must be reachable for quorum: ctl2 (never heard)",
+                    "This node has restarted and its new incarnation is not registered yet",
                 ],
                 by: "ctl1"
             )
-            #expect(!text.contains("Half of the voters answers"), "\(text)")
+            #expect(!text.contains("Only half of the voters"), "\(text)")
             try cluster.lab.power(.on, "ctl2")
             try cluster.waitForVoters(["ctl1", "ctl2"])
         }
@@ -74,7 +74,7 @@ extension IntegrationTests {
             let rule = "chain output { type filter hook output priority 0; tcp dport 8470 drop; }"
             try cluster.shell("ctl1", "nft -f -", input: "table inet outage { \(rule); }")
             try cluster.lab.power(.off, "ctl2")
-            try cluster.waitUntilSaid(["Quorate: NO", half, "ctl2: being powered off"], by: "ctl1")
+            try cluster.waitUntilSaid(["Quorate: NO", half, "ctl2: being fenced"], by: "ctl1")
             let failure = "They cannot be powered off: the fence devices of ctl2 do not respond: outlets: "
             try cluster.waitUntilSaid(["Quorate: NO", half, failure], by: "ctl1")
             try cluster.shell("ctl1", "nft delete table inet outage")
@@ -103,7 +103,7 @@ extension IntegrationTests {
             try cluster.haven("ctl1", "cluster", "stop")
             try cluster.haven("ctl2", "cluster", "start")
             try cluster.waitUntilSaid(
-                ["Quorate: NO", "1 more of these must be heard for a quorum: ctl1 (never heard)"],
+                ["Quorate: NO", "1 more of these must be reachable for quorum: ctl1 (never heard)"],
                 by: "ctl2"
             )
             try cluster.haven("ctl1", "cluster", "start")
@@ -213,7 +213,7 @@ extension IntegrationTests {
             try cluster.haven("ctl1", "property", "set", "stonith-enabled=true")
             let machines = try Self.all.map { ($0, try #require(try cluster.lab.host($0).firstProcess)) }
             let (second, victims) = try cutIntoHalves(cluster)
-            let fencing = "\(victims.joined(separator: ", ")): being powered off"
+            let fencing = "\(victims.joined(separator: ", ")): being fenced"
             try cluster.waitUntilSaid(["Quorate: NO", TestCluster.half, fencing], by: second)
             try cluster.waitUntilSaid(["Quorate: yes"], by: second)
             #expect(machines.filter { !$0.1.isRunning }.map(\.0) == victims)
@@ -247,10 +247,11 @@ extension IntegrationTests {
 extension TestCluster {
     /// What a node says that has half of the voters.
     fileprivate static let half =
-        "Half of the voters answers: what runs keeps running, nothing is started or moved."
+        "Only half of the voters are reachable: resources keep running, but nothing is started or moved."
     /// What it says instead where the leader was in the other half.
     fileprivate static let halfWithoutLease =
-        "Half of the voters answers, and this node's lease has ended: its virtual IPs are down until there is a quorum."
+        "Only half of the voters are reachable and this node's lease has expired: its virtual IPs are down "
+        + "until quorum returns."
 
     /// The text of `haven quorum status`; empty while no agent answers.
     fileprivate func quorumStatus(_ host: String) throws -> String {

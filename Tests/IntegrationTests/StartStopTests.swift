@@ -78,7 +78,7 @@ extension IntegrationTests {
                 """
             )
             try cluster.wait("the supervisor waits to restart the agent") {
-                try cluster.run("ctl3", ["grep", "-q", "started again", "/var/log/haven/havend.log"]).isSuccess
+                try cluster.run("ctl3", ["grep", "-q", "restarting it in", "/var/log/haven/havend.log"]).isSuccess
             }
             let result = try cluster.run("ctl3", ["haven", "cluster", verb])
             #expect(result.exit == .exited(code: verb == "stop" ? 3 : 0), "\(result.errors.text)")

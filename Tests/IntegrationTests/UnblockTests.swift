@@ -20,7 +20,7 @@ extension IntegrationTests {
                 !view.quorum.isQuorate && ["ctl2", "ctl3"].allSatisfy { view.state(of: $0) == .lost }
             }
             let told = try cluster.haven("ctl1", "quorum", "status")
-            #expect(told.contains("1 more of these must be heard for a quorum: "), "\(told)")
+            #expect(told.contains("1 more of these must be reachable for quorum: "), "\(told)")
             #expect(told.contains("haven quorum unblock"), "\(told)")
             let unnamed = try cluster.refused(1, "ctl1", "quorum", "unblock", "ctl2", "--yes")
             #expect(unnamed.contains("ctl3"), "\(unnamed)")

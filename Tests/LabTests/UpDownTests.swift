@@ -31,7 +31,7 @@ struct UpDownTests {
         #expect(throws: LabError.notUp(lab: "tcrash")) { try Lab.open("tcrash") }
         let again = try LabFixture.run(LabFixture.haven, ["lab", "up", "--lab=tcrash"])
         #expect(again.isSuccess, "\(again.errors.text)")
-        #expect(again.output.text.contains("removing the remains"))
+        #expect(again.output.text.contains("removing what an earlier lab left"))
         let status = try Lab.open("tcrash").status
         #expect(status.machines.map(\.name) == ["ctl1", "ctl2", "ctl3", "client"])
         #expect(status.machines.map(\.isOn) == [true, true, true, true])

@@ -49,7 +49,7 @@ struct ImportConstraintTests {
         #expect(cluster.lost.map(\.element) == ["rule \"r4\" of rsc_location \"4\""])
         let rules = cluster.configuration.locationRules?.map { "\($0.id): \($0.rule) \($0.score)" }
         #expect(rules == ["3: rack eq web -9"])
-        #expect(cluster.findings.last?.reason == "no node is meant by it")
+        #expect(cluster.findings.last?.reason == "it matches no node")
     }
 
     @Test
@@ -118,7 +118,7 @@ struct ImportConstraintTests {
                 + location("c", "n1", "5", "never") + location("d", "n1", "5", "always")
         )
         #expect(cluster.configuration.locations.map(\.discovery) == [.never, .exclusive, nil, nil])
-        #expect(cluster.lost.map(\.reason) == ["what may run on a node is looked for there"])
+        #expect(cluster.lost.map(\.reason) == ["a resource is always probed on nodes where it may run"])
     }
 
     @Test
@@ -146,7 +146,7 @@ struct ImportConstraintTests {
         #expect(cluster.configuration.locations.map(\.score) == [.minusInfinity])
         #expect(cluster.configuration.colocations.map(\.score) == [Score(7)])
         #expect(cluster.lost == [] && cluster.findings.count == 3)
-        #expect(cluster.findings.contains { $0.reason.contains("a ban by hand") })
+        #expect(cluster.findings.contains { $0.reason.contains("a manual move or ban") })
     }
 
     @Test
@@ -166,7 +166,7 @@ struct ImportConstraintTests {
             """
         )
         #expect(cluster.findings.map(\.kind) == [.note, .missing, .note, .missing, .note])
-        #expect(cluster.lost[0].remedy == "turn that colocation round: a with c")
+        #expect(cluster.lost[0].remedy == "reverse that colocation: a with c")
         #expect(
             cluster.configuration.orders == [
                 OrderConstraint(id: "o3", first: "a", then: "d", kind: .serialize),
@@ -249,7 +249,11 @@ struct ImportConstraintTests {
                 "7: stop c, stop d",
             ]
         )
-        #expect(cluster.lost.map(\.reason) == ["what is to be promoted is no promotable clone"])
+        #expect(
+            cluster.lost.map(\.reason) == [
+                "it refers to the promoted role of a resource that is not a promotable clone"
+            ]
+        )
     }
 
     @Test
@@ -294,7 +298,7 @@ struct ImportConstraintTests {
         }
         #expect(rules == ["l1: #uname eq n1 50 Promoted", "l2: #uname eq n2 -INFINITY Promoted"])
         #expect(cluster.configuration.locations.isEmpty)
-        #expect(cluster.lost.map(\.reason) == ["resources are started or stopped, and have no other roles"])
+        #expect(cluster.lost.map(\.reason) == ["only promotable clones have roles other than Started"])
     }
 
     @Test
@@ -319,19 +323,19 @@ struct ImportConstraintTests {
     @Test(arguments: [
         ("<rsc_location id=\"l\" rsc=\"x\" node=\"n1\" score=\"5\"/>", "there is no resource \"x\""),
         ("<rsc_location id=\"l\" rsc=\"a\" node=\"n9\" score=\"5\"/>", "there is no node \"n9\""),
-        ("<rsc_location id=\"l\" rsc=\"a\" node=\"n1\" score=\"many\"/>", "its score is no score"),
-        ("<rsc_ticket id=\"l\" rsc=\"a\" ticket=\"t\"/>", "there are no tickets: one cluster is one site"),
+        ("<rsc_location id=\"l\" rsc=\"a\" node=\"n1\" score=\"many\"/>", "its score is invalid"),
+        ("<rsc_ticket id=\"l\" rsc=\"a\" ticket=\"t\"/>", "tickets and multi-site clusters are not supported"),
         (
             "<rsc_colocation id=\"l\" rsc=\"a\" with-rsc=\"b\" score=\"5\" frob=\"1\"/>",
-            "this version has nothing for its frob"
+            "its attribute frob is not supported"
         ),
         (
             "<rsc_colocation id=\"l\" rsc=\"a\" rsc-role=\"Promoted\" with-rsc=\"b\" score=\"5\"/>",
-            "a has no such role to follow in"
+            "the dependent a has no such role"
         ),
         (
             "<rsc_colocation id=\"l\" rsc=\"a\" rsc-role=\"Leader\" with-rsc=\"b\" score=\"5\"/>",
-            "resources are started or stopped, and have no other roles"
+            "only promotable clones have roles other than Started"
         ),
     ])
     func `What a constraint cannot mean here is told`(text: String, reason: String) throws {
@@ -342,7 +346,9 @@ struct ImportConstraintTests {
     func `A preference that a better default outweighs is told`() throws {
         let location = "<rsc_location id=\"l\" rsc=\"a\" node=\"n1\" score=\"50\"/>"
         let cluster = try ImportText.imported(ImportText.cib(Self.resources, location))
-        #expect(cluster.findings.map(\.remedy) == ["for Pacemaker's 0 say haven property set resource-stickiness=0"])
+        #expect(
+            cluster.findings.map(\.remedy) == ["for Pacemaker's default, run haven property set resource-stickiness=0"]
+        )
         #expect(try Self.cluster(location).findings == [])
     }
 }

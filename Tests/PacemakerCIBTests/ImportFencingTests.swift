@@ -34,7 +34,7 @@ struct ImportFencingTests {
         #expect(devices[0].parameters == ["ip": "10.9.0.1"] && devices[0].secrets == ["password": Secret("hunter2")])
         #expect(devices[0].targets == ["n1": ""] && devices[0].delay == 5000 && devices[0].fencedNodes == .off)
         #expect(devices[1].targets == ["n1": "3", "n2": "4,5"] && devices[1].secrets == ["passwd": Secret("")])
-        #expect(cluster.lost.map(\.reason) == ["its value does not stand in the CIB", "there is no node n7"])
+        #expect(cluster.lost.map(\.reason) == ["its value is not stored in the CIB", "there is no node n7"])
         #expect(!cluster.findings.contains { "\($0)".contains("hunter2") })
     }
 
@@ -60,7 +60,7 @@ struct ImportFencingTests {
         )
         #expect(cluster.configuration.fenceDevices.map(\.targets.count) == [1, 2, 2])
         #expect(cluster.lost.map(\.lines) == [[6], [6], [9]])
-        #expect(cluster.lost[0].reason == "external/ipmi is no agent of the FenceAgentAPI")
+        #expect(cluster.lost[0].reason == "external/ipmi is not a FenceAgentAPI agent")
     }
 
     @Test

@@ -42,7 +42,7 @@ struct ImportNodeTests {
         for text in [nil, hostNames] {
             let cluster = try ImportText.imported(Self.nodes, text)
             #expect(!cluster.hasAddresses)
-            #expect(cluster.lost.contains { $0.remedy == "say haven node standby n2 once the cluster is set up" })
+            #expect(cluster.lost.contains { $0.remedy == "run haven node standby n2 after the cluster is set up" })
             #expect(cluster.lost.contains { $0.remedy.contains("haven node attribute n2 rack=1") })
             #expect(!cluster.findings.contains { $0.kind == .fault })
         }
@@ -103,9 +103,9 @@ struct ImportNodeTests {
     }
 
     @Test(arguments: [
-        ("totem {\n", 2, "the section \"totem\" has no end"),
-        ("totem {\n}\n}\n", 3, "a section ends that did not begin"),
-        ("totem {\nsecret words\n}", 2, "this is neither a section nor a setting; write NAME { or KEY: VALUE"),
+        ("totem {\n", 2, "the section \"totem\" is not closed"),
+        ("totem {\n}\n}\n", 3, "\"}\" without a matching section"),
+        ("totem {\nsecret words\n}", 2, "neither a section nor a setting; expected NAME { or KEY: VALUE"),
         (String(repeating: "a {\n", count: 100_000), 9, "sections are nested too deeply"),
         (String(repeating: "#", count: 2_000_000), 1, "it is longer than 1048576 bytes"),
     ])

@@ -55,7 +55,7 @@ struct ImportTests {
         let operation = "<operations><op id=\"o\" name=\"stop\" timeout=\"\(text)\"/></operations>"
         let cluster = try ImportText.imported(ImportText.cib(ImportText.dummy("a", operation)))
         #expect(cluster.configuration.resources.map(\.operations.stopTimeout) == [20_000])
-        #expect(cluster.lost.map(\.reason) == ["its timeout is no time"])
+        #expect(cluster.lost.map(\.reason) == ["its timeout is not a valid time"])
     }
 
     @Test(arguments: [("24", 24), ("255.255.255.0", 24), ("255.255.254.0", 23)])
@@ -82,8 +82,8 @@ struct ImportTests {
         #expect(cluster.configuration.resources.map(\.kind) == [.virtualIP(expected)])
         #expect(
             cluster.told == [
-                "7 not carried over: lvs_support of primitive \"vip\": a virtual IP has nothing like it here; "
-                    + "add it with native: false, which runs the distribution's IPaddr2 agent"
+                "7 not carried over: lvs_support of primitive \"vip\": the built-in virtual IP does not support "
+                    + "it; add it with native: false, which runs the distribution's IPaddr2 agent"
             ]
         )
     }
@@ -276,7 +276,7 @@ struct ImportTests {
         #expect(cluster.configuration.colocations.map { [$0.resource, $0.with] } == [["vip", "db"]])
         #expect(cluster.configuration.locations.map(\.resource) == ["fs"])
         #expect(cluster.lost.map(\.element) == ["primitive \"lb\"", "clone \"ms\""])
-        #expect(cluster.told.contains { $0.contains("promotes no groups") }, "\(cluster.told)")
+        #expect(cluster.told.contains { $0.contains("promotable groups are not supported") }, "\(cluster.told)")
     }
 
     @Test
@@ -358,7 +358,7 @@ struct ImportTests {
         )
         #expect(
             cluster.told == [
-                "5 not carried over: cidr_netmask of primitive \"vip\": it is no netmask",
+                "5 not carried over: cidr_netmask of primitive \"vip\": it is not a netmask",
                 "5 to be corrected: resource \"vip\": address 10.0.0.1 is that of node \"n1\" too",
                 """
                 9 to be corrected: colocation constraint "c2": it closes a circle: a already follows vip; delete one \

@@ -40,10 +40,10 @@ struct ReaderTests {
     }
 
     @Test(arguments: [
-        ("<primitive id=\"a\"/><primitive id=\"a\"/>", "two resources are called a"),
-        ("<primitive/>", "a <primitive> has no id"), ("<clone id=\"c\"/>", "c is a clone of nothing"),
-        ("<group id=\"g\"><group id=\"h\"/></group>", "h cannot be inside"),
-        ("<clone id=\"c\"><clone id=\"d\"/></clone>", "d cannot be inside"),
+        ("<primitive id=\"a\"/><primitive id=\"a\"/>", "duplicate resource id a"),
+        ("<primitive/>", "a <primitive> has no id"), ("<clone id=\"c\"/>", "clone c contains no resource"),
+        ("<group id=\"g\"><group id=\"h\"/></group>", "h cannot be nested"),
+        ("<clone id=\"c\"><clone id=\"d\"/></clone>", "d cannot be nested"),
         (
             """
             <clone id="c"><primitive id="a"/><meta_attributes id="m"><nvpair id="1" name="clone-max" value="100000"/>

@@ -41,14 +41,14 @@ struct SoakReportTests {
     }
 
     static let bad: [(change: @Sendable (inout AgentView) -> Void, text: String)] = [
-        ({ $0.peersLost += 1 }, "ctl1 gave a peer up that lived once"),
-        ({ $0.leaderChanges += 2 }, "ctl1 got another leader 2 times"),
+        ({ $0.peersLost += 1 }, "ctl1 declared a live peer lost once"),
+        ({ $0.leaderChanges += 2 }, "ctl1 saw a leader change 2 times"),
         ({ $0.leasesEnded += 1 }, "ctl1 lost its lease once"),
-        ({ $0.assignments += 1 }, "ctl1 learned that a resource was given to a node once"),
+        ({ $0.assignments += 1 }, "ctl1 saw a resource assigned to a node once"),
         ({ $0.incarnation += 1 }, "the agent of ctl1 was started again"),
         (
             { $0.isRealtime = false },
-            "the agent of ctl1 does not run as it should: without real-time priority (does this machine allow it?)"
+            "the agent of ctl1 has the wrong priority: it runs without real-time priority (does this host allow it?)"
         ),
     ]
 
@@ -61,13 +61,13 @@ struct SoakReportTests {
         }
         #expect(objections { $0.leasesEnded += 4 } == [])
         #expect(objections { $0.assignments += 4 } == [])
-        #expect(objections { $0.peersLost += 1 } == ["realtime priority: ctl1 gave a peer up that lived once"])
-        #expect(objections { $0.leaderChanges += 1 } == ["realtime priority: ctl1 got another leader once"])
-        #expect(objections({ _ in }, stopped: 0) == ["realtime priority: the agent of ctl1 was never stopped"])
+        #expect(objections { $0.peersLost += 1 } == ["realtime priority: ctl1 declared a live peer lost once"])
+        #expect(objections { $0.leaderChanges += 1 } == ["realtime priority: ctl1 saw a leader change once"])
+        #expect(objections({ _ in }, stopped: 0) == ["realtime priority: the agent of ctl1 was never paused"])
         let paused = period(after: agent()) { $0.pauses = [SoakPause(host: "ctl1", count: 9, longest: 480)] }
         var report = SoakReport()
         report.periods = [paused]
-        #expect(report.table.hasSuffix("agents stopped on purpose (realtime): ctl1 9 times, up to 480 ms"))
+        #expect(report.table.hasSuffix("agent pauses (realtime): ctl1 9 times, up to 480 ms"))
     }
 
     @Test(arguments: 0..<bad.count)
@@ -84,7 +84,7 @@ struct SoakReportTests {
         }
         #expect(
             bad.objections == [
-                "realtime priority: the agent of ctl1 gives no answer",
+                "realtime priority: the agent of ctl1 does not respond",
                 "realtime priority: the leader changed from ctl2 to -",
                 "realtime priority: moved: VirtualIP ctl1 -> ctl2",
             ]
@@ -94,7 +94,7 @@ struct SoakReportTests {
     @Test
     func `Processors that were mostly idle prove nothing`() {
         let idle = period(after: agent()) { $0.busyProcessors = 1.8 }
-        #expect(idle.objections == ["realtime priority: only 1.8 of 2 processors were kept busy"])
+        #expect(idle.objections == ["realtime priority: only 1.8 of 2 CPUs were kept busy"])
     }
 
     @Test
@@ -124,9 +124,9 @@ struct SoakReportTests {
         ]
         #expect(
             report.objections == [
-                "ctl2: the idle agent takes 2.0% of a processor, not below 2.0% of a processor",
-                "ctl2: the idle agent takes 61.0 MB, not below 60.0 MB",
-                "ctl2: the idle proxy takes 20.0 MB, not below 20.0 MB",
+                "ctl2: the idle agent uses 2.0% of a CPU, not below 2.0% of a CPU",
+                "ctl2: the idle agent uses 61.0 MB, not below 60.0 MB",
+                "ctl2: the idle proxy uses 20.0 MB, not below 20.0 MB",
             ]
         )
     }

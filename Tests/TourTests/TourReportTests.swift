@@ -67,7 +67,7 @@ struct TourReportTests {
         let late = report { if $0.step == .serverLoss { $0.loss = ServerLoss(lastRequest: 90) } }
         #expect(
             late.objections == [
-                "server-loss: a server of a dead node got its last request 90 ms after the cluster gave it up"
+                "server-loss: a server on a dead node got its last request 90 ms after the node was declared lost"
             ]
         )
         #expect(try late.json().contains("\"last_request_after_loss_ms\" : 90"))

@@ -22,7 +22,7 @@ extension AgentTool {
     func run(_ words: [String], resource: String?, _ session: Session) -> Int32 {
         do throws(ToolFailure) {
             if words == ["-$"] || words == ["--version"] {
-                session.print("Pacemaker \(Self.version)\nHaven speaks for it on this node")
+                session.print("Pacemaker \(Self.version)\nEmulated by Haven on this node")
                 return 0
             }
             let call = ToolCall(tool: self, session: session, resource: resource)

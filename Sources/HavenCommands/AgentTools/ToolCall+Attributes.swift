@@ -90,7 +90,7 @@ extension ToolCall {
         }
         guard command == "query" else {
             if scope == .cluster, facts.properties[name] != nil {
-                throw ToolFailure(.usage, "\(name) is a property that operators set: haven property set \(name)=VALUE")
+                throw ToolFailure(.usage, "\(name) is a cluster property; use haven property set \(name)=VALUE")
             }
             let owner: AttributeOwner =
                 switch (scope, node) {
@@ -112,7 +112,12 @@ extension ToolCall {
     }
 
     /// Pacemaker keeps standby and maintenance as node attributes, and agents such as azure-events set them.
-    private func nodeMode(_ name: String, of node: NodeName, _ command: String, _ options: ToolOptions)
+    private func nodeMode(
+        _ name: String,
+        of node: NodeName,
+        _ command: String,
+        _ options: ToolOptions
+    )
         throws(ToolFailure)
     {
         if command == "query" {
@@ -121,7 +126,7 @@ extension ToolCall {
             return session.print(options.has("quiet") ? value : "scope=nodes  name=\(name) value=\(value)")
         }
         guard let isOn: Bool = command == "delete" ? false : Bool(word: options.value("update") ?? "") else {
-            throw ToolFailure(.usage, "\(name) is on or off")
+            throw ToolFailure(.usage, "\(name) must be on or off")
         }
         let edit: ConfigurationEdit =
             name == "standby"
@@ -151,7 +156,7 @@ extension ToolCall {
         guard let name = options.value("name") else { throw ToolFailure(.usage, "Command requires --name argument") }
         let delay = options.value("delay") ?? "0"
         guard let time = delay.isEmpty ? 0 : Milliseconds(pacemaker: delay) else {
-            throw ToolFailure(.usage, "\(delay) is no time; give for example 5s")
+            throw ToolFailure(.usage, "\(delay) is not a time, such as 5s")
         }
         let facts = try facts()
         switch options.last(of: ["update", "both", "delete", "query"]) {

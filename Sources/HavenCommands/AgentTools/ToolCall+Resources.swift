@@ -36,7 +36,7 @@ extension ToolCall {
         }
         let text = command == "set" ? options.value("value") ?? "" : "0"
         guard let value = Int(text), value >= 0 else {
-            throw ToolFailure(.usage, "\(kind) cannot be \"\(text)\": give a whole number with --parameter-value")
+            throw ToolFailure(.usage, "\(kind) cannot be \"\(text)\"; specify an integer with --parameter-value")
         }
         _ = try ask(.edit(.setResourceUtilization(resource: known, [kind: value]), expected: nil))
     }

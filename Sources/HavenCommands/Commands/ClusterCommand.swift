@@ -7,7 +7,7 @@ import ClusterSetup
 struct ClusterCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "cluster",
-        abstract: "Set-up of clusters, and their agents.",
+        abstract: "Set up clusters, and start and stop their agents.",
         subcommands: [
             Setup.self, Token.self, Join.self, Start.self, Stop.self, Enable.self, Disable.self, Destroy.self,
         ]
@@ -16,41 +16,44 @@ struct ClusterCommand: ParsableCommand {
     /// `cluster setup`.
     struct Setup: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Makes a cluster of machines, from one of them.",
+            abstract: "Create a cluster; run this on one of its hosts.",
             discussion: """
                 haven cluster setup --start openstack controller1=192.168.0.10 controller2=192.168.0.11
                 haven cluster setup --start --name openstack controller1 controller2 --rsh ssh -l admin
 
-                Several addresses make several links, the nth of each node with the nth of each other:
+                Give each node several addresses for redundant links. Link N connects the Nth addresses of all nodes:
                 haven cluster setup openstack controller1=192.168.0.10,10.0.0.10 controller2=192.168.0.11,10.0.0.11
 
-                The other machines are reached over the remote shell (ssh unless --rsh says otherwise); its words are
-                passed as they are. --rsh takes all that follows, so it stands last.
+                The other hosts are reached through a remote shell: ssh, or the command after --rsh. --rsh takes all \
+                remaining arguments and passes them unchanged, so it must come last.
                 """
         )
 
-        @Flag(help: "Start the agents on all machines afterwards.")
+        @Flag(help: "Start the agents on all nodes afterwards.")
         var start = false
 
-        @Option(help: "The cluster's name; without it the first word is the name.")
+        @Option(help: "The cluster name (default: the first argument).")
         var name: String?
 
-        @Option(help: ArgumentHelp("A node that votes and runs nothing.", valueName: "node"))
+        @Option(help: ArgumentHelp("A node that votes but runs no resources.", valueName: "node"))
         var witness: [NodeName] = []
 
-        @Option(help: ArgumentHelp("A node that runs resources and does not vote.", valueName: "node"))
+        @Option(help: ArgumentHelp("A node that runs resources but does not vote.", valueName: "node"))
         var satellite: [NodeName] = []
 
         @Argument(help: ArgumentHelp("[NAME] NODE[=ADDRESS[,ADDRESS]] …", valueName: "node"))
         var words: [String]
 
-        @Option(parsing: .remaining, help: "The remote shell with its options; the machine and the command follow.")
+        @Option(
+            parsing: .remaining,
+            help: "The remote shell and its options; the host and the command are appended. Must come last."
+        )
         var rsh: [String] = []
 
         func run(_ session: Session) throws(CommandFailure) {
             var roles = Dictionary(witness.map { ($0, NodeRole.witness) }) { first, _ in first }
             for node in satellite where roles.updateValue(.satellite, forKey: node) != nil {
-                throw CommandFailure(.usage, "\(node) cannot be witness and satellite")
+                throw CommandFailure(.usage, "\(node) cannot be both a witness and a satellite")
             }
             try ClusterMembership.setUp(
                 name: name,
@@ -67,9 +70,9 @@ struct ClusterCommand: ParsableCommand {
     struct Token: AgentCommand {
         static let configuration = CommandConfiguration(
             abstract:
-                "Makes a token with which one machine can become a node: one that has not joined yet, or lost its disk.",
+                "Create a join token for a node that has not joined yet or has lost its disk.",
             discussion: """
-                It works once, within 15 minutes, and goes to the machine on standard input:
+                A token works once and expires after 15 minutes. Pass it to the joining host on standard input:
                 haven cluster token controller2 | ssh controller2 haven cluster join --start
                 """
         )
@@ -86,7 +89,7 @@ struct ClusterCommand: ParsableCommand {
     /// `cluster join`.
     struct Join: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Makes this machine a node of a cluster; reads the token from standard input."
+            abstract: "Join this host to a cluster, with a token from standard input."
         )
 
         @Flag(help: "Start the agent afterwards.")
@@ -98,7 +101,7 @@ struct ClusterCommand: ParsableCommand {
                 let example = "haven cluster token NODE | ssh NODE haven cluster join"
                 throw CommandFailure(
                     .usage,
-                    "there is no token on standard input; on a node of the cluster: \(example)"
+                    "no token on standard input; on a cluster node, run: \(example)"
                 )
             }
             try ClusterMembership.join(token: String(token), start: start, session)
@@ -108,9 +111,9 @@ struct ClusterCommand: ParsableCommand {
     /// `cluster start`.
     struct Start: AgentCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Starts the agent on nodes, and waits until each answers.",
+            abstract: "Start the agent on nodes and wait until each responds.",
             discussion: """
-                Other nodes are reached over the remote shell. To start at boot, see haven cluster enable.
+                Other nodes are reached through the remote shell. To start the agent at boot, use haven cluster enable.
                 """
         )
 
@@ -122,10 +125,10 @@ struct ClusterCommand: ParsableCommand {
     /// `cluster stop`.
     struct Stop: AgentCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Moves everything off nodes, stops their agents, and waits until they have ended.",
+            abstract: "Move all resources off nodes, stop their agents and wait until they exit.",
             discussion: """
-                Other nodes are reached through this node's agent, or over the remote shell if it does not run.
-                A stopped node starts again at its next boot, unless haven cluster disable was run.
+                Other nodes are reached through the local agent, or through the remote shell if it is not running. A \
+                stopped node starts again at its next boot, unless you run haven cluster disable.
                 """
         )
 
@@ -138,9 +141,9 @@ struct ClusterCommand: ParsableCommand {
     /// `cluster enable`.
     struct Enable: AgentCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Has nodes start their agent at boot.",
+            abstract: "Start the agent at boot.",
             discussion: """
-                It does not start an agent now. Other nodes are reached over the remote shell.
+                This does not start the agent now. Other nodes are reached through the remote shell.
                 """
         )
 
@@ -152,9 +155,9 @@ struct ClusterCommand: ParsableCommand {
     /// `cluster disable`.
     struct Disable: AgentCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Keeps nodes from starting their agent at boot.",
+            abstract: "Do not start the agent at boot.",
             discussion: """
-                It does not stop an agent now. Other nodes are reached over the remote shell.
+                This does not stop the agent now. Other nodes are reached through the remote shell.
                 """
         )
 
@@ -165,13 +168,13 @@ struct ClusterCommand: ParsableCommand {
 
     /// The nodes to start, stop, enable or disable.
     struct Nodes: ParsableArguments {
-        @Argument(help: ArgumentHelp("The nodes; this one if none is named.", valueName: "node"))
+        @Argument(help: ArgumentHelp("The nodes (default: this node).", valueName: "node"))
         var names: [NodeName] = []
 
         @Flag(help: "On all nodes.")
         var all: Bool = false
 
-        @Option(parsing: .remaining, help: "The remote shell with its options; stands last.")
+        @Option(parsing: .remaining, help: "The remote shell and its options (default: ssh). Must come last.")
         var rsh: [String] = []
 
         func run(_ action: AgentAction, skipsDrain: Bool = false, _ session: Session) throws(CommandFailure) {
@@ -184,13 +187,13 @@ struct ClusterCommand: ParsableCommand {
     /// `cluster destroy`.
     struct Destroy: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Makes this machine, or all, forget the cluster."
+            abstract: "Permanently remove the cluster's configuration and state from this node or all nodes."
         )
 
         @Flag(help: "On all nodes.")
         var all = false
 
-        @Option(parsing: .remaining, help: "The remote shell with its options; stands last.")
+        @Option(parsing: .remaining, help: "The remote shell and its options (default: ssh). Must come last.")
         var rsh: [String] = []
 
         func run(_ session: Session) throws(CommandFailure) {

@@ -6,17 +6,18 @@ extension ConstraintCommand.Colocation {
     /// `constraint colocation apart`.
     struct Apart: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Has every two of some resources on different nodes: RESOURCE RESOURCE … [score=SCORE] [id=ID].",
+            abstract: "Keep resources on different nodes (anti-colocation).",
             discussion: """
                 haven constraint colocation apart Queue1 Queue2 Queue3
                 haven constraint colocation apart Queue1 Queue2 Queue3 score=500
 
-                Without a score it is mandatory: where there are more resources than nodes, some do not run. With a score they \
-                are spread as evenly as the nodes allow. The order does not matter.
+                Without a score the constraint is mandatory: if there are more resources than nodes, some stay \
+                stopped. With a score the resources are spread as evenly as the nodes allow. They can be listed in any \
+                order.
                 """
         )
 
-        @Argument(help: ArgumentHelp("Resources and options.", valueName: "word"))
+        @Argument(help: ArgumentHelp("RESOURCE RESOURCE … [score=SCORE] [id=ID].", valueName: "word"))
         var words: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -30,11 +31,15 @@ extension ConstraintCommand.Colocation {
                         throw CommandFailure(.usage, error.description)
                     }
                 case "id": constraint.id = setting.value
-                default: throw CommandFailure(.usage, "a colocation has no \"\(setting.name)\"; give score= and id=")
+                default:
+                    throw CommandFailure(
+                        .usage,
+                        "unknown colocation option \"\(setting.name)\"; expected score= or id="
+                    )
                 }
             }
             guard constraint.sets[0].resources.count > 1 else {
-                throw CommandFailure(.usage, "give two resources or more, such as Queue1 Queue2 Queue3")
+                throw CommandFailure(.usage, "expected two or more resources, such as Queue1 Queue2 Queue3")
             }
             try session.edit(.addColocationSet(constraint))
         }

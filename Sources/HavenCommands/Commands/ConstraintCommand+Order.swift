@@ -6,7 +6,7 @@ extension ConstraintCommand {
     /// `constraint order`.
     struct Order: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Which resource starts first: RESOURCE then RESOURCE.",
+            abstract: "Manage order constraints: RESOURCE then RESOURCE.",
             subcommands: [Add.self, Sets.self, Config.self, Delete.self],
             defaultSubcommand: Add.self
         )
@@ -14,7 +14,7 @@ extension ConstraintCommand {
         /// `constraint order [ACTION] RESOURCE then [ACTION] RESOURCE`, as in pcs.
         struct Add: AgentCommand {
             static let configuration = CommandConfiguration(
-                abstract: "[ACTION] RESOURCE then [ACTION] RESOURCE [kind=KIND] [symmetrical=false] [id=ID].",
+                abstract: "Add an order constraint.",
                 discussion: """
                     haven constraint order Database then Scheduler
                     haven constraint order start VirtualIP then start Scheduler kind=Optional
@@ -22,18 +22,24 @@ extension ConstraintCommand {
                     haven constraint order stop Scheduler then demote Redis     (the same)
                     haven constraint order stop Backup then start Reports
 
-                    Actions: start (the default), stop, promote, demote. An order of a stop and a start says only when
-                    they are done, not that the two never run together.
+                    Actions: start (the default), stop, promote, demote. Ordering a stop before a start only sequences \
+                    the two actions; it does not keep the resources from running at the same time.
 
-                    Mandatory: the second runs only while the first does, on whatever nodes they are.
-                    Optional: the first comes first when both start at the same time, and stops last when both stop.
-                    Serialize: they never start or stop at the same time.
+                    kind=Mandatory (the default): the second resource runs only while the first runs, on any node.
+                    kind=Optional: applies only when both start or both stop; the first starts first and stops last.
+                    kind=Serialize: the two never start or stop at the same time.
 
-                    Of a clone that comes first one copy that runs is enough; one that comes after waits with all copies.
+                    If the first resource is a clone, one running instance is enough. If the second is a clone, all \
+                    its instances wait.
                     """
             )
 
-            @Argument(help: ArgumentHelp("RESOURCE then RESOURCE, and options.", valueName: "word"))
+            @Argument(
+                help: ArgumentHelp(
+                    "[ACTION] RESOURCE then [ACTION] RESOURCE [kind=KIND] [symmetrical=false] [id=ID].",
+                    valueName: "word"
+                )
+            )
             var words: [String]
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -48,8 +54,8 @@ extension ConstraintCommand {
                         isSymmetrical = try Words.boolean(setting.name, setting.value)
                     case .some(let setting) where setting.name == "id": id = setting.value
                     case .some(let setting):
-                        let known = "give kind=, symmetrical= and id="
-                        throw CommandFailure(.usage, "an order has no \"\(setting.name)\"; \(known)")
+                        let known = "expected kind=, symmetrical= or id="
+                        throw CommandFailure(.usage, "unknown order option \"\(setting.name)\"; \(known)")
                     case .none: bare.append(word)
                     }
                 }
@@ -70,7 +76,7 @@ extension ConstraintCommand {
 
             private static let usage = CommandFailure(
                 .usage,
-                "give RESOURCE then RESOURCE, such as Database then Scheduler"
+                "expected RESOURCE then RESOURCE, such as Database then Scheduler"
             )
 
             private typealias Side = (resource: ResourceName, action: OrderAction)
@@ -89,18 +95,18 @@ extension ConstraintCommand {
             static func kind(_ text: String) throws(CommandFailure) -> OrderKind {
                 if let kind = OrderKind(word: text) { return kind }
                 let known = OrderKind.allCases.map(\.rawValue).joined(separator: ", ")
-                throw CommandFailure(.usage, "kind cannot be \"\(text)\"; give one of \(known)")
+                throw CommandFailure(.usage, "kind cannot be \"\(text)\"; expected one of \(known)")
             }
         }
 
         /// `constraint order config`.
         struct Config: AgentCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Shows which resources start first.",
+                abstract: "Show order constraints.",
                 aliases: ["list"]
             )
 
-            @Flag(help: "Write JSON.")
+            @Flag(help: "Print JSON.")
             var json = false
 
             func run(_ session: Session) throws(CommandFailure) {

@@ -7,19 +7,25 @@ extension ConstraintCommand.Order {
     struct Sets: AgentCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
-            abstract: "RESOURCE … [NAME=VALUE …] [set RESOURCE …] … [setoptions kind= symmetrical= id=].",
+            abstract: "Add an order constraint on resource sets.",
             discussion: """
                 haven constraint order set Database Cache sequential=false set Web
                 haven constraint order set Storage Database Scheduler setoptions kind=Optional
                 haven constraint order set Queue1 Queue2 require-all=false set Scheduler
 
-                Each resource starts after the one before it, and a set after all of the one before it. With sequential=false \
-                the resources of a set do not wait for each other; with require-all=false neither, and what comes after them \
-                waits for one of them alone. With action=promote, stop or demote a set is about that, not starts.
+                Each resource starts after the previous one, and each set after the whole previous set. With \
+                sequential=false, the resources of a set do not wait for each other. require-all=false implies that, \
+                and the next set then waits for only one of them. With action=promote, stop or demote, that action of \
+                the set is ordered instead of its start.
                 """
         )
 
-        @Argument(help: ArgumentHelp("Resources and options of sets.", valueName: "word"))
+        @Argument(
+            help: ArgumentHelp(
+                "RESOURCE … [NAME=VALUE …] [set RESOURCE …] … [setoptions kind= symmetrical= id=].",
+                valueName: "word"
+            )
+        )
         var words: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -33,7 +39,10 @@ extension ConstraintCommand.Order {
                 case "symmetrical": constraint.symmetrical = try Words.boolean(option.name, option.value)
                 case "id": constraint.id = option.value
                 default:
-                    throw CommandFailure(.usage, "an order has no \"\(option.name)\"; give kind=, symmetrical= and id=")
+                    throw CommandFailure(
+                        .usage,
+                        "unknown order option \"\(option.name)\"; expected kind=, symmetrical= or id="
+                    )
                 }
             }
             try session.edit(.addOrderSet(constraint))
@@ -46,17 +55,22 @@ extension ConstraintCommand.Colocation {
     struct Sets: AgentCommand {
         static let configuration = CommandConfiguration(
             commandName: "set",
-            abstract: "RESOURCE … [sequential=false] [set RESOURCE … [role=Promoted]] … [setoptions score= id=].",
+            abstract: "Add a colocation constraint on resource sets.",
             discussion: """
                 haven constraint colocation set Storage Database VirtualIP
                 haven constraint colocation set Web Cache sequential=false set VirtualIP setoptions score=100
 
-                Each resource follows the one before it, and a set the next one. With sequential=false the resources of a set \
-                do not follow each other.
+                Each resource is colocated with the previous one in its set, and each set with the next set. With \
+                sequential=false, the resources of a set are not colocated with each other.
                 """
         )
 
-        @Argument(help: ArgumentHelp("Resources and options of sets.", valueName: "word"))
+        @Argument(
+            help: ArgumentHelp(
+                "RESOURCE … [sequential=false] [set RESOURCE … [role=Promoted]] … [setoptions score= id=].",
+                valueName: "word"
+            )
+        )
         var words: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -68,7 +82,8 @@ extension ConstraintCommand.Colocation {
                 switch option.name {
                 case "score": constraint.score = try Words.score(option.value)
                 case "id": constraint.id = option.value
-                default: throw CommandFailure(.usage, "a colocation has no \"\(option.name)\"; give score= and id=")
+                default:
+                    throw CommandFailure(.usage, "unknown colocation option \"\(option.name)\"; expected score= or id=")
                 }
             }
             try session.edit(.addColocationSet(constraint))

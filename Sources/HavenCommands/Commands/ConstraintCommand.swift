@@ -6,14 +6,14 @@ import ClusterModel
 struct ConstraintCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "constraint",
-        abstract: "Where resources want to be, with what, and after what they start.",
+        abstract: "Manage location, colocation and order constraints.",
         subcommands: [Location.self, Colocation.self, Order.self, Config.self, Delete.self]
     )
 
     /// `constraint location`.
     struct Location: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "How much a resource wants a node.",
+            abstract: "Manage location constraints: RESOURCE prefers|avoids NODE, or RESOURCE rule EXPRESSION.",
             subcommands: [Add.self, Config.self, Delete.self, Prefers.self],
             defaultSubcommand: Prefers.self
         )
@@ -21,25 +21,32 @@ struct ConstraintCommand: ParsableCommand {
         /// `constraint location add`.
         struct Add: AgentCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Adds a preference: [ID] RESOURCE NODE SCORE [resource-discovery=always|never|exclusive].",
+                abstract: "Add a location constraint.",
                 discussion: """
                     haven constraint location add VirtualIP controller1 score=50
                     haven constraint location add my-id VirtualIP controller1 INFINITY
                     haven constraint location add Database controller3 -INFINITY resource-discovery=never
 
-                    never: the node is not asked whether it runs the resource, and may not run it.
-                    exclusive: only the nodes of such constraints are asked, and may run it.
+                    resource-discovery=never: the resource is not probed on the node and cannot run there.
+                    resource-discovery=exclusive: the resource is probed, and can run, only on nodes with such a \
+                    constraint.
                     """
             )
 
             // "-INFINITY" is a word like the others.
-            @Argument(parsing: .allUnrecognized, help: ArgumentHelp("[ID] RESOURCE NODE SCORE.", valueName: "word"))
+            @Argument(
+                parsing: .allUnrecognized,
+                help: ArgumentHelp(
+                    "[ID] RESOURCE NODE SCORE [resource-discovery=always|never|exclusive].",
+                    valueName: "word"
+                )
+            )
             var words: [String]
 
             func run(_ session: Session) throws(CommandFailure) {
                 let usage = CommandFailure(
                     .usage,
-                    "give [ID] RESOURCE NODE SCORE, such as VirtualIP controller1 score=50"
+                    "expected [ID] RESOURCE NODE SCORE, such as VirtualIP controller1 score=50"
                 )
                 var bare: [String] = []
                 var score: Score?
@@ -77,13 +84,13 @@ struct ConstraintCommand: ParsableCommand {
                 shouldDisplay: false
             )
 
-            @Argument(help: "The resource, or regexp%PATTERN for all whose names match now.")
+            @Argument(help: "The resource, or regexp%PATTERN for all existing resources whose names match.")
             var resource: String
 
             @Argument(help: "prefers, avoids or rule.")
             var verb: String
 
-            @Argument(help: "NODE or NODE=SCORE; INFINITY without a score. For a rule, its score and its expression.")
+            @Argument(help: "NODE[=SCORE] (default score: INFINITY). For a rule, its score and expression.")
             var nodes: [String]
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -93,7 +100,7 @@ struct ConstraintCommand: ParsableCommand {
                     return
                 }
                 guard ["prefers", "avoids"].contains(verb) else {
-                    throw CommandFailure(.usage, "\"\(verb)\" is none of prefers, avoids and rule")
+                    throw CommandFailure(.usage, "unknown keyword \"\(verb)\"; expected prefers, avoids or rule")
                 }
                 var edits: [ConfigurationEdit] = []
                 for word in nodes {
@@ -119,14 +126,15 @@ struct ConstraintCommand: ParsableCommand {
                     case "score-attribute": result.scoreAttribute = setting.value
                     case "role":
                         guard let role = ConstraintRole(word: setting.value) else {
-                            let text = "role cannot be \"\(setting.value)\"; give Promoted, or no role for all copies"
+                            let text =
+                                "role cannot be \"\(setting.value)\"; use Promoted, or omit the role for all instances"
                             throw CommandFailure(.usage, text)
                         }
                         result.role = role
                     case "resource-discovery": result.discovery = try Words.discovery(setting.value)
                     default:
-                        let known = "id=, score=, score-attribute=, role= and resource-discovery="
-                        throw CommandFailure(.usage, "a rule has no \"\(setting.name)\"; give \(known)")
+                        let known = "id=, score=, score-attribute=, role= or resource-discovery="
+                        throw CommandFailure(.usage, "unknown rule option \"\(setting.name)\"; expected \(known)")
                     }
                 }
                 if result.scoreAttribute != nil { result.score = Score(0) }
@@ -137,9 +145,9 @@ struct ConstraintCommand: ParsableCommand {
 
         /// `constraint location config`.
         struct Config: AgentCommand {
-            static let configuration = CommandConfiguration(abstract: "Shows preferences for nodes.")
+            static let configuration = CommandConfiguration(abstract: "Show location constraints.")
 
-            @Flag(help: "Write JSON.")
+            @Flag(help: "Print JSON.")
             var json = false
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -153,14 +161,14 @@ struct ConstraintCommand: ParsableCommand {
     /// `constraint colocation`.
     struct Colocation: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "What runs together or apart.",
+            abstract: "Manage colocation constraints.",
             subcommands: [Add.self, Apart.self, Sets.self, Config.self, Delete.self]
         )
 
         /// `constraint colocation add`.
         struct Add: AgentCommand {
             static let configuration = CommandConfiguration(
-                abstract: "[ROLE] RESOURCE with [ROLE] RESOURCE [score=SCORE] [influence=false] [id=ID].",
+                abstract: "Add a colocation constraint.",
                 discussion: """
                     haven constraint colocation add VirtualIP with HAProxy score=INFINITY
                     haven constraint colocation add VirtualIP with Promoted Redis
@@ -168,15 +176,21 @@ struct ConstraintCommand: ParsableCommand {
                     haven constraint colocation add Promoted Database with Storage
                     haven constraint colocation add Backup with Database influence=false
 
-                    Promoted: of a promotable clone, the copy that is promoted; Unpromoted: one that runs and is not.
-                    influence=false: the first one has no say in where the other one runs. If it cannot run there, it stops.
+                    The first resource is the dependent, the second the primary. For a promotable clone, Promoted \
+                    means the promoted instance and Unpromoted any other running instance.
+
+                    influence=false: the dependent does not affect where the primary runs. If it cannot run there, it \
+                    is stopped.
                     """
             )
 
             // "-INFINITY" is a word like the others.
             @Argument(
                 parsing: .allUnrecognized,
-                help: ArgumentHelp("[ROLE] RESOURCE with [ROLE] RESOURCE [score=SCORE] [id=ID].", valueName: "word")
+                help: ArgumentHelp(
+                    "[ROLE] RESOURCE with [ROLE] RESOURCE [score=SCORE] [influence=false] [id=ID].",
+                    valueName: "word"
+                )
             )
             var words: [String]
 
@@ -192,8 +206,8 @@ struct ConstraintCommand: ParsableCommand {
                     case .some(let setting) where setting.name == "influence":
                         influence = try Words.boolean(setting.name, setting.value)
                     case .some(let setting):
-                        let known = "score=, influence= and id="
-                        throw CommandFailure(.usage, "a colocation has no \"\(setting.name)\"; give \(known)")
+                        let known = "score=, influence= or id="
+                        throw CommandFailure(.usage, "unknown colocation option \"\(setting.name)\"; expected \(known)")
                     case .none: bare.append(word)
                     }
                 }
@@ -203,7 +217,7 @@ struct ConstraintCommand: ParsableCommand {
                     let word = bare.removeFirst()
                     role = ConstraintRole(word: word)
                     if role == nil {
-                        let text = "what follows has the role Promoted or none, and not \"\(word)\""
+                        let text = "the dependent's role cannot be \"\(word)\"; use Promoted or omit the role"
                         throw CommandFailure(.usage, text)
                     }
                 }
@@ -216,7 +230,7 @@ struct ConstraintCommand: ParsableCommand {
                 if score == nil, bare.count == 4, let last = bare.popLast() { score = try Words.score(last) }
                 guard bare.count == 3, bare[1] == "with" else {
                     let example = "VirtualIP with HAProxy score=INFINITY"
-                    throw CommandFailure(.usage, "give RESOURCE with RESOURCE [score=SCORE], such as \(example)")
+                    throw CommandFailure(.usage, "expected RESOURCE with RESOURCE [score=SCORE], such as \(example)")
                 }
                 let edit = ConfigurationEdit.addColocation(
                     resource: bare[0],
@@ -233,9 +247,9 @@ struct ConstraintCommand: ParsableCommand {
 
         /// `constraint colocation config`.
         struct Config: AgentCommand {
-            static let configuration = CommandConfiguration(abstract: "Shows what runs together or apart.")
+            static let configuration = CommandConfiguration(abstract: "Show colocation constraints.")
 
-            @Flag(help: "Write JSON.")
+            @Flag(help: "Print JSON.")
             var json = false
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -248,7 +262,7 @@ struct ConstraintCommand: ParsableCommand {
 
     /// `constraint config`.
     struct Config: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Shows all constraints.", aliases: ["list"])
+        static let configuration = CommandConfiguration(abstract: "Show all constraints.", aliases: ["list"])
 
         func run(_ session: Session) throws(CommandFailure) {
             let configuration = try session.configuration().0
@@ -260,9 +274,9 @@ struct ConstraintCommand: ParsableCommand {
 
     /// `constraint delete`, also below `location`, `colocation` and `order`.
     struct Delete: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Deletes constraints by id.", aliases: ["remove"])
+        static let configuration = CommandConfiguration(abstract: "Delete constraints by id.", aliases: ["remove"])
 
-        @Argument(help: "The ids; config shows them.")
+        @Argument(help: "The constraint ids, as haven constraint config shows them.")
         var ids: [String]
 
         func run(_ session: Session) throws(CommandFailure) {

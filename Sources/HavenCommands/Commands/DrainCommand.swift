@@ -5,12 +5,12 @@ import ClusterModel
 struct DrainCommand: AgentCommand {
     static let configuration = CommandConfiguration(
         commandName: "drain",
-        abstract: "Sends a server no new clients, behind all listeners that have it at once.",
+        abstract: "Drain a server in all listeners that use it.",
         discussion: """
             haven lb drain controller1 --within 10m
 
-            Clients with its cookie stay. \(DrainEnd.explanation) A server that is in maintenance stays there. \
-            haven lb undrain brings it back.
+            The server gets no new clients; clients with its cookie stay. \(DrainEnd.explanation) A server that is \
+            already in maintenance stays in maintenance. haven lb undrain ends the drain.
             """
     )
 
@@ -26,8 +26,8 @@ struct DrainCommand: AgentCommand {
 struct UndrainCommand: AgentCommand {
     static let configuration = CommandConfiguration(
         commandName: "undrain",
-        abstract: "Calls the drains of a server off, before their end or after it.",
-        discussion: "A server that was put into maintenance by hand stays there: haven lb server ready brings it back."
+        abstract: "Return a draining or drained server to service.",
+        discussion: "A server that was put into maintenance manually stays in maintenance; use haven lb server ready."
     )
 
     @OptionGroup var server: DrainedName
@@ -39,12 +39,12 @@ struct UndrainCommand: AgentCommand {
 
 /// Which server, wherever it is.
 struct DrainedName: ParsableArguments {
-    @Argument(help: "The server, by its name behind the listeners or by its node option.")
+    @Argument(help: "The server's name in its listeners, or the value of its node option.")
     var name: String
 
     @Option(
         name: .customLong("listener"),
-        help: ArgumentHelp("Only behind this listener; may be given several times.", valueName: "listener")
+        help: ArgumentHelp("Only in this listener; can be repeated.", valueName: "listener")
     )
     var listeners: [String] = []
 }
@@ -52,24 +52,24 @@ struct DrainedName: ParsableArguments {
 /// How a drain ends.
 struct DrainEnd: ParsableArguments {
     static let explanation = """
-        With --within the drain ends by itself: after that time the server is in maintenance, on all nodes at once. \
-        Requests under way end normally, and the next one of each client goes to another server.
+        With --within, the server enters maintenance after that time, on all nodes at once. Requests in flight finish \
+        normally, and each client's next request goes to another server.
         """
 
-    @Option(help: ArgumentHelp("How long clients may stay, such as 10m.", valueName: "time"))
+    @Option(help: ArgumentHelp("How long existing clients may stay, such as 10m.", valueName: "time"))
     var within: String?
 
-    @Flag(help: "Then also end connections that only pass bytes on: those of TCP mode, and WebSockets.")
+    @Flag(help: "After that time, also close tunnels: TCP-mode connections and WebSockets.")
     var cut = false
 
     /// Nil for a drain that lasts until it is called off.
     func drain() throws(CommandFailure) -> ServerDrain? {
         guard let within else {
-            if cut { throw CommandFailure(.usage, "--cut says what happens after a time; add --within TIME") }
+            if cut { throw CommandFailure(.usage, "--cut requires --within TIME") }
             return nil
         }
         guard let time = Milliseconds(within, bare: .seconds), ConfigurationLimits.drainTime.contains(time) else {
-            let remedy = "give a time from 1s to 30d, such as 10m"
+            let remedy = "expected a time from 1s to 30d, such as 10m"
             throw CommandFailure(.usage, "--within cannot be \"\(within)\"; \(remedy)")
         }
         return ServerDrain(within: time, cuts: cut)
@@ -80,11 +80,12 @@ extension ServerCommand {
     /// `lb server drain`.
     struct Drain: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Sends a server no new clients, behind one listener; those with its cookie stay.",
+            abstract: "Drain a server in one listener.",
             discussion: """
                 haven lb server drain horizon controller1 --within 10m
 
-                \(DrainEnd.explanation) haven lb drain does it behind all listeners.
+                The server gets no new clients; clients with its cookie stay. \(DrainEnd.explanation) haven lb drain \
+                does the same in all listeners.
                 """
         )
 

@@ -3,7 +3,7 @@ import ArgumentParser
 
 /// `--now`, for commands that stop resources.
 struct DrainOption: ParsableArguments {
-    @Flag(help: "Do not wait for requests in flight (see the property drain-timeout).")
+    @Flag(help: "Do not wait for requests in flight (see the drain-timeout property).")
     var now: Bool = false
 
     /// Tells the leader to skip the drain; call it before the request that causes the stop.

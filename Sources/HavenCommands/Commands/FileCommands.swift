@@ -7,9 +7,10 @@ import ClusterModel
 struct PlanCommand: AgentCommand {
     static let configuration = CommandConfiguration(
         commandName: "plan",
-        abstract: "Shows what a change or a loss would do, and changes nothing.",
+        abstract: "Preview the effect of a change or a node failure (dry run).",
         discussion: """
-            What apply would change in the configuration, and then what would start, stop or move, and why.
+            Shows what apply would change in the configuration, then which resources would start, stop or move, and \
+            why. The cluster is not changed.
 
             haven plan -f cluster.yaml
             haven plan --standby controller1
@@ -17,21 +18,21 @@ struct PlanCommand: AgentCommand {
             """
     )
 
-    @Option(name: [.short, .long], help: "The cluster file that would be applied; - is standard input.")
+    @Option(name: [.short, .long], help: "The cluster file to preview; - for standard input.")
     var file: String?
 
-    @Option(parsing: .singleValue, help: "A node that would be in standby; may be repeated.")
+    @Option(parsing: .singleValue, help: "Assume that this node is in standby; can be repeated.")
     var standby: [String] = []
 
-    @Option(parsing: .singleValue, help: "A node that would lose its power; may be repeated.")
+    @Option(parsing: .singleValue, help: "Assume that this node loses power; can be repeated.")
     var lost: [String] = []
 
-    @Flag(help: "Write JSON: what would start, stop or move.")
+    @Flag(help: "Print what would start, stop or move as JSON.")
     var json = false
 
     func validate() throws {
         guard file != nil || !standby.isEmpty || !lost.isEmpty else {
-            throw ValidationError("say what is planned: --file, --standby or --lost")
+            throw ValidationError("nothing to plan; specify --file, --standby or --lost")
         }
     }
 
@@ -68,10 +69,10 @@ struct PlanCommand: AgentCommand {
 struct ApplyCommand: AgentCommand {
     static let configuration = CommandConfiguration(
         commandName: "apply",
-        abstract: "Makes the configuration what a file says: all of it, or nothing."
+        abstract: "Replace the configuration with a cluster file, atomically."
     )
 
-    @Option(name: [.short, .long], help: "The cluster file; - is standard input.")
+    @Option(name: [.short, .long], help: "The cluster file; - for standard input.")
     var file: String
 
     func run(_ session: Session) throws(CommandFailure) {

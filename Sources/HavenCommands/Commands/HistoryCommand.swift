@@ -7,7 +7,7 @@ import Placement
 struct HistoryCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "history",
-        abstract: "Shows what the cluster started, stopped and moved, when and why.",
+        abstract: "Show what the cluster started, stopped and moved, when and why.",
         subcommands: [List.self, Show.self],
         defaultSubcommand: List.self
     )
@@ -15,20 +15,20 @@ struct HistoryCommand: ParsableCommand {
     /// `history list`.
     struct List: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Lists what was decided, the newest last.",
+            abstract: "List placement decisions, newest last.",
             discussion: """
                 haven history
                 haven history Database
                 haven history controller1
 
-                In front stands the number of the decision: haven history show NUMBER tells more of it.
+                Each line begins with the decision number. haven history show NUMBER prints the details.
                 """
         )
 
-        @Argument(help: ArgumentHelp("The resource, group or node; all where none is named.", valueName: "name"))
+        @Argument(help: ArgumentHelp("The resource, group or node (default: all).", valueName: "name"))
         var name: String?
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -38,7 +38,9 @@ struct HistoryCommand: ParsableCommand {
             for entry in view.entries { session.print(HistoryText.lines(entry).joined(separator: "\n")) }
             if view.entries.isEmpty { session.print("nothing was started, stopped or moved") }
             if view.silent.isEmpty { return }
-            session.printError("no answer from \(view.silent.joined(separator: ", ")): what they decided is missing")
+            session.printError(
+                "no response from \(view.silent.joined(separator: ", ")); their decisions are not listed"
+            )
         }
 
         /// The same decisions with those changes alone that have to do with a resource, a group or a node.
@@ -71,24 +73,28 @@ struct HistoryCommand: ParsableCommand {
     /// `history show`.
     struct Show: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows one decision with its reasons, and stores what it was made from.",
+            abstract: "Show a decision with its reasons, or save its input.",
             discussion: """
                 haven history show 7.3
                 haven history show 7.3 --save decision.json
 
-                The file has all that the leader looked at, and no secrets: haven replay decides again from it.
+                The file holds the scheduler's complete input, without secrets. haven replay repeats the decision from \
+                it.
                 """
         )
 
-        @Argument(help: "The decision's number, as haven history shows it.")
+        @Argument(help: "The decision number, as haven history shows it.")
         var number: String
 
-        @Option(help: ArgumentHelp("Store the decision in this file.", valueName: "file"))
+        @Option(help: ArgumentHelp("Save the decision to this file.", valueName: "file"))
         var save: String?
 
         func run(_ session: Session) throws(CommandFailure) {
             guard let known = DecisionNumber(number) else {
-                throw CommandFailure(.usage, "\"\(number)\" is no number of a decision; haven history shows them: 7.3")
+                throw CommandFailure(
+                    .usage,
+                    "\"\(number)\" is not a decision number; haven history shows them, such as 7.3"
+                )
             }
             guard case .decision(let decision) = try session.ask(.decision(known, everyNode: true)) else {
                 throw Session.unexpected
@@ -96,7 +102,7 @@ struct HistoryCommand: ParsableCommand {
             guard let save else { return session.print(HistoryText.text(decision, decision.replayed().plan)) }
             let text: String
             do { text = try decision.text() } catch {
-                throw CommandFailure(.failed, "the decision cannot be written as JSON: \(error)")
+                throw CommandFailure(.failed, "cannot encode the decision as JSON: \(error)")
             }
             try session.writeFile(save, text)
         }

@@ -7,31 +7,32 @@ import PacemakerCIB
 struct ImportCommand: AgentCommand {
     static let configuration = CommandConfiguration(
         commandName: "import",
-        abstract: "Makes a cluster file of a Pacemaker cluster's CIB and corosync.conf, and lists what is not in it.",
+        abstract: "Convert a Pacemaker CIB and corosync.conf to a cluster file.",
         discussion: """
             pcs cluster cib >cib.xml
             haven import --output cluster.yaml --secrets /etc/haven/secrets cib.xml /etc/corosync/corosync.conf
 
-            It needs no agent and changes no cluster: the first lines of the file say what to do with it. The list goes \
-            to standard error, a line for each thing: FILE:LINE: note, "not carried over" or "to be corrected".
+            The import needs no agent and changes no cluster. The comment at the top of the file lists the next steps. \
+            Findings go to standard error, one per line, as FILE:LINE: followed by "note", "not carried over" or "to \
+            be corrected".
 
-            Exit codes: 0 nothing but notes; 4 the file is written, and something is missing or has to be corrected; \
-            1 and 2 there is no cluster file.
+            Exit codes: 0 only notes; 4 the file was written, but something was not carried over or must be corrected; \
+            1 or 2 no file was written.
             """
     )
 
-    @Option(name: [.short, .long], help: "The cluster file to write; standard output without it.")
+    @Option(name: [.short, .long], help: "The cluster file to write (default: standard output).")
     var output: String?
 
     @Option(
         help: ArgumentHelp(
-            "Write passwords of fence devices there, a file for each; without it, they have to be written by hand.",
+            "Write fence device passwords to this directory, one file each. Otherwise you must create those files.",
             valueName: "directory"
         )
     )
     var secrets: String?
 
-    @Argument(help: "A CIB, a corosync.conf, or both; - is standard input.")
+    @Argument(help: "A CIB, a corosync.conf, or both; - for standard input.")
     var files: [String]
 
     /// Where passwords are looked for when nobody has said where they shall be.
@@ -62,8 +63,10 @@ struct ImportCommand: AgentCommand {
         }
         if secrets == nil, !secretFiles.isEmpty {
             let count = secretFiles.values.reduce(0) { $0 + $1.count }
-            let what = "passwords of fence devices (\(count)) are not written"
-            session.printError("note: \(what); write the files that the cluster file names, or repeat with --secrets")
+            let what = "fence device passwords (\(count)) were not written"
+            session.printError(
+                "note: \(what); create the files that the cluster file names, or run again with --secrets"
+            )
         }
         try conclude(cluster)
     }
@@ -73,8 +76,8 @@ struct ImportCommand: AgentCommand {
         let faults = cluster.findings.count { $0.kind == .fault }
         var parts: [String] = []
         if missing > 0 { parts.append("\(missing) not carried over") }
-        if faults > 0 { parts.append("\(faults) to be corrected before haven apply takes the file") }
-        if !parts.isEmpty { throw CommandFailure(.partial, "see the list: \(parts.joined(separator: ", "))") }
+        if faults > 0 { parts.append("\(faults) to be corrected before haven apply accepts the file") }
+        if !parts.isEmpty { throw CommandFailure(.partial, "see the findings above: \(parts.joined(separator: ", "))") }
     }
 
     // MARK: - Documents
@@ -94,9 +97,13 @@ struct ImportCommand: AgentCommand {
             case .cib where documents.cib == nil: documents.cib = (file, text)
             case .corosync where documents.corosync == nil: documents.corosync = (file, text)
             case nil:
-                let remedy = "pcs cluster cib prints the first, and /etc/corosync/corosync.conf is the second"
+                let remedy = "use the output of pcs cluster cib, or /etc/corosync/corosync.conf"
                 throw CommandFailure(.failed, "\(file): neither a CIB nor a corosync.conf; \(remedy)")
-            default: throw CommandFailure(.usage, "\(file): a second one of its kind; a cluster has one of each")
+            default:
+                throw CommandFailure(
+                    .usage,
+                    "\(file): a second file of the same kind; specify at most one CIB and one corosync.conf"
+                )
             }
         }
         return documents
@@ -137,7 +144,7 @@ struct ImportCommand: AgentCommand {
             names.allSatisfy { NameRule.violation($0) == nil } && !nodes.isEmpty
             ? ([configuration.name] + nodes).joined(separator: " ") : "NAME NODE=ADDRESS …"
         return """
-            # Made by haven import. How it takes Pacemaker's place is in docs/import.md:
+            # Created by haven import. To migrate from Pacemaker (see docs/guide/import.md):
             #   haven cluster setup --start \(words)
             #   pcs cluster stop --all && pcs cluster disable --all
             #   haven apply -f \(output.flatMap { $0 == "-" ? nil : $0 } ?? "FILE")

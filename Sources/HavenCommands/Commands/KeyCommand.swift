@@ -5,15 +5,15 @@ import ArgumentParser
 struct KeyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "key",
-        abstract: "The secret that seals everything between nodes.",
+        abstract: "Manage the cluster key, which encrypts and authenticates traffic between nodes.",
         subcommands: [Status.self, Rotate.self, Retire.self]
     )
 
     /// `key status`.
     struct Status: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Shows which generations of the secret are in use.")
+        static let configuration = CommandConfiguration(abstract: "Show which key generations are in use.")
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -23,15 +23,15 @@ struct KeyCommand: ParsableCommand {
         }
 
         private static func text(_ view: KeyView) -> String {
-            var lines = ["generation \(view.current) seals"]
+            var lines = ["generation \(view.current) seals all traffic"]
             if view.oldest < view.current {
-                lines.append("generations from \(view.oldest) are still opened: haven key retire ends that")
+                lines.append("generations from \(view.oldest) are still accepted; haven key retire revokes them")
             }
             if view.newest > view.current {
-                lines.append("generation \(view.newest) is being handed out")
+                lines.append("generation \(view.newest) is being distributed")
             }
             if !view.waitsFor.isEmpty { lines.append("waiting for \(view.waitsFor.joined(separator: ", "))") }
-            if view.mustRotate { lines.append("a node was removed that knows generation \(view.current)") }
+            if view.mustRotate { lines.append("a removed node still knows generation \(view.current)") }
             return lines.joined(separator: "\n")
         }
     }
@@ -39,11 +39,11 @@ struct KeyCommand: ParsableCommand {
     /// `key rotate`.
     struct Rotate: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Draws a new secret, hands it to every node and seals with it once every node has it.",
-            discussion: "Nothing is interrupted. The secret before is still opened until haven key retire."
+            abstract: "Generate a new key, and switch to it once every node has it.",
+            discussion: "Service is not interrupted. The previous key is accepted until haven key retire."
         )
 
-        @Flag(help: "Do not wait for nodes that are away: they need a token (haven cluster token) to join again.")
+        @Flag(help: "Do not wait for offline nodes; they need a token (haven cluster token) to rejoin.")
         var force = false
 
         func run(_ session: Session) throws(CommandFailure) { try session.carryOut(.rotateKey(force: force)) }
@@ -52,10 +52,10 @@ struct KeyCommand: ParsableCommand {
     /// `key retire`.
     struct Retire: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Ends every secret before the one in use: who holds only an old one is not understood any more."
+            abstract: "Revoke all keys older than the current one."
         )
 
-        @Flag(help: "Although nodes are away that may know no newer one: they need a token to join again.")
+        @Flag(help: "Proceed although offline nodes may have only an old key; they need a token to rejoin.")
         var force = false
 
         func run(_ session: Session) throws(CommandFailure) { try session.carryOut(.retireKey(force: force)) }

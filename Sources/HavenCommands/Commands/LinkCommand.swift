@@ -5,17 +5,17 @@ import ArgumentParser
 struct LinkCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "link",
-        abstract: "The network paths between nodes.",
+        abstract: "Show the network links between nodes.",
         subcommands: [Status.self]
     )
 
     /// `link status`.
     struct Status: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows this node's links with loss, round-trip time and the packet size that fits."
+            abstract: "Show this node's links with packet loss, round-trip time and path MTU."
         )
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {

@@ -6,7 +6,7 @@ extension ListenerCommand {
     /// `lb listener set`.
     struct Set: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Changes options of a listener; the others stay, and so do its servers and connections.",
+            abstract: "Change listener options; other options, servers and connections are kept.",
             discussion: """
                 haven lb listener set horizon timeout-client=300s balance=leastconn
                 haven lb listener set glance redis-check= --unset httpchk
@@ -14,18 +14,20 @@ extension ListenerCommand {
             aliases: ["update"]
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The listener name.")
         var name: String
 
-        @Argument(help: ArgumentHelp("As for create.", discussion: ListenerCommand.options, valueName: "name=value"))
+        @Argument(
+            help: ArgumentHelp("Options, as for create.", discussion: ListenerCommand.options, valueName: "name=value")
+        )
         var words: [String] = []
 
-        @Option(help: ArgumentHelp("An option that goes back to its default; may be given several times."))
+        @Option(help: ArgumentHelp("Reset this option to its default; can be repeated."))
         var unset: [String] = []
 
         func validate() throws {
             if words.isEmpty, unset.isEmpty {
-                throw ValidationError("nothing to change; give NAME=VALUE or --unset NAME")
+                throw ValidationError("nothing to change; specify NAME=VALUE or --unset NAME")
             }
         }
 
@@ -46,12 +48,12 @@ extension ServerCommand {
     /// `lb server set`.
     struct Set: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Changes a server; what is not named stays, and so do its health and its connections.",
+            abstract: "Change server options; other options, health state and connections are kept.",
             discussion: """
                 haven lb server set horizon controller1 weight=5
                 haven lb server set horizon controller1 192.168.0.20:80 inter 2s maxconn 200 --unset slowstart
 
-                Another address makes it another server for the checks: it counts as up until they say something else.
+                Changing the address resets the health state: the server counts as up until its checks fail.
                 """,
             aliases: ["update"]
         )
@@ -60,18 +62,20 @@ extension ServerCommand {
 
         @Argument(
             help: ArgumentHelp(
-                "As for add, with or without an address; also weight=N and state=ready|drain|maint.",
+                "Options as for add, with or without an address; also weight=N and state=ready|drain|maint.",
                 discussion: ServerCommand.options,
                 valueName: "word"
             )
         )
         var words: [String] = []
 
-        @Option(help: ArgumentHelp("An option that it shall have no longer; may be given several times."))
+        @Option(help: ArgumentHelp("Remove this option; can be repeated."))
         var unset: [String] = []
 
         func validate() throws {
-            if words.isEmpty, unset.isEmpty { throw ValidationError("nothing to change; give a word or --unset WORD") }
+            if words.isEmpty, unset.isEmpty {
+                throw ValidationError("nothing to change; specify an option or --unset NAME")
+            }
         }
 
         func run(_ session: Session) throws(CommandFailure) {

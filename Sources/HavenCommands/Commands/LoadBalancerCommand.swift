@@ -7,7 +7,7 @@ import ClusterModel
 struct LoadBalancerCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "lb",
-        abstract: "The load balancer of all nodes.",
+        abstract: "Manage the load balancer, which runs on every node.",
         subcommands: [
             ListenerCommand.self, ServerCommand.self, DrainCommand.self, UndrainCommand.self, Status.self,
             WhyCommand.self, StickCommand.self,
@@ -17,16 +17,16 @@ struct LoadBalancerCommand: ParsableCommand {
     /// `lb status`.
     struct Status: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows listeners and servers as the proxy of this node sees them, or as those of all nodes do."
+            abstract: "Show the state of listeners and servers, as seen by this node or by all nodes."
         )
 
-        @Argument(help: "The listener; all where none is named.")
+        @Argument(help: "The listener (default: all).")
         var listener: String?
 
-        @Flag(help: "Ask every node: each proxy checks servers and counts connections for itself.")
+        @Flag(help: "Query every node; each proxy runs its own checks and counts its own connections.")
         var all = false
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -42,7 +42,7 @@ struct LoadBalancerCommand: ParsableCommand {
 struct ListenerCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "listener",
-        abstract: "What clients connect to.",
+        abstract: "Manage listeners (HAProxy's listen sections).",
         subcommands: [Create.self, Set.self, Delete.self, Config.self]
     )
 
@@ -60,7 +60,7 @@ struct ListenerCommand: ParsableCommand {
     /// `lb listener create`.
     struct Create: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Adds a listener; its options are HAProxy's keywords.",
+            abstract: "Create a listener; its options are HAProxy keywords.",
             discussion: """
                 haven lb listener create horizon bind=192.168.0.30:80 mode=http \\
                     cookie='SERVERID insert indirect nocache' timeout-client=180s
@@ -72,7 +72,7 @@ struct ListenerCommand: ParsableCommand {
                 """
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The listener name.")
         var name: String
 
         @Argument(help: ArgumentHelp(ListenerCommand.options, valueName: "name=value"))
@@ -89,11 +89,11 @@ struct ListenerCommand: ParsableCommand {
     /// `lb listener delete`.
     struct Delete: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Deletes a listener with its servers.",
+            abstract: "Delete a listener and its servers.",
             aliases: ["remove"]
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The listener name.")
         var name: String
 
         func run(_ session: Session) throws(CommandFailure) { try session.edit(.deleteListener(name)) }
@@ -101,12 +101,12 @@ struct ListenerCommand: ParsableCommand {
 
     /// `lb listener config`.
     struct Config: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Shows how listeners are configured.")
+        static let configuration = CommandConfiguration(abstract: "Show the configuration of listeners.")
 
-        @Argument(help: "The listeners; all where none is named.")
+        @Argument(help: "The listeners (default: all).")
         var names: [String] = []
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -122,7 +122,7 @@ struct ListenerCommand: ParsableCommand {
 struct ServerCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "server",
-        abstract: "Servers behind listeners.",
+        abstract: "Manage the backend servers of listeners.",
         subcommands: [Add.self, Remove.self, Set.self, Drain.self, Ready.self, Maint.self]
     )
 
@@ -143,7 +143,7 @@ struct ServerCommand: ParsableCommand {
     /// `lb server add`.
     struct Add: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Adds a server; its words are those of a haproxy.cfg server line.",
+            abstract: "Add a server; its options are those of a server line in haproxy.cfg.",
             discussion: "haven lb server add horizon controller1 192.168.0.10:80 cookie controller1 check inter 1s"
         )
 
@@ -162,7 +162,7 @@ struct ServerCommand: ParsableCommand {
 
     /// `lb server remove`.
     struct Remove: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Removes a server.", aliases: ["delete"])
+        static let configuration = CommandConfiguration(abstract: "Remove a server.", aliases: ["delete"])
 
         @OptionGroup var server: Which
 
@@ -173,7 +173,7 @@ struct ServerCommand: ParsableCommand {
 
     /// `lb server ready`.
     struct Ready: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Lets a server serve again.")
+        static let configuration = CommandConfiguration(abstract: "Return a server to service.")
 
         @OptionGroup var server: Which
 
@@ -182,7 +182,7 @@ struct ServerCommand: ParsableCommand {
 
     /// `lb server maint`.
     struct Maint: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Takes a server out of service.")
+        static let configuration = CommandConfiguration(abstract: "Put a server into maintenance.")
 
         @OptionGroup var server: Which
 

@@ -6,34 +6,34 @@ extension NodeCommand {
     /// `node address`.
     struct Address: AgentCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Changes the heartbeat addresses of nodes.",
+            abstract: "Change the heartbeat addresses of nodes.",
             discussion: """
                 haven node address controller2=192.168.1.11
 
-                Add the new address to the node first. Remove the old one when haven link status on that node shows the \
-                new one on every link. Nothing is stopped or moved.
+                Add the new address to the host first. Remove the old one when haven link status on that node shows \
+                the new one on every link. No resource is stopped or moved.
 
-                If the node got its new address while it was stopped, run the command on a running node, and with \
-                --local on the stopped one.
+                If the address changed while the node was stopped, run the command on a running node, and again with \
+                --local on the stopped node.
                 """
         )
 
-        @Argument(help: ArgumentHelp("NODE=ADDRESS[,ADDRESS], one address for each link.", valueName: "node=address"))
+        @Argument(help: ArgumentHelp("NODE=ADDRESS[,ADDRESS], one address per link.", valueName: "node=address"))
         var words: [String]
 
-        @Flag(help: "Only tell this stopped node to try the addresses at its next start.")
+        @Flag(help: "Only record the addresses on this stopped node, to try at its next start.")
         var local: Bool = false
 
         func run(_ session: Session) throws(CommandFailure) {
             var addresses: [NodeName: [IPAddress]] = [:]
             for word in words {
-                guard word.contains("=") else { throw CommandFailure(.usage, "\"\(word)\": give NODE=ADDRESS") }
+                guard word.contains("=") else { throw CommandFailure(.usage, "\"\(word)\": expected NODE=ADDRESS") }
                 let node: PlannedNode
                 do throws(SetupError) { node = try PlannedNode(parsing: word) } catch {
                     throw CommandFailure(.usage, error.description)
                 }
                 if addresses.updateValue(node.addresses, forKey: node.name) != nil {
-                    throw CommandFailure(.usage, "\(node.name) is given twice")
+                    throw CommandFailure(.usage, "\(node.name) is specified twice")
                 }
             }
             guard local else { return try session.edit(.setAddresses(addresses)) }
@@ -41,7 +41,8 @@ extension NodeCommand {
                 throw CommandFailure(.failed, error.description)
             }
             session.print(
-                "this node tries the addresses at its next start; the cluster needs the command without --local"
+                "this node will try the addresses at its next start; also run the command without --local on a "
+                    + "running node"
             )
         }
     }

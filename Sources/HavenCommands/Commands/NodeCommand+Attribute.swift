@@ -7,22 +7,22 @@ extension NodeCommand {
     /// `node attribute`.
     struct Attribute: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows or sets attributes of nodes, at which rules of constraints look.",
+            abstract: "Show or set node attributes, which constraint rules can test.",
             discussion: """
                 haven node attribute controller1 rack=7 zone=
                 haven constraint location VirtualIP rule score=50 rack eq 7
 
-                An empty value takes an attribute away.
+                An empty value removes an attribute.
                 """
         )
 
-        @Argument(help: "The node; all where none is named.")
+        @Argument(help: "The node (default: all).")
         var node: NodeName?
 
-        @Argument(help: "NAME=VALUE …; without any, what there is.")
+        @Argument(help: "NAME=VALUE …; omit to show the attributes.")
         var words: [String] = []
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -58,7 +58,7 @@ extension NodeCommand {
         private static func text(_ node: ClusterFacts.Node) -> String {
             let kinds = [
                 ("", node.configured), ("noted by resource agents: ", node.lasting),
-                ("noted by resource agents until it starts again: ", node.transient),
+                ("noted by resource agents until the node restarts: ", node.transient),
             ]
             let lines = kinds.filter { !$0.1.isEmpty }.map { title, attributes in
                 let words = attributes.sorted { $0.key < $1.key }.map { "\($0.key)=\(CommandWords.quoted($0.value))" }

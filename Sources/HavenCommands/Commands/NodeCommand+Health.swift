@@ -7,10 +7,10 @@ extension NodeCommand {
     /// `node health`.
     struct Health: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows how healthy nodes are, and what that is worth to resources.",
+            abstract: "Show node health attributes and scores.",
             discussion: """
-                Health is what attributes say whose names begin with #health: green, yellow, red or a score. Resource agents \
-                note it, or you do:
+                Node health comes from attributes whose names begin with #health. Their values are green, yellow, red \
+                or a score. Resource agents set them, or you can:
 
                 haven node attribute controller1 '#health-fan=red'
                 haven property set node-health-strategy=migrate-on-red
@@ -26,7 +26,7 @@ extension NodeCommand {
                 let words = NodeHealthPolicy.attributes(in: node.attributes)
                     .map { " \($0.name)=\(CommandWords.quoted($0.value))" }
                 let score = policy.isUsed ? " (score:\(policy.score(of: node.attributes)))" : ""
-                session.print("  \(node.name):\(words.isEmpty ? " nothing is said of it" : words.joined())\(score)")
+                session.print("  \(node.name):\(words.isEmpty ? " no health attributes" : words.joined())\(score)")
             }
         }
     }

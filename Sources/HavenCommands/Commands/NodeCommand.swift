@@ -18,29 +18,30 @@ struct NodeCommand: ParsableCommand {
     /// `node add`.
     struct Add: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Makes a machine a node of the running cluster.",
+            abstract: "Add a node to the running cluster.",
             discussion: """
                 haven node add controller4=192.168.0.14 --start
                 haven node add arbiter=192.168.0.20 --role witness --start
 
-                The machine is reached over the remote shell (ssh unless --rsh says otherwise). Without one:
-                haven node add controller4=192.168.0.14 --token, and that token goes to haven cluster join there.
+                The host is reached through a remote shell: ssh, or the command after --rsh. If there is none, use \
+                --token and pass the token to haven cluster join on that host:
+                haven node add controller4=192.168.0.14 --token
                 """
         )
 
         @Argument(help: ArgumentHelp("NODE[=ADDRESS[,ADDRESS]]", valueName: "node"))
         var word: String
 
-        @Option(help: "member votes and runs resources, witness votes, satellite runs resources.")
+        @Option(help: "A member votes and runs resources, a witness only votes, a satellite only runs resources.")
         var role = NodeRole.member
 
         @Flag(help: "Start its agent afterwards.")
         var start = false
 
-        @Flag(help: "Print a token for haven cluster join instead of reaching the machine.")
+        @Flag(help: "Print a token for haven cluster join instead of contacting the host.")
         var token = false
 
-        @Option(parsing: .remaining, help: "The remote shell with its options; stands last.")
+        @Option(parsing: .remaining, help: "The remote shell and its options (default: ssh). Must come last.")
         var rsh: [String] = []
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -52,16 +53,16 @@ struct NodeCommand: ParsableCommand {
     /// `node remove`.
     struct Remove: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Moves everything off another node, stops it and takes it out of the cluster.",
+            abstract: "Move all resources off another node, stop it and remove it from the cluster.",
             discussion: """
-                A node that is lost must be known to be off: haven stonith fence NODE, or haven stonith confirm NODE.
+                A lost node must be fenced first: haven stonith fence NODE, or haven stonith confirm NODE.
                 """
         )
 
         @Argument(help: "The node.")
         var node: NodeName
 
-        @Option(parsing: .remaining, help: "The remote shell with its options; stands last.")
+        @Option(parsing: .remaining, help: "The remote shell and its options (default: ssh). Must come last.")
         var rsh: [String] = []
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -72,13 +73,13 @@ struct NodeCommand: ParsableCommand {
     /// `node role`.
     struct Role: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Says whether a node votes, runs resources, or both."
+            abstract: "Set whether a node votes, runs resources, or both."
         )
 
         @Argument(help: "The node.")
         var node: NodeName
 
-        @Argument(help: "member votes and runs resources, witness votes, satellite runs resources.")
+        @Argument(help: "A member votes and runs resources, a witness only votes, a satellite only runs resources.")
         var role: NodeRole
 
         func run(_ session: Session) throws(CommandFailure) { try session.edit(.setRole(node: node, role)) }
@@ -86,7 +87,9 @@ struct NodeCommand: ParsableCommand {
 
     /// `node standby`.
     struct Standby: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Moves everything off nodes, and keeps it off.")
+        static let configuration = CommandConfiguration(
+            abstract: "Put nodes into standby: move all resources off them."
+        )
 
         @OptionGroup var nodes: Nodes
         @OptionGroup var drain: DrainOption
@@ -100,7 +103,7 @@ struct NodeCommand: ParsableCommand {
 
     /// `node unstandby`.
     struct Unstandby: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Lets nodes run resources again.")
+        static let configuration = CommandConfiguration(abstract: "Take nodes out of standby.")
 
         @OptionGroup var nodes: Nodes
 
@@ -112,7 +115,7 @@ struct NodeCommand: ParsableCommand {
     /// `node maintenance`.
     struct Maintenance: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Leaves everything on nodes as it is: nothing is started, stopped or monitored there."
+            abstract: "Put nodes into maintenance mode: nothing is started, stopped or monitored there."
         )
 
         @OptionGroup var nodes: Nodes
@@ -124,7 +127,7 @@ struct NodeCommand: ParsableCommand {
 
     /// `node unmaintenance`.
     struct Unmaintenance: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Looks after nodes again.")
+        static let configuration = CommandConfiguration(abstract: "Take nodes out of maintenance mode.")
 
         @OptionGroup var nodes: Nodes
 
@@ -135,14 +138,14 @@ struct NodeCommand: ParsableCommand {
 
     /// Which nodes.
     struct Nodes: ParsableArguments {
-        @Argument(help: "The nodes; this one where none is named.")
+        @Argument(help: "The nodes (default: this node).")
         var names: [NodeName] = []
 
         @Flag(help: "All nodes.")
         var all = false
 
         func named(_ session: Session) throws(CommandFailure) -> [NodeName] {
-            if all, !names.isEmpty { throw CommandFailure(.usage, "give names or --all, not both") }
+            if all, !names.isEmpty { throw CommandFailure(.usage, "specify node names or --all, not both") }
             if !all, !names.isEmpty { return names }
             let view = try session.status()
             return all ? view.nodes.map(\.name) : [view.localNode]

@@ -6,30 +6,30 @@ import ClusterModel
 struct PlacementCommand: AgentCommand {
     static let configuration = CommandConfiguration(
         commandName: "why",
-        abstract: "Says why a resource runs where it does, or nowhere.",
+        abstract: "Explain the placement of a resource.",
         discussion: """
-            First the decision and what keeps it from being carried out; then each node with its score and what makes it \
-            up. A negative score means "not here", and the highest one wins.
+            Shows the decision and anything that blocks it, then each node's score and its components. The node with \
+            the highest score wins; a negative score excludes a node.
             """
     )
 
     @Argument(help: "The resource.")
     var resource: String
 
-    @Argument(help: "on NODE shows that node alone.")
+    @Argument(help: "on NODE: show only that node.")
     var words: [String] = []
 
-    @Flag(help: "Write JSON.")
+    @Flag(help: "Print JSON.")
     var json = false
 
     func run(_ session: Session) throws(CommandFailure) {
         guard words.isEmpty || words.count == 2 && words[0] == "on" else {
-            throw CommandFailure(.usage, "give RESOURCE, or RESOURCE on NODE")
+            throw CommandFailure(.usage, "expected RESOURCE, or RESOURCE on NODE")
         }
         guard case .placement(var view) = try session.ask(.placement(resource)) else { throw Session.unexpected }
         if let node = words.last {
             guard let part = view.about(node) else {
-                throw CommandFailure(.failed, "nothing is said of \"\(node)\": haven why \(resource) shows all nodes")
+                throw CommandFailure(.failed, "no score for node \"\(node)\"; haven why \(resource) shows all nodes")
             }
             view = part
         }

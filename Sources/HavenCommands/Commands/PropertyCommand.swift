@@ -7,14 +7,14 @@ import ClusterModel
 struct PropertyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "property",
-        abstract: "Cluster-wide settings.",
+        abstract: "Show or set cluster properties.",
         subcommands: [Set.self, Show.self]
     )
 
     /// `property set`.
     struct Set: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Sets properties; an empty value means the default.",
+            abstract: "Set cluster properties; an empty value restores the default.",
             discussion: """
                 arbiter=ADDRESS[,ADDRESS …] (4 at most) names machines outside of the cluster, such as the default gateway. It is for \
                 two voters with stonith-enabled=false: when the other node is silent, a node goes on alone only while one \
@@ -41,22 +41,22 @@ struct PropertyCommand: ParsableCommand {
             for property in properties { try session.edit(.setProperty(property)) }
             let namesArbiter = properties.contains { if case .arbiter(_?) = $0 { true } else { false } }
             if namesArbiter, let reason = try session.configuration().0.arbiterIdleness {
-                session.print("arbiter has no effect for now: \(reason)")
+                session.print("arbiter currently has no effect: \(reason)")
             }
         }
     }
 
     /// `property show`.
     struct Show: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Shows properties.", aliases: ["config"])
+        static let configuration = CommandConfiguration(abstract: "Show cluster properties.", aliases: ["config"])
 
-        @Argument(help: "The properties; all where none is named.")
+        @Argument(help: "The properties (default: all).")
         var names: [String] = []
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
-        @Flag(help: "Show the times that derive from the profile, as this node uses them.")
+        @Flag(help: "Show the timers that this node derives from the profile.")
         var derived = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -81,7 +81,7 @@ struct PropertyCommand: ParsableCommand {
         }
 
         private func showDerived(_ session: Session) throws(CommandFailure) {
-            guard names.isEmpty else { throw CommandFailure(.usage, "give names or --derived, not both") }
+            guard names.isEmpty else { throw CommandFailure(.usage, "specify property names or --derived, not both") }
             guard case .timing(let view) = try session.ask(.timing) else { throw Session.unexpected }
             if json { return try session.printJSON(view) }
             session.print(TimingText.text(view))

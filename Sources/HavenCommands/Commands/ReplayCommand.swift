@@ -7,20 +7,21 @@ import Placement
 struct ReplayCommand: AgentCommand {
     static let configuration = CommandConfiguration(
         commandName: "replay",
-        abstract: "Decides again what a leader decided, and says why; no cluster is needed.",
+        abstract: "Repeat a saved placement decision offline and explain it.",
         discussion: """
             haven history show 7.3 --save decision.json
             haven replay decision.json
             haven replay decision.json Database
 
-            Ends with 1 if this version of Haven decides otherwise than the leader did, and says what.
+            No cluster is needed. If this version of Haven decides differently from the recorded leader, it lists the \
+            differences and exits with 1.
             """
     )
 
-    @Argument(help: "The file that haven history show --save has written; - is standard input.")
+    @Argument(help: "A file from haven history show --save; - for standard input.")
     var file: String
 
-    @Argument(help: "The resources to explain; those that the decision was about where none is named.")
+    @Argument(help: "The resources to explain (default: those that the decision changed).")
     var resources: [String] = []
 
     func run(_ session: Session) throws(CommandFailure) {
@@ -39,6 +40,6 @@ struct ReplayCommand: AgentCommand {
             let (then, now) = (difference.then ?? "nowhere", difference.now ?? "nowhere")
             return "\(difference.resource): \(now) now, \(then) then"
         }
-        throw CommandFailure(.failed, "this version decides otherwise\n" + lines.joined(separator: "\n"))
+        throw CommandFailure(.failed, "this version decides differently\n" + lines.joined(separator: "\n"))
     }
 }

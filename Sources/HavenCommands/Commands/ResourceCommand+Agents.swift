@@ -8,10 +8,10 @@ extension ResourceCommand {
     /// `resource list`.
     struct List: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Lists what a resource can be on this node; a systemd unit is systemd:UNIT."
+            abstract: "List the resource agents on this node; for a systemd unit, use systemd:UNIT."
         )
 
-        @Argument(help: "What their names have to contain.")
+        @Argument(help: "List only names that contain this text.")
         var filter: String = ""
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -22,16 +22,16 @@ extension ResourceCommand {
             try session.list(
                 ResourceCommand.builtIn.map(\.name) + names,
                 containing: filter,
-                otherwise: "no agent on this node has \"\(filter)\" in its name\(remedy)"
+                otherwise: "no resource agent on this node has \"\(filter)\" in its name\(remedy)"
             )
         }
     }
 
     /// `resource describe`.
     struct Describe: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Shows what an agent is and its parameters.")
+        static let configuration = CommandConfiguration(abstract: "Describe a resource agent and its parameters.")
 
-        @Argument(help: "The agent, such as ocf:heartbeat:nginx, nginx or IPaddr2.")
+        @Argument(help: "The resource agent, such as ocf:heartbeat:nginx, nginx or IPaddr2.")
         var agent: String
 
         @Flag(help: "For IPaddr2: describe the distribution's agent, which native=false runs.")
@@ -58,40 +58,40 @@ extension ResourceCommand {
     private static let builtIn = [
         AgentDescription(
             name: "IPaddr2",
-            summary: "An address that clients use, kept by the agent itself",
+            summary: "A virtual IP address, managed by havend itself",
             parameters: [
-                .init(name: "ip", required: true, summary: "The address, IPv4 or IPv6"),
-                .init(name: "cidr_netmask", summary: "Prefix length or dotted mask; by default that of the subnet"),
-                .init(name: "nic", summary: "The interface, or INTERFACE:LABEL; by default the one in the subnet"),
+                .init(name: "ip", required: true, summary: "The IPv4 or IPv6 address"),
+                .init(name: "cidr_netmask", summary: "Prefix length or dotted netmask; by default the subnet's"),
+                .init(name: "nic", summary: "The interface, or INTERFACE:LABEL; by default the one on the subnet"),
                 .init(name: "iflabel", summary: "IPv4: the label is INTERFACE:IFLABEL"),
                 .init(name: "broadcast", summary: "IPv4: the broadcast address, + (highest) or - (lowest)"),
                 .init(name: "preferred_lft", summary: "IPv6: the preferred lifetime in seconds, or forever"),
-                .init(name: "noprefixroute", summary: "True adds no route for the subnet"),
+                .init(name: "noprefixroute", summary: "If true, no route is added for the subnet"),
                 .init(name: "nodad", summary: "IPv6: false runs duplicate address detection"),
                 .init(name: "arp_interval", summary: "Milliseconds between announcements"),
                 .init(name: "arp_count", summary: "The number of announcements after a start"),
                 .init(name: "arp_count_refresh", summary: "The number of announcements at each monitor"),
-                .init(name: "arp_bg", summary: "False makes a start wait for its last announcement"),
+                .init(name: "arp_bg", summary: "If false, a start waits for its last announcement"),
                 .init(
                     name: "native",
                     defaultValue: "true",
-                    summary: "False runs the distribution's agent: all its parameters, but no kernel lease"
+                    summary: "If false, the distribution's agent runs instead: all its parameters, but no kernel lease"
                 ),
             ],
             actions: ["start", "stop", "monitor"]
         ),
         AgentDescription(
             name: "process",
-            summary: "A program that the agent starts and watches; its death is noticed at once",
+            summary: "A process that havend starts and supervises; its exit is detected immediately",
             parameters: [
                 .init(
                     name: "command",
                     required: true,
-                    summary: "The program's path and its words; no shell reads them"
+                    summary: "The program's path and arguments; no shell interprets them"
                 ),
-                .init(name: "directory", defaultValue: "/", summary: "Where it runs"),
-                .init(name: "user", defaultValue: "root", summary: "Whom it runs as"),
-                .init(name: "env.NAME", summary: "A variable of its environment"),
+                .init(name: "directory", defaultValue: "/", summary: "The working directory"),
+                .init(name: "user", defaultValue: "root", summary: "The user to run as"),
+                .init(name: "env.NAME", summary: "An environment variable"),
             ],
             actions: ["start", "stop", "monitor"]
         ),
@@ -99,7 +99,7 @@ extension ResourceCommand {
 
     private static let systemd = AgentDescription(
         name: "systemd:UNIT",
-        summary: "A unit of systemd; it must be disabled there, so that only the cluster starts it",
+        summary: "A systemd unit; disable it in systemd, so that only the cluster starts it",
         parameters: [],
         actions: ["start", "stop", "monitor"]
     )
@@ -111,13 +111,13 @@ extension ResourceCommand {
         static let configuration = CommandConfiguration(
             commandName: "debug-start",
             abstract:
-                "Has a resource's agent start it on this node without the cluster, and shows what the agent says.",
+                "Start a resource on this node outside cluster control, and show the resource agent's output.",
             discussion: """
                 haven resource disable Database
                 haven resource unmanage Database
                 haven resource debug-start Database
 
-                The resource must be stopped and left to you. haven resource manage has the cluster stop it again.
+                The resource must be stopped and unmanaged. After haven resource manage, the cluster stops it again.
                 """
         )
 
@@ -128,7 +128,7 @@ extension ResourceCommand {
             guard case .agentRun(let view) = try session.ask(.debugStart(name)) else { throw Session.unexpected }
             session.print(AgentText.text(view, of: name))
             if view.exitCode != 0 { throw CommandFailure(.failed, "\(name) was not started") }
-            session.print("the cluster leaves it alone until: haven resource manage \(name)")
+            session.print("the resource stays unmanaged until you run: haven resource manage \(name)")
         }
     }
 }

@@ -8,17 +8,17 @@ extension ResourceCommand {
     /// `resource clone`.
     struct Clone: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Runs copies of a resource or of a group, one on each node.",
+            abstract: "Clone a resource or group: run one instance on each node.",
             discussion: """
                 haven resource clone Web
                 haven resource clone Web clone-max=2
 
-                Of a group every node runs a copy of each member, in the group's order. For what is cloned already it says \
-                anew how. What is configured for a resource holds for all copies, and constraints on it are about them.
+                For a group, each node runs an instance of every member, in group order. For an existing clone, this \
+                replaces its clone options. The resource's settings and constraints apply to all instances.
                 """
         )
 
-        @Argument(help: "The resource or the group.")
+        @Argument(help: "The resource or group.")
         var resource: String
 
         @OptionGroup var options: CloneOptions
@@ -34,22 +34,23 @@ extension ResourceCommand {
     /// `resource promotable`.
     struct Promotable: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Runs copies of a resource, one on each node, and promotes one of them, or promoted-max=N.",
+            abstract: "Create a promotable clone: one instance per node, of which one (or promoted-max) is promoted.",
             discussion: """
                 haven resource promotable Redis notify=true
                 haven constraint colocation add VirtualIP with Promoted Redis
 
-                The agent says where it wants to be promoted. One that runs only as one among equals is cloned instead. With \
-                notify=true the agents of all copies are told what is done to others, which most need that replicate.
+                The resource agent's promotion scores decide which instance is promoted. For a service without roles, \
+                use haven resource clone. With notify=true, each instance is notified of actions on the others; most \
+                resource agents for replicated services need this.
                 """
         )
 
-        @Argument(help: "The resource; its agent must be of the kind ocf:PROVIDER:TYPE.")
+        @Argument(help: "The resource; it must use an OCF resource agent (ocf:PROVIDER:TYPE).")
         var resource: String
 
         @OptionGroup var options: CloneOptions
 
-        @Flag(help: "Do it even if the agent is not installed here, or cannot be promoted.")
+        @Flag(help: "Proceed even if the resource agent is not installed on this node or has no promote action.")
         var force = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -68,11 +69,14 @@ extension ResourceCommand {
                 throw Session.unexpected
             }
             if !view.actions.contains("promote") {
-                try session.stop(at: ["its agent cannot be promoted"], see: "resource describe \(agent.type)")
+                try session.stop(
+                    at: ["its resource agent has no promote action"],
+                    see: "resource describe \(agent.type)"
+                )
             }
             if view.actions.contains("notify"), clone.notify != true {
                 let remedy = "haven resource promotable \(resource) notify=true"
-                session.print("Its agent can be told about other copies: \(remedy)")
+                session.print("Its resource agent supports notifications; to enable them: \(remedy)")
             }
         }
     }
@@ -80,11 +84,11 @@ extension ResourceCommand {
     /// `resource unclone`.
     struct Unclone: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Runs a cloned resource or group on one node at a time again.",
-            discussion: "All copies are stopped before it starts on one node."
+            abstract: "Turn a clone back into a plain resource or group.",
+            discussion: "All instances are stopped before the resource starts on one node."
         )
 
-        @Argument(help: "The resource or the group, or its clone.")
+        @Argument(help: "The resource, group or clone.")
         var name: String
 
         func run(_ session: Session) throws(CommandFailure) { try session.edit(.uncloneResource(name)) }
@@ -96,8 +100,8 @@ struct CloneOptions: ParsableArguments {
     @Argument(
         help: ArgumentHelp(
             """
-            The clone's name, where it shall not be RESOURCE-clone; clone-max=N: how many copies run at most; notify=true: \
-            their agents are told about each other.
+            The clone name (default: RESOURCE-clone) and clone options, such as clone-max=N (the maximum number of \
+            instances) and notify=true (notify instances of actions on the others).
             """,
             valueName: "name=value"
         )

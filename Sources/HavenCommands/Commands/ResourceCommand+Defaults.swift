@@ -7,7 +7,7 @@ extension ResourceCommand {
     /// `resource op`.
     struct Op: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Changes an operation of a resource; what is not named stays.",
+            abstract: "Change an operation of a resource; other options are kept.",
             discussion: """
                 haven resource op App monitor interval=5s timeout=20s on-fail=standby
                 haven resource op Redis monitor role=Promoted interval=2s on-fail=demote
@@ -29,7 +29,7 @@ extension ResourceCommand {
         @Argument(help: "The operation: start, stop, promote, demote or monitor.")
         var operation: String
 
-        @Argument(help: ArgumentHelp("Its settings.", valueName: "name=value"))
+        @Argument(help: ArgumentHelp("The operation options.", valueName: "name=value"))
         var words: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -46,11 +46,11 @@ extension ResourceCommand {
     /// `resource defaults`.
     struct Defaults: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows or sets what holds for resources that do not say otherwise.",
+            abstract: "Show or set resource defaults.",
             discussion: """
                 haven resource defaults migration-threshold=5 failure-timeout=2m
 
-                An empty value takes one back. haven property show has them too.
+                An empty value restores the built-in default. haven property show also lists these values.
                 """
         )
 

@@ -7,9 +7,10 @@ extension ResourceCommand {
     /// `resource group`.
     struct Group: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Resources that run together, in order.",
+            abstract: "Manage groups: resources that run on one node and start in order.",
             discussion: """
-                Each member starts after the one before it and stops before it. Without one, those after it do not run.
+                Each member starts after the previous one and stops before it. If a member cannot run, neither can \
+                those after it.
 
                 haven resource group add Shop Storage Database VirtualIP
                 haven resource group add Shop Backup --before VirtualIP
@@ -21,23 +22,23 @@ extension ResourceCommand {
         /// `resource group add`.
         struct Add: AgentCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Puts resources into a group, which may be new, and out of the one that they were in."
+                abstract: "Add resources to a new or existing group, removing them from any other group."
             )
 
             @Argument(help: "The group.")
             var group: String
 
-            @Argument(help: "The resources, the first to start first.")
+            @Argument(help: "The resources, in start order.")
             var resources: [String]
 
-            @Option(help: "The member that they are put before; behind all others where none is named.")
+            @Option(help: "Insert them before this member (default: at the end).")
             var before: String?
 
-            @Option(help: "The member that they are put after.")
+            @Option(help: "Insert them after this member.")
             var after: String?
 
             func validate() throws {
-                if before != nil, after != nil { throw ValidationError("give --before or --after, not both") }
+                if before != nil, after != nil { throw ValidationError("specify --before or --after, not both") }
             }
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -49,14 +50,14 @@ extension ResourceCommand {
         /// `resource group remove`.
         struct Remove: AgentCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Takes resources out of a group; they run on, each for itself.",
+                abstract: "Remove resources from a group; they keep running.",
                 aliases: ["delete"]
             )
 
             @Argument(help: "The group.")
             var group: String
 
-            @Argument(help: "The resources; all where none is named, which ends the group.")
+            @Argument(help: "The resources (default: all, which deletes the group).")
             var resources: [String] = []
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -67,10 +68,10 @@ extension ResourceCommand {
         /// `resource group list`.
         struct List: AgentCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Shows groups and their members, the first to start first."
+                abstract: "List groups and their members, in start order."
             )
 
-            @Flag(help: "Write JSON.")
+            @Flag(help: "Print JSON.")
             var json = false
 
             func run(_ session: Session) throws(CommandFailure) {

@@ -6,21 +6,22 @@ extension ResourceCommand {
     /// `resource move`.
     struct Move: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Moves a resource; the move ends by itself and leaves no constraint behind.",
+            abstract: "Move a resource to another node, leaving no constraint behind.",
             discussion: """
                 haven resource move Shop controller2
                 haven resource move Shop controller2 --for 1h
                 haven resource move Shop --until-back
 
-                With --for or --until-back it is kept there until then, as long as the node can take it, and goes back there \
-                if it had to leave. After that only its constraints and its stickiness count.
+                With --for or --until-back, the move stays in effect until then: the resource is kept on the node as \
+                long as the node can run it, and returns there if it had to leave. Afterwards only its constraints and \
+                stickiness apply.
                 """
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The resource name.")
         var name: String
 
-        @Argument(help: "Where to; any other node where none is named.")
+        @Argument(help: "The destination (default: any other node).")
         var node: NodeName?
 
         @OptionGroup var end: OrderEndOptions
@@ -36,23 +37,23 @@ extension ResourceCommand {
     /// `resource ban`.
     struct Ban: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Keeps a resource from a node, for a time, until that was away, or until haven resource clear.",
+            abstract: "Ban a resource from a node, temporarily or until haven resource clear.",
             discussion: """
                 haven resource ban Shop controller1 --for 1h
                 haven resource ban Shop controller1 --until-back
                 haven resource ban Redis controller1 --promoted
 
-                haven status and haven why show it while it holds. It is no constraint of the configuration.
+                haven status and haven why show active bans. A ban is not a constraint in the configuration.
                 """
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The resource name.")
         var name: String
 
-        @Argument(help: "The node; the one where it runs where none is named.")
+        @Argument(help: "The node (default: the one where the resource runs).")
         var node: NodeName?
 
-        @Flag(help: "Only the promoted role of its clone is kept from the node.")
+        @Flag(help: "Ban only the promoted role of the clone.")
         var promoted = false
 
         @OptionGroup var end: OrderEndOptions
@@ -69,10 +70,10 @@ extension ResourceCommand {
     /// `resource clear`.
     struct Clear: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Ends bans of a resource, and moves that hold for longer."
+            abstract: "Clear the bans and temporary moves of a resource."
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The resource name.")
         var name: String
 
         func run(_ session: Session) throws(CommandFailure) { try session.carryOut(.clear(resource: name)) }
@@ -82,22 +83,22 @@ extension ResourceCommand {
     struct FailCount: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "failcount",
-            abstract: "How often resources have failed, by node.",
+            abstract: "Show or reset fail counts.",
             subcommands: [Show.self, Reset.self],
             defaultSubcommand: Show.self
         )
 
         /// `resource failcount show`.
         struct Show: AgentCommand {
-            static let configuration = CommandConfiguration(abstract: "Shows failures that are not forgotten.")
+            static let configuration = CommandConfiguration(abstract: "Show the fail counts of resources by node.")
 
-            @Argument(help: "The resource; all where none is named.")
+            @Argument(help: "The resource (default: all).")
             var name: String?
 
-            @Option(help: "The node; all where none is named.")
+            @Option(help: "The node (default: all).")
             var node: NodeName?
 
-            @Flag(help: "Write JSON.")
+            @Flag(help: "Print JSON.")
             var json = false
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -125,13 +126,13 @@ extension ResourceCommand {
         /// `resource failcount reset`.
         struct Reset: AgentCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Forgets failures, as haven resource cleanup does."
+                abstract: "Reset fail counts, like haven resource cleanup."
             )
 
-            @Argument(help: "The resource; all where none is named.")
+            @Argument(help: "The resource (default: all).")
             var name: String?
 
-            @Option(help: "The node; all where none is named.")
+            @Option(help: "The node (default: all).")
             var node: NodeName?
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -143,10 +144,10 @@ extension ResourceCommand {
     /// `resource relations`.
     struct Relations: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows what a resource runs with, after and apart from, and what these do, as a tree."
+            abstract: "Show the group, colocation and order relations of a resource as a tree."
         )
 
-        @Argument(help: "The resource, or a group.")
+        @Argument(help: "The resource or group.")
         var name: String
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -160,17 +161,17 @@ extension ResourceCommand {
 
 /// Until when an order about a resource's place holds.
 struct OrderEndOptions: ParsableArguments {
-    @Option(name: .customLong("for"), help: ArgumentHelp("How long it holds, such as 1h.", valueName: "time"))
+    @Option(name: .customLong("for"), help: ArgumentHelp("How long it lasts, such as 1h.", valueName: "time"))
     var text: String?
 
-    @Flag(help: "It holds until the node that the resource leaves was away, and is back.")
+    @Flag(help: "It lasts until the node that the resource leaves has gone offline and come back.")
     var untilBack = false
 
     func read() throws(CommandFailure) -> OrderEnd? {
         guard let text else { return untilBack ? .nodeIsBack : nil }
-        if untilBack { throw CommandFailure(.usage, "give --for or --until-back, and not both") }
+        if untilBack { throw CommandFailure(.usage, "specify --for or --until-back, not both") }
         guard let time = Milliseconds(text, bare: .seconds), ConfigurationLimits.orderTime.contains(time) else {
-            throw CommandFailure(.usage, "--for cannot be \"\(text)\"; give a time from 1s to 30d, such as 1h")
+            throw CommandFailure(.usage, "--for cannot be \"\(text)\"; expected a time from 1s to 30d, such as 1h")
         }
         return .time(time)
     }

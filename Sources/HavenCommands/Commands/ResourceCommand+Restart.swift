@@ -7,18 +7,19 @@ extension ResourceCommand {
     /// `resource restart`.
     struct Restart: AgentCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Drains, stops and starts a resource, and waits until it runs again.",
+            abstract: "Drain and restart a resource, and wait until it runs again.",
             discussion: """
                 haven resource restart Shop
                 haven resource restart API-clone controller2 --wait 2m
-                The instances of a clone restart one at a time. Resources that are ordered after it restart too.
+
+                Clone instances restart one at a time. Resources that are ordered after the resource restart too.
                 """
         )
         private static let pollInterval: Duration = .milliseconds(100)
 
-        @Argument(help: "A resource, a group or a clone.")
+        @Argument(help: "The resource, group or clone.")
         var name: String
-        @Argument(help: "Only the instance on this node.")
+        @Argument(help: "Restart only the instance on this node.")
         var node: NodeName?
         @OptionGroup var drain: DrainOption
         @Option(help: ArgumentHelp("How long to wait until it runs again; 0 does not wait.", valueName: "time"))
@@ -27,7 +28,7 @@ extension ResourceCommand {
         func run(_ session: Session) throws(CommandFailure) {
             guard let limit = Milliseconds(wait, bare: .seconds), limit <= ConfigurationLimits.orderTime.upperBound
             else {
-                throw CommandFailure(.usage, "--wait cannot be \"\(wait)\"; give a time up to 30d, such as 2m")
+                throw CommandFailure(.usage, "--wait cannot be \"\(wait)\"; expected a time up to 30d, such as 2m")
             }
             let members: [ResourceName] = try session.configuration().0.members(of: name)
             var progress: RestartProgress = RestartProgress(of: members, before: try session.status())

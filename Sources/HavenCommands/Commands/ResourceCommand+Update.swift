@@ -7,25 +7,29 @@ extension ResourceCommand {
     /// `resource update`.
     struct Update: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Changes parameters, operations and attributes of a resource; the others stay.",
+            abstract: "Change parameters, operations or meta attributes of a resource; the others are kept.",
             discussion: """
                 haven resource update VirtualIP ip=192.168.0.31
                 haven resource update App op monitor interval=5s meta resource-stickiness=200 priority=
                 """
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The resource name.")
         var name: String
 
         @Argument(
             help: ArgumentHelp(
-                "As for create; an empty value takes a parameter or an attribute back.",
+                "As for create; an empty value removes a parameter or meta attribute.",
                 valueName: "name=value"
             )
         )
         var words: [String]
 
-        @Flag(help: "Do it even if the agent or the unit is not installed here, or objects to the parameters.")
+        @Flag(
+            help: """
+                Proceed even if the resource agent or unit is not installed on this node, or rejects the parameters.
+                """
+        )
         var force = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -46,19 +50,19 @@ extension ResourceCommand {
     /// `resource meta`.
     struct Meta: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Changes attributes of a resource, a group or a clone; an empty value takes one back.",
+            abstract: "Set meta attributes of a resource, group or clone; an empty value removes one.",
             discussion: """
                 haven resource meta App resource-stickiness=200 priority=
                 haven resource meta Redis-clone clone-max=2 notify=true
 
-                What is said of a group is said of each of its members, and what is said of a clone of what it copies.
+                An attribute set on a group applies to each member; one set on a clone applies to the cloned resource.
                 """
         )
 
-        @Argument(help: "The name of a resource, a group or a clone.")
+        @Argument(help: "The resource, group or clone.")
         var name: String
 
-        @Argument(help: ArgumentHelp("The attributes.", valueName: "name=value"))
+        @Argument(help: ArgumentHelp("The meta attributes.", valueName: "name=value"))
         var words: [String]
 
         func run(_ session: Session) throws(CommandFailure) {

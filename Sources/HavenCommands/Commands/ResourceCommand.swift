@@ -7,7 +7,7 @@ import ClusterModel
 struct ResourceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "resource",
-        abstract: "What the cluster starts, stops and monitors.",
+        abstract: "Manage resources.",
         subcommands: [
             Create.self, Update.self, Meta.self, Op.self, Utilization.self, Defaults.self, Delete.self, Config.self,
             Enable.self, Disable.self, Manage.self, Unmanage.self, Move.self, Ban.self, Clear.self, Cleanup.self,
@@ -19,7 +19,7 @@ struct ResourceCommand: ParsableCommand {
     /// `resource create`.
     struct Create: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Adds a resource.",
+            abstract: "Create a resource.",
             discussion: """
                 haven resource create VirtualIP IPaddr2 ip=192.168.0.30 cidr_netmask=24
                 haven resource create App process command="/usr/bin/app --serve" user=app
@@ -28,12 +28,12 @@ struct ResourceCommand: ParsableCommand {
                 haven resource create Job process command=/usr/bin/job meta requires=nothing resource-stickiness=200
                 haven resource create API systemd:nova-api clone
 
-                The agent of this node says whether the parameters are right, and which time-outs it advises; haven resource \
-                describe AGENT lists them.
+                The resource agent on this node validates the parameters and supplies the default timeouts. haven \
+                resource describe AGENT lists both.
                 """
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The resource name.")
         var name: String
 
         @Argument(help: "IPaddr2, process, systemd:UNIT, or ocf:PROVIDER:TYPE.")
@@ -41,7 +41,8 @@ struct ResourceCommand: ParsableCommand {
 
         @Argument(
             help: ArgumentHelp(
-                "Parameters, then op OPERATION NAME=VALUE, meta NAME=VALUE; clone or promotable for copies on all nodes.",
+                "Parameters, then op OPERATION NAME=VALUE and meta NAME=VALUE; add clone or promotable to "
+                    + "create a clone.",
                 valueName: "name=value"
             )
         )
@@ -50,7 +51,11 @@ struct ResourceCommand: ParsableCommand {
         @Flag(help: "Do not start it yet.")
         var disabled = false
 
-        @Flag(help: "Do it even if the agent or the unit is not installed here, or objects to the parameters.")
+        @Flag(
+            help: """
+                Proceed even if the resource agent or unit is not installed on this node, or rejects the parameters.
+                """
+        )
         var force = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -76,11 +81,11 @@ struct ResourceCommand: ParsableCommand {
     /// `resource delete`.
     struct Delete: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Stops and deletes a resource, and the constraints that name it.",
+            abstract: "Stop and delete a resource, and delete the constraints that refer to it.",
             aliases: ["remove"]
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The resource name.")
         var name: String
 
         func run(_ session: Session) throws(CommandFailure) { try session.edit(.deleteResource(name)) }
@@ -88,12 +93,12 @@ struct ResourceCommand: ParsableCommand {
 
     /// `resource config`.
     struct Config: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Shows how resources are configured.")
+        static let configuration = CommandConfiguration(abstract: "Show the configuration of resources.")
 
-        @Argument(help: "The resources; all where none is named.")
+        @Argument(help: "The resources (default: all).")
         var names: [String] = []
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -109,9 +114,9 @@ struct ResourceCommand: ParsableCommand {
 
     /// `resource enable`.
     struct Enable: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Lets resources run.")
+        static let configuration = CommandConfiguration(abstract: "Allow resources to start.")
 
-        @Argument(help: "Their names.")
+        @Argument(help: "The resources.")
         var names: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -121,9 +126,9 @@ struct ResourceCommand: ParsableCommand {
 
     /// `resource disable`.
     struct Disable: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Stops resources, and keeps them stopped.")
+        static let configuration = CommandConfiguration(abstract: "Stop resources and keep them stopped.")
 
-        @Argument(help: "Their names.")
+        @Argument(help: "The resources.")
         var names: [String]
         @OptionGroup var drain: DrainOption
 
@@ -135,9 +140,9 @@ struct ResourceCommand: ParsableCommand {
 
     /// `resource manage`.
     struct Manage: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Lets the cluster look after resources again.")
+        static let configuration = CommandConfiguration(abstract: "Return resources to cluster management.")
 
-        @Argument(help: "Their names.")
+        @Argument(help: "The resources.")
         var names: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -148,10 +153,10 @@ struct ResourceCommand: ParsableCommand {
     /// `resource unmanage`.
     struct Unmanage: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Leaves resources as they are: the cluster neither starts, stops nor monitors them."
+            abstract: "Make resources unmanaged: the cluster does not start, stop or monitor them."
         )
 
-        @Argument(help: "Their names.")
+        @Argument(help: "The resources.")
         var names: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -162,16 +167,16 @@ struct ResourceCommand: ParsableCommand {
     /// `resource cleanup`.
     struct Cleanup: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Forgets failures, so that resources are tried again where they failed."
+            abstract: "Clear failures, so that resources can run again where they failed."
         )
 
-        @Argument(help: "The resource; all where none is named.")
+        @Argument(help: "The resource (default: all).")
         var name: String?
 
-        @Argument(help: "node=NAME for failures on one node alone.")
+        @Argument(help: "node=NAME: clear only the failures on that node.")
         var words: [String] = []
 
-        @Option(help: "The node; all where none is named.")
+        @Option(help: "The node (default: all).")
         var node: NodeName?
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -184,7 +189,7 @@ struct ResourceCommand: ParsableCommand {
             }
             for setting in try Words.settings(rest, example: "node=controller1") {
                 guard setting.name == "node" else {
-                    throw CommandFailure(.usage, "cleanup has no \"\(setting.name)\"; give node=NAME")
+                    throw CommandFailure(.usage, "unknown cleanup option \"\(setting.name)\"; expected node=NAME")
                 }
                 node = setting.value
             }

@@ -6,10 +6,10 @@ import ClusterModel
 struct StatusCommand: AgentCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Shows quorum, nodes, resources, fencing, listeners and servers, and what is wrong."
+        abstract: "Show the state of quorum, nodes, resources, fencing and listeners, with warnings."
     )
 
-    @Flag(help: "Write JSON.")
+    @Flag(help: "Print JSON.")
     var json = false
 
     func run(_ session: Session) throws(CommandFailure) {
@@ -23,17 +23,17 @@ struct StatusCommand: AgentCommand {
 struct QuorumCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "quorum",
-        abstract: "Who votes.",
+        abstract: "Show or unblock quorum.",
         subcommands: [Status.self, Unblock.self]
     )
 
     /// `quorum status`.
     struct Status: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows who votes, who is heard, and who is missing for a quorum."
+            abstract: "Show the voters, which of them are reachable, and what is missing for quorum."
         )
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -46,25 +46,26 @@ struct QuorumCommand: ParsableCommand {
     /// `quorum unblock`.
     struct Unblock: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Lets this node go on alone where too many voters are gone for ever.",
+            abstract: "Force quorum on this node after too many voters were lost permanently.",
             discussion: """
-                Name every voter that is gone, after you have seen that it is off. What only they had committed is lost;
-                when one of them is heard again, it gives its own history up and joins this one. If one of them still
-                runs, its resources run twice. Nodes that are heard join this one at once.
+                Name every lost voter, after you have verified that it is powered off. If one of them is still \
+                running, its resources run twice. Changes that only the lost voters had committed are lost: a voter \
+                that returns discards its diverged log and joins this node. Reachable nodes join at once.
                 """
         )
 
-        @Argument(help: "The nodes that are gone; none where all are heard and too many of them have lost their disks.")
+        @Argument(help: "The lost nodes; none if all voters are reachable but too many have lost their disks.")
         var nodes: [NodeName] = []
 
-        @Flag(name: .customLong("yes"), help: "You have seen that they are off.")
+        @Flag(name: .customLong("yes"), help: "Confirm that they are powered off.")
         var isSure = false
 
         func run(_ session: Session) throws(CommandFailure) {
             if isSure { return try session.carryOut(.unblock(dead: nodes)) }
             guard case .quorum(let view) = try session.ask(.quorumStatus) else { throw Session.unexpected }
             session.print(QuorumText.text(view))
-            let seen = nodes.isEmpty ? "" : "if you have seen that \(nodes.joined(separator: ", ")) is off: "
+            let seen =
+                nodes.isEmpty ? "" : "after you have verified that \(nodes.joined(separator: ", ")) is off, run: "
             let command = (["haven quorum unblock"] + nodes + ["--yes"]).joined(separator: " ")
             throw CommandFailure(.usage, seen + command)
         }

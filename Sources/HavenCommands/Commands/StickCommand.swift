@@ -9,7 +9,7 @@ struct StickCommand: AgentCommand {
 
     static let configuration = CommandConfiguration(
         commandName: "stick",
-        abstract: "Shows which clients of a listener stay with which server, or lets them go.",
+        abstract: "Show or clear the stick table of a listener.",
         discussion: """
             haven lb stick horizon --last 5
             haven lb stick horizon --clear 192.0.2.7
@@ -17,24 +17,24 @@ struct StickCommand: AgentCommand {
             """
     )
 
-    @Argument(help: "The listener; it needs stick='on src' or stick='on dst'.")
+    @Argument(help: "The listener; it must have stick='on src' or stick='on dst'.")
     var listener: String
 
-    @Option(help: "How many entries, the newest.")
+    @Option(help: "How many of the newest entries to show.")
     var last = 20
 
-    @Option(help: ArgumentHelp("Forget where this client went, on all nodes; or all.", valueName: "address"))
+    @Option(help: ArgumentHelp("Clear this client's entry on all nodes; all clears every entry.", valueName: "address"))
     var clear: String?
 
-    @Flag(help: "Write JSON.")
+    @Flag(help: "Print JSON.")
     var json = false
 
     func validate() throws {
         guard (1...Self.most).contains(last) else {
-            throw ValidationError("--last cannot be \(last); give 1 to \(Self.most)")
+            throw ValidationError("--last cannot be \(last); expected 1 to \(Self.most)")
         }
         if let clear, clear != "all", IPAddress(clear) == nil {
-            throw ValidationError("--clear cannot be \"\(clear)\"; give a client's address, or all")
+            throw ValidationError("--clear cannot be \"\(clear)\"; expected a client address, or all")
         }
     }
 

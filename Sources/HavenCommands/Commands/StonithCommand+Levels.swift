@@ -6,10 +6,11 @@ extension StonithCommand {
     /// `stonith level`.
     struct Level: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Which devices power a node off together, and which are tried first.",
+            abstract: "Manage fencing levels (fencing topology).",
             discussion: """
-                Without levels every device of a node is tried by itself, in the order of creation. With levels, all devices of \
-                one have to succeed, such as the outlets of both power supplies; if one fails, the next level is tried.
+                Without fencing levels, a node's devices are tried one at a time, in order of creation. All devices of \
+                a fencing level must succeed, such as the outlets of both power supplies; if one fails, the next level \
+                is tried.
 
                 haven stonith level add 1 controller1 ipmi-ctl1
                 haven stonith level add 2 controller1 pdu-a,pdu-b
@@ -20,15 +21,15 @@ extension StonithCommand {
 
         /// `stonith level add`.
         struct Add: AgentCommand {
-            static let configuration = CommandConfiguration(abstract: "Adds a level.")
+            static let configuration = CommandConfiguration(abstract: "Add a fencing level.")
 
-            @Argument(help: "1 to 9; lower ones are tried first.")
+            @Argument(help: "1 to 9; lower levels are tried first.")
             var level: Int
 
             @Argument(help: "The node.")
             var node: NodeName
 
-            @Argument(help: "Its devices, with commas or spaces between them.")
+            @Argument(help: "The fence devices, separated by commas or spaces.")
             var devices: [String]
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -40,14 +41,14 @@ extension StonithCommand {
         /// `stonith level remove`.
         struct Remove: AgentCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Forgets a level of a node, or of every node.",
+                abstract: "Remove a fencing level from one node or all nodes.",
                 aliases: ["delete"]
             )
 
-            @Argument(help: "Its number.")
+            @Argument(help: "The level number.")
             var level: Int
 
-            @Argument(help: "The node; every one where none is named.")
+            @Argument(help: "The node (default: all).")
             var node: NodeName?
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -59,7 +60,7 @@ extension StonithCommand {
         struct Verify: AgentCommand {
             static let configuration = CommandConfiguration(
                 abstract:
-                    "Asks the devices of every node for real, and says by which level each could be powered off now."
+                    "Query the fence devices, and show which fencing level could fence each node now."
             )
 
             func run(_ session: Session) throws(CommandFailure) {
@@ -76,18 +77,18 @@ extension StonithCommand {
                     isCovered = isCovered && good != nil
                     session.print(FencingText.verdict(node, levels, good: good, checks))
                 }
-                if !isCovered { throw CommandFailure(.failed, "a node cannot be powered off from here") }
+                if !isCovered { throw CommandFailure(.failed, "at least one node cannot be fenced from this node") }
             }
         }
 
         /// `stonith level config`.
         struct Config: AgentCommand {
-            static let configuration = CommandConfiguration(abstract: "Shows all levels.")
+            static let configuration = CommandConfiguration(abstract: "Show all fencing levels.")
 
             func run(_ session: Session) throws(CommandFailure) {
                 let levels = try session.configuration().0.fencingLevels ?? []
                 if levels.isEmpty {
-                    session.print("no levels: every device is tried by itself, in the order of creation")
+                    session.print("no fencing levels: devices are tried one at a time, in order of creation")
                 }
                 for level in levels {
                     session.print("\(level.node) level \(level.number): \(level.devices.joined(separator: " and "))")

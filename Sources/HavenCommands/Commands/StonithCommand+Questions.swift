@@ -7,10 +7,10 @@ extension StonithCommand {
     /// `stonith list`.
     struct List: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Lists the fence agents that are installed on this node."
+            abstract: "List the fence agents installed on this node."
         )
 
-        @Argument(help: "What their names have to contain.")
+        @Argument(help: "List only names that contain this text.")
         var filter: String = ""
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -28,9 +28,9 @@ extension StonithCommand {
 
     /// `stonith describe`.
     struct Describe: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Shows what a fence agent is and its parameters.")
+        static let configuration = CommandConfiguration(abstract: "Describe a fence agent and its parameters.")
 
-        @Argument(help: "The agent, such as fence_haven_ipmi.")
+        @Argument(help: "The fence agent, such as fence_haven_ipmi.")
         var agent: String
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -44,13 +44,13 @@ extension StonithCommand {
     /// `stonith history`.
     struct History: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows which nodes were powered off, when, why and by what; the newest first."
+            abstract: "Show the fencing history, newest first."
         )
 
-        @Argument(help: "The node; all where none is named.")
+        @Argument(help: "The node (default: all).")
         var node: NodeName?
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -59,22 +59,22 @@ extension StonithCommand {
             }
             if json { return try session.printJSON(fences) }
             for fence in fences { session.print(FencingText.line(fence)) }
-            if fences.isEmpty { session.print("no node was powered off") }
+            if fences.isEmpty { session.print("no node has been fenced") }
         }
     }
 
     /// `stonith check`.
     struct Check: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Logs in to fence devices from this node, and reads the power of their nodes.",
+            abstract: "Log in to fence devices from this node and read the power state of their nodes.",
             discussion:
-                "haven status shows what every node found when it did so by itself. Ends with 1 if a device fails."
+                "Exits with 1 if a device fails. haven status shows the results of each node's periodic checks."
         )
 
-        @Argument(help: "The devices; all where none is named.")
+        @Argument(help: "The fence devices (default: all).")
         var names: [String] = []
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -84,7 +84,7 @@ extension StonithCommand {
             } else {
                 for check in checks { session.print(FencingText.line(check)) }
             }
-            if checks.isEmpty { session.print("there are no fence devices") }
+            if checks.isEmpty { session.print("no fence devices are configured") }
             let failed = checks.filter { check in check.failure != nil || check.nodes.contains { $0.isOn == nil } }
             if !failed.isEmpty {
                 throw CommandFailure(.failed, "\(failed.map(\.device).joined(separator: ", ")) failed")

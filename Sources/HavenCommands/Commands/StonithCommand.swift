@@ -7,7 +7,7 @@ import ClusterModel
 struct StonithCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "stonith",
-        abstract: "How nodes are powered off.",
+        abstract: "Manage fence devices and fence nodes.",
         subcommands: [
             Create.self, Update.self, Delete.self, Config.self, Enable.self, Disable.self, Level.self, List.self,
             Describe.self, Check.self, Fence.self, Confirm.self, History.self,
@@ -17,28 +17,31 @@ struct StonithCommand: ParsableCommand {
     /// `stonith create`.
     struct Create: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Adds a fence device.",
+            abstract: "Create a fence device.",
             discussion: """
                 haven stonith create ipmi-ctl1 fence_haven_ipmi ip=10.0.0.11 username=haven \\
                     password=@/root/ipmi-ctl1.password pcmk_host_list=controller1
 
-                A secret never stands on a command line: give PARAMETER=@FILE, or PARAMETER= to be asked for it. The agent of \
-                this node says whether the parameters are right; haven stonith describe AGENT lists them.
+                Secrets are not accepted on the command line: use PARAMETER=@FILE, or PARAMETER= to be prompted. The \
+                fence agent on this node validates the parameters; haven stonith describe AGENT lists them.
                 """
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The device name.")
         var name: String
 
         @Argument(help: "The fence agent, such as fence_haven_ipmi.")
         var agent: String
 
         @Argument(
-            help: ArgumentHelp("The agent's parameters, and pcmk_host_list or pcmk_host_map.", valueName: "name=value")
+            help: ArgumentHelp(
+                "The fence agent's parameters, and pcmk_host_list or pcmk_host_map.",
+                valueName: "name=value"
+            )
         )
         var words: [String] = []
 
-        @Flag(help: "Do it even if the agent is not installed here, or objects to the parameters.")
+        @Flag(help: "Proceed even if the fence agent is not installed on this node, or rejects the parameters.")
         var force = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -56,19 +59,19 @@ struct StonithCommand: ParsableCommand {
     /// `stonith update`.
     struct Update: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Changes parameters of a fence device; the others stay.",
+            abstract: "Change parameters of a fence device; the others are kept.",
             discussion: "haven stonith update ipmi-ctl1 ip=10.0.0.12 password=@/root/new.password lanplus="
         )
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The device name.")
         var name: String
 
         @Argument(
-            help: ArgumentHelp("As for create; an empty value takes a parameter back.", valueName: "name=value")
+            help: ArgumentHelp("As for create; an empty value removes a parameter.", valueName: "name=value")
         )
         var words: [String]
 
-        @Flag(help: "Do it even if the agent is not installed here, or objects to the parameters.")
+        @Flag(help: "Proceed even if the fence agent is not installed on this node, or rejects the parameters.")
         var force = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -96,10 +99,10 @@ struct StonithCommand: ParsableCommand {
     /// `stonith enable`.
     struct Enable: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Uses fence devices again, also those that had reported a running node off."
+            abstract: "Enable fence devices, including those disabled for reporting a running node as off."
         )
 
-        @Argument(help: "The devices.")
+        @Argument(help: "The fence devices.")
         var names: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -110,10 +113,10 @@ struct StonithCommand: ParsableCommand {
     /// `stonith disable`.
     struct Disable: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Does not use fence devices, and keeps their settings."
+            abstract: "Disable fence devices, keeping their configuration."
         )
 
-        @Argument(help: "The devices.")
+        @Argument(help: "The fence devices.")
         var names: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -123,9 +126,9 @@ struct StonithCommand: ParsableCommand {
 
     /// `stonith delete`.
     struct Delete: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Deletes a fence device.", aliases: ["remove"])
+        static let configuration = CommandConfiguration(abstract: "Delete a fence device.", aliases: ["remove"])
 
-        @Argument(help: "Its name.")
+        @Argument(help: "The device name.")
         var name: String
 
         func run(_ session: Session) throws(CommandFailure) { try session.edit(.deleteFenceDevice(name)) }
@@ -134,13 +137,13 @@ struct StonithCommand: ParsableCommand {
     /// `stonith config`.
     struct Config: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows how fence devices are configured; secrets are masked."
+            abstract: "Show the configuration of fence devices, with secrets masked."
         )
 
-        @Argument(help: "The devices; all where none is named.")
+        @Argument(help: "The fence devices (default: all).")
         var names: [String] = []
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -153,7 +156,7 @@ struct StonithCommand: ParsableCommand {
 
     /// `stonith fence`.
     struct Fence: AgentCommand {
-        static let configuration = CommandConfiguration(abstract: "Powers a node off now, and verifies that it is off.")
+        static let configuration = CommandConfiguration(abstract: "Fence a node now, and verify that it is off.")
 
         @Argument(help: "The node.")
         var node: NodeName
@@ -164,21 +167,22 @@ struct StonithCommand: ParsableCommand {
     /// `stonith confirm`.
     struct Confirm: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "States that a lost node is off, in the place of a fence device.",
+            abstract: "Confirm manually that a lost node is powered off.",
             discussion: """
-                What it held is started elsewhere at once. If it is not off, that runs twice: look at the machine itself.
+                Its resources start elsewhere at once. If the node is not off, they run twice: check the host itself \
+                first.
                 """
         )
 
         @Argument(help: "The node.")
         var node: NodeName
 
-        @Flag(name: .customLong("yes"), help: "You have seen that it is off.")
+        @Flag(name: .customLong("yes"), help: "Confirm that you have verified that it is off.")
         var isSure = false
 
         func run(_ session: Session) throws(CommandFailure) {
             let view = try session.status().nodes.first { $0.name == node }
-            let heard = view?.lastHeard.map { "last heard \(TimeText.duration($0)) ago" } ?? "not heard of"
+            let heard = view?.lastHeard.map { "last heard \(TimeText.duration($0)) ago" } ?? "never heard"
             let evidence = "\(node) is \(view?.state.rawValue ?? "unknown"), \(heard)"
             // Also to somebody who is sure: it may be another node than he thinks.
             if case .fencing(.history(let fences))? = try? session.ask(.fencing(.history(node: node))),
@@ -189,7 +193,7 @@ struct StonithCommand: ParsableCommand {
             guard isSure else {
                 throw CommandFailure(
                     .usage,
-                    "\(evidence); if you have seen that it is off: haven stonith confirm \(node) --yes"
+                    "\(evidence); after you have verified that it is off, run: haven stonith confirm \(node) --yes"
                 )
             }
             session.print(evidence)

@@ -7,23 +7,24 @@ extension NodeCommand {
     /// `node utilization`.
     struct Utilization: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows or says how much room nodes have for resources.",
+            abstract: "Show or set node utilization.",
             discussion: """
                 haven node utilization controller1 cpu=4 memory=8192
 
-                The names are yours; haven resource utilization says how much a resource needs of each. It counts with \
-                haven property set placement-strategy=utilization, balanced or minimal. An empty value takes one away. \
-                A clone of ocf:heartbeat:NodeUtilization finds out by itself how much there is.
+                This is the node's capacity; haven resource utilization sets what each resource needs. You choose the \
+                names. An empty value removes one. Utilization takes effect with haven property set \
+                placement-strategy=utilization, balanced or minimal. A clone of ocf:heartbeat:NodeUtilization detects \
+                the capacity automatically.
                 """
         )
 
-        @Argument(help: "The node; all where none is named.")
+        @Argument(help: "The node (default: all).")
         var node: NodeName?
 
-        @Argument(help: "NAME=NUMBER …; without any, what there is.")
+        @Argument(help: "NAME=NUMBER …; omit to show the values.")
         var words: [String] = []
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -58,21 +59,22 @@ extension ResourceCommand {
     /// `resource utilization`.
     struct Utilization: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Shows or says how much room resources need on their nodes.",
+            abstract: "Show or set resource utilization.",
             discussion: """
                 haven resource utilization Database cpu=2 memory=2048
 
-                haven node utilization says how much nodes have. An empty value takes one away.
+                This is what the resource needs; haven node utilization sets each node's capacity. An empty value \
+                removes one.
                 """
         )
 
-        @Argument(help: "The resource, or a clone for each of its copies; all where none is named.")
+        @Argument(help: "The resource, or a clone for each of its instances (default: all).")
         var name: ResourceName?
 
-        @Argument(help: "NAME=NUMBER …; without any, what there is.")
+        @Argument(help: "NAME=NUMBER …; omit to show the values.")
         var words: [String] = []
 
-        @Flag(help: "Write JSON.")
+        @Flag(help: "Print JSON.")
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {

@@ -8,27 +8,27 @@ struct WhyCommand: AgentCommand {
 
     static let configuration = CommandConfiguration(
         commandName: "why",
-        abstract: "Shows which server the last requests to this node's proxy went to, and why.",
+        abstract: "Show which servers this node's proxy chose for recent requests, and why.",
         discussion: """
-            One line for each request (in TCP mode each connection): when it ended, listener and server, the client, \
-            the status or why the proxy answered itself, why the server was picked, HAProxy's two letters for the \
-            cookie (what the client's was worth: N I D V E O; what became of it: N I U P R D), and the times until the \
-            request was sent, until the response began and until it ended.
+            Prints one line per request (per connection in TCP mode): the end time; listener and server; client; the \
+            status, or why the proxy responded itself; why the server was chosen; HAProxy's two cookie flags (request \
+            cookie: N I D V E O; response cookie: N I U P R D); and the times until the request was sent, the response \
+            began and the response ended.
             """
     )
 
-    @Argument(help: "The listener; all where none is named.")
+    @Argument(help: "The listener (default: all).")
     var listener: String?
 
-    @Option(help: "How many requests, the newest.")
+    @Option(help: "How many of the newest requests to show.")
     var last = 20
 
-    @Flag(help: "Write JSON.")
+    @Flag(help: "Print JSON.")
     var json = false
 
     func validate() throws {
         guard (1...Self.most).contains(last) else {
-            throw ValidationError("--last cannot be \(last); give 1 to \(Self.most)")
+            throw ValidationError("--last cannot be \(last); expected 1 to \(Self.most)")
         }
     }
 

@@ -24,7 +24,7 @@ struct AgentControl {
     var skipsDrain: Bool = false
 
     init(names: [NodeName], everyNode: Bool, remoteShell: [String], _ session: Session) throws(CommandFailure) {
-        if everyNode, !names.isEmpty { throw CommandFailure(.usage, "give names or --all, not both") }
+        if everyNode, !names.isEmpty { throw CommandFailure(.usage, "specify node names or --all, not both") }
         self.session = session
         self.names = names
         self.everyNode = everyNode

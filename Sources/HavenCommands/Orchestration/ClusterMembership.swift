@@ -15,10 +15,15 @@ enum ClusterMembership {
     ) throws(CommandFailure) {
         var nodes = words
         guard let first = name ?? nodes.first else {
-            throw CommandFailure(.usage, "give a name and nodes: haven cluster setup openstack controller1 controller2")
+            throw CommandFailure(
+                .usage,
+                "specify a cluster name and nodes: haven cluster setup openstack controller1 controller2"
+            )
         }
         if name == nil { nodes.removeFirst() }
-        if nodes.isEmpty { throw CommandFailure(.usage, "no nodes are named; give them after the name \"\(first)\"") }
+        if nodes.isEmpty {
+            throw CommandFailure(.usage, "no nodes specified; list them after the cluster name \"\(first)\"")
+        }
         let setup: Setup
         do throws(SetupError) {
             let planned = try PlannedNode.parse(nodes, roles: roles)
@@ -33,7 +38,7 @@ enum ClusterMembership {
         try reporting { () throws(SetupError) in
             let identity = try Joining.join(token: token, paths: .standard)
             let own = identity.own?.name ?? ""
-            session.print("this machine is \(own) of the cluster \"\(identity.clusterName)\" now")
+            session.print("this host is now node \(own) of the cluster \"\(identity.clusterName)\"")
             let service: AgentService = AgentService(paths: .standard)
             do throws(SetupError) { if service.canStartAtBoot { try service.enable() } } catch {
                 // The node has joined, so failing here would make the other side undo half of it.

@@ -37,7 +37,7 @@ struct NodeMembership {
                 try shell.join(node, token: token, starts: starts)
             } catch { throw CommandFailure(.failed, error.description) }
             session.print("\(node.name): joined\(starts ? " and started" : "")")
-            if !starts { session.print("start its agent there with: haven cluster start") }
+            if !starts { session.print("start the agent on that node with: haven cluster start") }
         } catch {
             do throws(CommandFailure) { try session.edit(.removeNode(node.name)) } catch {
                 session.printError("\(node.name) stays in the configuration: \(error)")
@@ -74,14 +74,14 @@ struct NodeMembership {
             try waitForEnd(of: name)
         }
         try session.edit(.removeNode(name))
-        session.print("\(name): out of the cluster")
+        session.print("\(name): removed from the cluster")
         guard isHeard else {
-            return session.print("where its disk still knows the cluster: haven cluster destroy")
+            return session.print("if its disk still holds the cluster's state, run there: haven cluster destroy")
         }
         do throws(SetupError) {
             let machine = Node(id: node.id, name: name, addresses: node.addresses)
             try shell.run(["haven", "cluster", "destroy"], on: machine, step: "destroy")
-            session.print("\(name): has forgotten the cluster")
+            session.print("\(name): cluster state removed")
         } catch {
             session.printError("\(error); run there: haven cluster destroy")
         }
@@ -93,7 +93,7 @@ struct NodeMembership {
         while try session.status().nodes.contains(where: { $0.name == name && $0.state == .online }) {
             guard Clock.monotonic() < deadline else {
                 let seconds = Self.leavePatience.components.seconds
-                throw CommandFailure(.failed, "\(name) still runs after \(seconds) s; see haven status")
+                throw CommandFailure(.failed, "\(name) is still running after \(seconds) s; see haven status")
             }
             Pause.until(Clock.monotonic() + Self.lookInterval)
         }

@@ -23,7 +23,7 @@ enum ExchangeText {
         return lines
             + listener.servers.map { server in
                 var text = "    \(server.name): \(server.picks.isEmpty ? "never picked" : counts(server.picks))"
-                if server.retries > 0 { text += ", \(server.retries) sent again" }
+                if server.retries > 0 { text += ", \(server.retries) retried" }
                 if let answers = server.answers { text += "; not served: \(counts(answers))" }
                 return text
             }
@@ -50,6 +50,6 @@ enum ExchangeText {
         }
         let times = [exchange.connected, exchange.answered, exchange.total].map { $0.map { "\($0.count)" } ?? "-" }
         text += " \(times.joined(separator: "/")) ms"
-        return exchange.waited.map { "\(text), \($0.count) of them in a queue" } ?? text
+        return exchange.waited.map { "\(text), \($0.count) of them queued" } ?? text
     }
 }

@@ -17,7 +17,7 @@ enum HistoryText {
             case .stopped: "stopped on \(from)"
             case .moved: "moved from \(from) to \(to)"
             case .failedOver: "failed over from \(from) to \(to)"
-            case .failed: "failed on \(from), and stays there"
+            case .failed: "failed on \(from) and stays there"
             }
         return "\(change.resource) \(what): \(change.cause)"
     }

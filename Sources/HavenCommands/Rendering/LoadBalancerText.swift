@@ -5,14 +5,14 @@ import ClusterModel
 enum LoadBalancerText {
     /// A section for each node.
     static func text(_ report: LoadBalancerReport) -> String {
-        (report.nodes.map { text($0) } + report.silent.map { "\($0) gave no answer; see haven status" })
+        (report.nodes.map { text($0) } + report.silent.map { "\($0) did not respond; see haven status" })
             .joined(separator: "\n")
     }
 
     static func text(_ view: LoadBalancerView) -> String {
-        var lines = ["Seen by \(view.node)\(view.proxyRuns ? "" : ", whose proxy does NOT run")"]
+        var lines = ["Seen by \(view.node)\(view.proxyRuns ? "" : ", whose proxy is NOT running")"]
         if let count = view.finishing {
-            lines.append("  an earlier haven-proxy still finishes \(StatusText.count(count, "connection"))")
+            lines.append("  a previous haven-proxy is still draining \(StatusText.count(count, "connection"))")
         }
         lines += view.listeners.flatMap { Self.lines($0) }
         if view.listeners.isEmpty { lines.append("  no listeners; haven lb listener create adds one") }
@@ -27,8 +27,8 @@ enum LoadBalancerText {
         if let failure = listener.failure { head += "NOT listening - \(failure); " }
         head += "\(serving) of \(StatusText.count(listener.servers.count, "server")) serve"
         head += ", \(StatusText.count(listener.connections, "connection"))"
-        if let count = listener.unannounced { head += ", \(count) closed that began with no PROXY header" }
-        if let count = listener.resetForMemory { head += ", \(count) reset for want of memory" }
+        if let count = listener.unannounced { head += ", \(count) closed for a missing PROXY header" }
+        if let count = listener.resetForMemory { head += ", \(count) reset for lack of memory" }
         if let waiting = listener.waiting, waiting > 0 { head += ", \(waiting) waiting for any server" }
         return [head] + listener.servers.map { "    \(line($0))" }
     }
@@ -56,7 +56,7 @@ enum LoadBalancerText {
         if server.isBackup { text += ", backup" }
         if server.weight != 1 { text += ", weight \(server.weight)" }
         text += ", \(StatusText.count(server.connections, "connection"))"
-        if let limit = server.limit { text += ", \(server.places ?? 0) of \(limit) places taken" }
+        if let limit = server.limit { text += ", \(server.places ?? 0) of \(limit) slots in use" }
         if let waiting = server.waiting, waiting > 0 { text += ", \(waiting) waiting" }
         return text
     }

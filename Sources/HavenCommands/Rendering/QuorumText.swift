@@ -32,14 +32,17 @@ enum QuorumText {
         var lines: [String] = []
         if view.isHalf == true, view.holdsLease == false {
             lines += [
-                "Half of the voters answers, and this node's lease has ended: its virtual IPs are down until there is a quorum.",
-                "Nothing is started or moved; what else runs here follows no-quorum-policy.",
+                "Only half of the voters are reachable and this node's lease has expired: its virtual IPs are "
+                    + "down until quorum returns.",
+                "Nothing is started or moved; other resources on this node follow no-quorum-policy.",
             ]
         } else if view.isHalf == true {
-            lines.append("Half of the voters answers: what runs keeps running, nothing is started or moved.")
+            lines.append(
+                "Only half of the voters are reachable: resources keep running, but nothing is started or moved."
+            )
         }
         if view.meetsOtherHistory == true {
-            lines.append("A node with another history of this cluster is heard; one of the two gives way by itself.")
+            lines.append("A reachable node has a diverged log; one of the two branches is discarded automatically.")
         }
         let more = view.needed - heard
         if more > 0 {
@@ -48,34 +51,35 @@ enum QuorumText {
             }
             let forgetful = view.voters.filter { $0.isForgetful == true }.map(\.node).joined(separator: ", ")
             if !forgetful.isEmpty {
-                lines.append("What \(forgetful) had promised went with its disk: the others decide without it.")
+                lines.append("\(forgetful) lost its votes and log with its disk: the other voters decide without it.")
             }
             if names.isEmpty {
-                lines.append("All voters are heard, and too few of them have their disks: haven quorum unblock")
+                lines.append("All voters are reachable, but too many have lost their disks; run: haven quorum unblock")
             } else {
-                lines.append("\(more) more of these must be heard for a quorum: \(names.joined(separator: ", "))")
-                lines.append("If they are gone for ever: haven quorum unblock NODE …")
+                lines.append("\(more) more of these must be reachable for quorum: \(names.joined(separator: ", "))")
+                lines.append("If they are permanently lost: haven quorum unblock NODE …")
             }
         } else {
-            lines.append("Enough voters are heard; they have not elected a leader yet.")
+            lines.append("Enough voters are reachable; they have not elected a leader yet.")
         }
         if let arbiter = view.arbiter, arbiter.isVetoing { lines.append(veto(arbiter)) }
         if heard * 2 == view.voters.count {
             let alive = missing.filter { $0.isProvenDead != true }.map(\.node)
             if view.isListed == false {
                 lines.append(
-                    "This node was started anew and is not listed as it runs, so it cannot decide with half of the voters."
+                    "This node has restarted and its new incarnation is not registered yet, so half of the "
+                        + "voters are not enough for it."
                 )
             } else if !alive.isEmpty {
                 lines.append(
-                    "Or these must be proven dead, by power-off or clean leave: \(alive.joined(separator: ", "))"
+                    "Or these must be proven dead, by fencing or a clean shutdown: \(alive.joined(separator: ", "))"
                 )
             }
         }
         if let wanted = view.wantedDead, !wanted.isEmpty {
             lines.append(
                 view.fencingFailure.map { "They cannot be powered off: \($0)" }
-                    ?? "\(wanted.joined(separator: ", ")): being powered off"
+                    ?? "\(wanted.joined(separator: ", ")): being fenced"
             )
         }
         return lines
@@ -91,8 +95,8 @@ enum QuorumText {
         let time = address.since.map(TimeText.duration) ?? "0s"
         let reason = address.failure.map { " (\($0))" } ?? ""
         switch address.state {
-        case .idle: return "not asked by this node"
-        case .asked: return "asked, no answer yet\(reason)"
+        case .idle: return "not pinged by this node"
+        case .asked: return "pinged, no answer yet\(reason)"
         case .answers: return "answers"
         case .silent:
             return address.hasAnswered ? "SILENT for \(time)\(reason)" : "SILENT, no answer in \(time)\(reason)"
@@ -103,9 +107,10 @@ enum QuorumText {
     private static func veto(_ arbiter: ArbiterView) -> String {
         if arbiter.addresses.contains(where: { $0.state == .answers }) {
             return
-                "This node does not go on alone yet: the arbiter was silent and has to answer for some seconds first."
+                "This node does not continue alone yet: the arbiter was silent and must first answer for a few "
+                + "seconds."
         }
-        return "This node does not go on alone: no arbiter answers it, so it may be the one that is cut off. "
-            + "The other node, or an answer of the arbiter, restores the quorum."
+        return "This node does not continue alone: no arbiter answers, so it may be the isolated one. Quorum "
+            + "returns when the other node or the arbiter answers."
     }
 }

@@ -49,14 +49,16 @@ enum StatusText {
             if let heard = node.lastHeard, node.state != .online {
                 facts.append("last heard \(TimeText.duration(heard)) ago")
             }
-            if let digest = node.digest, digest != view.digest { facts.append("has another configuration (\(digest))") }
-            if let level = node.level, !isOfOneLevel(view) { facts.append("speaks level \(level)") }
+            if let digest = node.digest, digest != view.digest {
+                facts.append("has a different configuration (\(digest))")
+            }
+            if let level = node.level, !isOfOneLevel(view) { facts.append("protocol level \(level)") }
             if node.name == view.answeredBy {
                 facts.append(node.leaseRemaining.map { "lease for \($0)" } ?? "NO LEASE: may run nothing")
             }
             if let agent = view.agent, agent.node == node.name, agent.stallCount > 0 {
                 let longest = TimeText.duration(agent.longestStall)
-                facts.append("its agent did not run \(count(agent.stallCount, "time")), the longest for \(longest)")
+                facts.append("its agent stalled \(count(agent.stallCount, "time")), the longest for \(longest)")
             }
             if !facts.isEmpty { lines.append("  \(node.name): \(facts.joined(separator: ", "))") }
         }
@@ -127,7 +129,7 @@ enum StatusText {
                     + "the newest: \(failure.reason)\(result)"
             }
         }
-        return lines.isEmpty ? [] : ["Failed actions (haven resource cleanup forgets them):"] + lines
+        return lines.isEmpty ? [] : ["Failed actions (haven resource cleanup clears them):"] + lines
     }
 
     /// What holds until somebody remembers it is shown until then.
@@ -141,17 +143,17 @@ enum StatusText {
                 return "  \(resource.name) \(verb) \(order.node)\(rest)"
             }
         }
-        return lines.isEmpty ? [] : ["Ordered by operators (haven resource clear RESOURCE ends it):"] + lines
+        return lines.isEmpty ? [] : ["Bans and temporary moves (haven resource clear RESOURCE ends them):"] + lines
     }
 
     private static func text(_ response: FailureResponse) -> String {
         switch response {
         case .ignored: "ignored"
-        case .fatalStart: "it is not started there again"
-        case .blocked: "it is left as it is"
+        case .fatalStart: "it will not start there again"
+        case .blocked: "it is blocked"
         case .stopped: "it stays stopped"
-        case .standby: "the node takes nothing"
-        case .fence: "the node must be powered off"
+        case .standby: "the node is in standby"
+        case .fence: "the node must be fenced"
         }
     }
 
@@ -176,7 +178,7 @@ enum StatusText {
     private static func health(_ device: FenceDeviceView) -> String {
         switch device.disabled {
         case .byOperator: return "disabled"
-        case .disproved(let node): return "DISABLED: it had reported \(node) off, and \(node) ran"
+        case .disproved(let node): return "DISABLED: it reported \(node) as off while \(node) was running"
         case nil: break
         }
         guard let checks = device.checks else { return device.failure.map { "FAILED - \($0)" } ?? "ok" }

@@ -20,7 +20,7 @@ enum TimingText {
             name + String(repeating: " ", count: width + 2 - name.count) + value
         }
         if !view.nodesElsewhere.isEmpty {
-            lines.append("not on this profile yet, or not heard: \(view.nodesElsewhere.joined(separator: ", "))")
+            lines.append("not on this profile yet, or unreachable: \(view.nodesElsewhere.joined(separator: ", "))")
         }
         return lines.joined(separator: "\n")
     }

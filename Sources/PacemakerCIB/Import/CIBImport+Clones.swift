@@ -6,15 +6,15 @@ extension CIBImport {
     mutating func readClone(of element: XMLElement, in clone: XMLElement, isPromotable: Bool) {
         let label = Self.label(clone)
         guard let name = clone.attributes["id"], fates[name] == nil else {
-            let reason = clone.attributes["id"] == nil ? "it has no id" : "its id is given twice"
+            let reason = clone.attributes["id"] == nil ? "it has no id" : "its id is a duplicate"
             return findings.missing(clone.line, label, reason)
         }
         // Before what it copies is read, which cannot have the same name.
         fates[name] = .left
         rest(of: clone, attributes: [], children: ["meta_attributes", "instance_attributes", element.name])
         for set in clone.children("instance_attributes") where !set.children.isEmpty {
-            let reason = "a clone has no parameters of its own"
-            findings.missing(set.line, "instance_attributes of \(label)", reason, "give them to its resource")
+            let reason = "a clone cannot have parameters"
+            findings.missing(set.line, "instance_attributes of \(label)", reason, "set them on the cloned resource")
         }
         let (options, pairs) = settings(clone.children("meta_attributes"), of: label)
         var result = ResourceClone(of: "", name: name, promoted: isPromotable ? 1 : nil)
@@ -31,7 +31,7 @@ extension CIBImport {
             let pair = pairs.last(where: { $0.name == "notify" })
         {
             result.notify = nil
-            let reason = "it has no agent that could be told anything"
+            let reason = "only OCF resource agents can be notified"
             findings.missing(pair.line, "\(Self.shown(pair)) of \(label)", reason)
         }
         if result.unique == true, let reason = objection(toDifferentCopiesOf: result, isGroup: group != nil),
@@ -44,7 +44,7 @@ extension CIBImport {
             let pair = pairs.last(where: { $0.name == "clone-node-max" })
         {
             result.maximumPerNode = nil
-            findings.missing(pair.line, "\(Self.shown(pair)) of \(label)", "a node has one copy at most")
+            findings.missing(pair.line, "\(Self.shown(pair)) of \(label)", "a node runs at most one instance")
         }
         fates[name] = .carried(first: first, last: last)
         draft.configuration.clones = (draft.configuration.clones ?? []) + [result]
@@ -53,10 +53,10 @@ extension CIBImport {
 
     /// Why the copies of a clone cannot differ; nil when they can.
     private func objection(toDifferentCopiesOf clone: ResourceClone, isGroup: Bool) -> String? {
-        if isGroup || clone.promoted != nil { return "copies of groups, and those that are promoted, do not differ" }
-        if clone.notify == true { return "copies that are told about each other do not differ" }
+        if isGroup || clone.promoted != nil { return "cloned groups and promotable clones cannot be globally unique" }
+        if clone.notify == true { return "clones with notify=true cannot be globally unique" }
         if isAgent(clone.resource) { return nil }
-        return "copies of what has no agent do not differ"
+        return "only clones of OCF resources can be globally unique"
     }
 
     private func isAgent(_ resource: ResourceName) -> Bool {
@@ -70,8 +70,10 @@ extension CIBImport {
         switch pair.name {
         case "clone-max":
             clone.maximum = Int(pair.value)
-            if clone.maximum == nil { reason = "it is no number" }
-            if clone.maximum == 0 { (clone.maximum, reason) = (nil, "a clone has copies; disable it to have none run") }
+            if clone.maximum == nil { reason = "it is not a number" }
+            if clone.maximum == 0 {
+                (clone.maximum, reason) = (nil, "a clone needs at least one instance; disable it to run none")
+            }
         case "clone-min": clone.minimum = Int(pair.value).flatMap { $0 > 0 ? $0 : nil }
         case "clone-node-max": clone.maximumPerNode = Int(pair.value).flatMap { $0 > 1 ? $0 : nil }
         case "globally-unique": clone.unique = isTrue ? true : nil
@@ -82,7 +84,11 @@ extension CIBImport {
         case "promoted-max", "master-max":
             guard clone.promoted != nil else { break }
             let count = Int(pair.value) ?? 0
-            if count > 0 { clone.promoted = count } else { reason = "a promotable clone has a copy promoted" }
+            if count > 0 {
+                clone.promoted = count
+            } else {
+                reason = "a promotable clone needs at least one promoted instance"
+            }
         case "promoted-node-max", "master-node-max":
             // A node has one instance of a promotable clone, so every limit from 1 up holds.
             if Int(pair.value) ?? 0 < 1 { reason = "it must be 1 or more; target-role=Unpromoted promotes no instance" }

@@ -21,8 +21,8 @@ extension CIBImport {
             case "rsc_colocation": readColocation(element)
             case "rsc_order": break
             case "rsc_ticket":
-                findings.missing(element.line, Self.label(element), "there are no tickets: one cluster is one site")
-            default: findings.missing(element.line, Self.label(element), "this version has no such constraint")
+                findings.missing(element.line, Self.label(element), "tickets and multi-site clusters are not supported")
+            default: findings.missing(element.line, Self.label(element), "this constraint type is not supported")
             }
         }
         var orders = StartOrder(draft.configuration)
@@ -34,7 +34,7 @@ extension CIBImport {
         let label = Self.label(element)
         guard ids.count <= Self.mostSubjects else {
             let reason = "it names more than \(Self.mostSubjects) resources"
-            findings.missing(element.line, label, reason, "make several of it, and import again")
+            findings.missing(element.line, label, reason, "split it into several constraints, and import again")
             return nil
         }
         var subjects: [Subject] = []
@@ -42,8 +42,8 @@ extension CIBImport {
         for id in ids {
             switch fates[id] {
             case .carried(let first, let last): subjects.append(Subject(first: first, last: last))
-            case .fenceDevice: needless = "every node uses the fence device \"\(id)\""
-            case .balancer: needless = "every node runs the load balancer that takes the place of \"\(id)\""
+            case .fenceDevice: needless = "every node can use the fence device \"\(id)\""
+            case .balancer: needless = "every node runs the built-in load balancer, which replaces \"\(id)\""
             case .left:
                 findings.missing(element.line, label, "\"\(id)\" is not carried over")
                 return nil
@@ -88,7 +88,7 @@ extension CIBImport {
         return subjects(ids, of: element).map { (sets, $0) }
     }
 
-    static let onlyStarted = "resources are started or stopped, and have no other roles"
+    static let onlyStarted = "only promotable clones have roles other than Started"
 
     /// Whether a role or an action is what is meant without one.
     static func isPlain(_ role: String?) -> Bool { ["started", "start", nil].contains(role?.lowercased()) }
@@ -105,7 +105,7 @@ extension CIBImport {
         )
         guard attributes["node-attribute"] == nil else { return }
         let score = Score(pacemaker: attributes["score"] ?? "0")
-        guard let score else { return findings.missing(element.line, label, "its score is no score") }
+        guard let score else { return findings.missing(element.line, label, "its score is invalid") }
         var pairs: [SchedulerColocation]
         let subjects: [Subject]
         let parts = element.children("resource_set")
@@ -132,7 +132,7 @@ extension CIBImport {
             (subjects, pairs) = (named, SchedulerColocation.pairs(sets, scores: scores, between: score))
         }
         pairs.removeAll { $0.score == Score(0) }
-        if pairs.isEmpty { findings.note(element.line, label, "it changes nothing: its score is 0") }
+        if pairs.isEmpty { findings.note(element.line, label, "it has no effect: its score is 0") }
         for (number, pair) in pairs.enumerated() {
             let id = pairs.count == 1 ? "" : "-\(number + 1)"
             var constraint = ColocationConstraint(
@@ -157,13 +157,13 @@ extension CIBImport {
         switch pair.role {
         case .started, nil: break
         case .promoted where counts[0] != nil: constraint.role = .promoted
-        default: return "\(constraint.resource) has no such role to follow in"
+        default: return "the dependent \(constraint.resource) has no such role"
         }
         switch pair.withRole {
         case .started, nil: break
         case .promoted where counts[1] != nil: constraint.withRole = .promoted
         case .unpromoted where counts[1] != nil: constraint.withRole = .unpromoted
-        default: return "\(constraint.with) has no such role to follow"
+        default: return "the primary \(constraint.with) has no such role"
         }
         return constraint.objectionToRole
     }
@@ -174,7 +174,7 @@ extension CIBImport {
         if resource == with
             || constraint.score == .infinity && groupOf[resource] != nil && groupOf[resource] == groupOf[with]
         {
-            return findings.note(element.line, label, "\(resource) and \(with) are together anyway")
+            return findings.note(element.line, label, "\(resource) and \(with) always run together")
         }
         let pair = [constraint.followerText, constraint.primaryText]
         if let index = colocationPlaces[pair] {
@@ -190,7 +190,7 @@ extension CIBImport {
     }
 
     mutating func tellOfSum(_ element: XMLElement, _ line: Int) {
-        let reason = "it joins the same as the constraint on line \(line), which has the sum of both scores now"
+        let reason = "it is merged with the constraint on line \(line) between the same resources; the scores are added"
         findings.note(element.line, Self.label(element), reason)
     }
 

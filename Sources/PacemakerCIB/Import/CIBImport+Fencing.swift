@@ -14,14 +14,18 @@ extension CIBImport {
         guard NameRule.violation(type) == nil, !Self.fabric.contains(type) else {
             let reason =
                 Self.fabric.contains(type)
-                ? "\(type) does not power the node off, and only that proves it dead"
-                : "\(type) is no agent of the FenceAgentAPI"
-            let remedy = "haven stonith create \(name) AGENT …, with one that haven stonith list shows"
+                ? "\(type) does not power the node off; only power fencing is supported"
+                : "\(type) is not a FenceAgentAPI agent"
+            let remedy = "use an agent from haven stonith list: haven stonith create \(name) AGENT …"
             findings.missing(element.line, label, reason, remedy)
             return
         }
         guard draft.configuration.fenceDevices.count < ConfigurationLimits.fenceDevices else {
-            findings.missing(element.line, label, "a cluster has at most \(ConfigurationLimits.fenceDevices) of them")
+            findings.missing(
+                element.line,
+                label,
+                "a cluster has at most \(ConfigurationLimits.fenceDevices) fence devices"
+            )
             return
         }
         var device = FenceDevice(name: name, agent: type, targets: [:])
@@ -36,7 +40,7 @@ extension CIBImport {
                 read(pair, of: &device, label)
             }
         }
-        findings.note(about: timing, "what \(label) may take in all is the property stonith-timeout")
+        findings.note(about: timing, "the stonith-timeout property limits the total time of \(label)")
         readUse(of: element, &device, inherited, label)
         draft.configuration.fenceDevices.append(device)
         draft.note(.fenceDevices, element.line)
@@ -50,26 +54,31 @@ extension CIBImport {
         case "pcmk_host_map": add(FenceDevice.targets(hostMap: pair.value), to: &device, pair, what)
         case "pcmk_host_check":
             if pair.value == "static-list" { break }
-            findings.missing(pair.line, what, "a device is not asked which nodes it has", "name them in the file")
+            findings.missing(
+                pair.line,
+                what,
+                "devices are not queried for their nodes",
+                "list the nodes in the cluster file"
+            )
         case "pcmk_delay_base", "pcmk_delay_max": readDelay(pair, of: &device, what)
         case "pcmk_reboot_action":
             let value = pair.value.lowercased()
             device.fencedNodes = value == "reboot" ? .reboot : value == "off" ? .off : nil
-            if device.fencedNodes == nil { findings.missing(pair.line, what, "it can be reboot or off") }
+            if device.fencedNodes == nil { findings.missing(pair.line, what, "it must be reboot or off") }
         case "pcmk_off_action" where pair.value == "off", "pcmk_monitor_action", "pcmk_status_action",
             "pcmk_list_action":
             if ["off", "monitor", "status", "list", "metadata"].contains(pair.value) { break }
-            findings.missing(pair.line, what, "an agent is asked for off, on, status and monitor")
+            findings.missing(pair.line, what, "fence agents are called only with off, on, status and monitor")
         case "action", "method", "stonith-timeout":
-            findings.note(pair.line, what, "each call says off, and looks until the node is off")
+            findings.note(pair.line, what, "fencing always requests off, then polls until the node is off")
         case "priority":
-            let remedy = "haven stonith level add says which one is tried first"
-            findings.missing(pair.line, what, "devices are tried in the order of their creation", remedy)
-        case _ where pair.name.hasPrefix("pcmk_"): findings.missing(pair.line, what, "this version has nothing like it")
+            let remedy = "set the order with haven stonith level add"
+            findings.missing(pair.line, what, "devices are tried in order of creation", remedy)
+        case _ where pair.name.hasPrefix("pcmk_"): findings.missing(pair.line, what, "it is not supported")
         case _ where Secret.isNamed(pair.name):
             if pair.value == "lrm://" {
-                let remedy = "write it into the file that the device's secrets name"
-                findings.missing(pair.line, what, "its value does not stand in the CIB", remedy)
+                let remedy = "write it to the file named in the device's secrets"
+                findings.missing(pair.line, what, "its value is not stored in the CIB", remedy)
             }
             device.secrets[pair.name] = Secret(pair.value == "lrm://" ? "" : pair.value)
         default: device.parameters[pair.name] = pair.value
@@ -102,13 +111,14 @@ extension CIBImport {
         let range = ConfigurationLimits.fencingDelay
         guard let time = Milliseconds(pacemaker: pair.value) else {
             let isByNode = pair.value.contains(":")
-            let reason = isByNode ? "a device has one delay for all nodes" : "it is no time"
-            let remedy = isByNode ? "give each node a device of its own; two nodes need no delay (docs/fencing.md)" : ""
+            let reason = isByNode ? "a device has one delay for all nodes" : "it is not a valid time"
+            let remedy =
+                isByNode ? "create one device per node; two-node clusters need no delay (docs/guide/fencing.md)" : ""
             findings.missing(pair.line, what, reason, remedy)
             return
         }
         let nearest = min(time, range.upperBound)
-        if nearest != time { findings.missing(pair.line, what, "it is \(nearest) now, the longest here") }
+        if nearest != time { findings.missing(pair.line, what, "it is reduced to the maximum, \(nearest)") }
         if nearest == 0 { return }
         if pair.name == "pcmk_delay_base" { device.delay = nearest } else { device.longestDelay = nearest }
     }
@@ -127,12 +137,15 @@ extension CIBImport {
         var needless = pairs.filter { $0.name != "target-role" }.map { ($0.name, $0.line) }
         if pairs.contains(where: { $0.name == "provides" }) {
             needless.removeAll { $0.0 == "provides" }
-            findings.missing(element.line, label, "nodes are powered off and on, never let in by a device")
+            findings.missing(element.line, label, "unfencing is not supported; nodes are only powered off and on")
         }
         needless += element.children("operations").flatMap(\.children).map { operation in
             ("operation \(operation.attributes["name"] ?? "")", operation.line)
         }
-        findings.note(about: needless, "every node asks \(label) each stonith-check-interval, and uses it when needed")
+        findings.note(
+            about: needless,
+            "every node checks \(label) each stonith-check-interval, and uses it when needed"
+        )
     }
 
     // MARK: - Levels
@@ -150,7 +163,7 @@ extension CIBImport {
             guard let number = element.attributes["index"].flatMap({ Int($0) }),
                 (1...ConfigurationLimits.fencingLevels).contains(number), !nodes.isEmpty
             else {
-                let reason = nodes.isEmpty ? "it is for no node of the cluster" : "its index is not within 1 to 9"
+                let reason = nodes.isEmpty ? "it targets no node of the cluster" : "its index is not between 1 and 9"
                 findings.missing(element.line, label, reason)
                 continue
             }

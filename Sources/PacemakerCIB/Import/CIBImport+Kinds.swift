@@ -17,29 +17,34 @@ extension CIBImport {
                 return nil
             }
             if provider == "pacemaker" {
-                findings.note(element.line, label, "its agent is a part of Pacemaker", "keep the package that has it")
+                findings.note(
+                    element.line,
+                    label,
+                    "its resource agent is part of Pacemaker",
+                    "keep the package that provides it"
+                )
             }
             return .ocf(OCFSpecification(provider: provider, type: type, parameters: parameters(pairs, label)))
         case "systemd", "service", "lsb":
             for pair in pairs {
-                let remedy = "set it in the unit's own files"
+                let remedy = "set it in the unit file"
                 findings.missing(pair.line, "\(pair.name) of \(label)", "a systemd unit has no parameters", remedy)
             }
             let unit = SystemdUnit(type)
             if let violation = unit.violation {
-                let remedy = "write a unit for it, or create a resource with the agent process (docs/resources.md)"
+                let remedy = "write a unit for it, or create a process resource (docs/guide/resources.md)"
                 findings.missing(element.line, label, violation, remedy)
                 return nil
             }
             if element.attributes["class"] != "systemd" {
-                let remedy = "see that systemctl status \(unit) knows it on every node"
-                findings.note(element.line, label, "systemd runs it, as systemd:\(unit)", remedy)
+                let remedy = "check with systemctl status \(unit) that it exists on every node"
+                findings.note(element.line, label, "it runs as systemd:\(unit)", remedy)
             }
             return .systemd(unit)
         default:
-            let remedy = "haven resource list names what a resource can be"
+            let remedy = "haven resource list shows the available resource agents"
             let what = element.attributes["class"].map { "\($0): resources" } ?? "resources without a class"
-            findings.missing(element.line, label, "this version runs no \(what)", remedy)
+            findings.missing(element.line, label, "\(what) are not supported", remedy)
             return nil
         }
     }
@@ -55,11 +60,11 @@ extension CIBImport {
         case "remote":
             let name = element.attributes["id"] ?? "NODE"
             return (
-                "it is a node without a vote, and no resource here",
-                "give it an agent, and add it with haven node add \(name)=ADDRESS --role satellite"
+                "a remote node is not a resource in Haven, but a satellite node",
+                "install Haven on it, and run haven node add \(name)=ADDRESS --role satellite"
             )
-        case "controld", "o2cb": return ("it needs Corosync", "use a file system that one node at a time mounts")
-        case "ClusterMon": return ("it shows Pacemaker's state", "use haven status --json")
+        case "controld", "o2cb": return ("it needs Corosync", "use a file system that is mounted on one node at a time")
+        case "ClusterMon": return ("it reports Pacemaker's state", "use haven status --json")
         default: return nil
         }
     }
@@ -70,13 +75,18 @@ extension CIBImport {
             let what = "\(pair.name) of \(label)"
             // cibsecret leaves this in the place of a value.
             if pair.value == "lrm://" {
-                let remedy = "add it to the file; it is below /var/lib/pacemaker/lrm/secrets on the nodes"
-                findings.missing(pair.line, what, "its value does not stand in the CIB", remedy)
+                let remedy = "add it to the cluster file; the nodes keep it under /var/lib/pacemaker/lrm/secrets"
+                findings.missing(pair.line, what, "its value is not stored in the CIB", remedy)
                 continue
             }
             if Secret.isNamed(pair.name) {
-                let remedy = "keep the file as safe as the CIB"
-                findings.note(pair.line, what, "it stands in the file, as parameters of resources do", remedy)
+                let remedy = "protect the file like the CIB"
+                findings.note(
+                    pair.line,
+                    what,
+                    "it is written to the cluster file in plain text, like all resource parameters",
+                    remedy
+                )
             }
             parameters[pair.name] = pair.value
         }
@@ -97,7 +107,7 @@ extension CIBImport {
         _ label: String
     ) -> VirtualIP? {
         guard let address = options["ip"].flatMap({ IPAddress($0) }) else {
-            let reason = options["ip"] == nil ? "it has no parameter ip" : "its ip is no address"
+            let reason = options["ip"] == nil ? "it has no ip parameter" : "its ip is not an IP address"
             let remedy = "haven resource create NAME IPaddr2 ip=ADDRESS cidr_netmask=BITS"
             findings.missing(element.line, label, reason, remedy)
             return nil
@@ -109,7 +119,7 @@ extension CIBImport {
         for name in VirtualIP.parameterNames where !ignored.contains(name) {
             guard let pair: Pair = given.last(where: { $0.name == name }) else { continue }
             do throws(VirtualIPParameterError) { try specification.set(parameter: name, to: pair.value) } catch {
-                let reason: String = name == "cidr_netmask" ? "it is no netmask" : "it is not \(error.expected)"
+                let reason: String = name == "cidr_netmask" ? "it is not a netmask" : "it is not \(error.expected)"
                 findings.missing(pair.line, "\(name) of \(label)", reason)
             }
         }
@@ -118,16 +128,16 @@ extension CIBImport {
             let what: String = "\(pair.name) of \(label)"
             switch pair.name {
             case _ where ignored.contains(pair.name):
-                findings.note(pair.line, what, "it has no effect on an address of this family")
+                findings.note(pair.line, what, "it has no effect for this address family")
             case _ where VirtualIP.parameterNames.contains(pair.name): break
             case _ where Self.switches.contains(pair.name) && !Options.isTrue(pair.value): break
             case _ where Self.announcing.contains(pair.name): needless.append((pair.name, pair.line))
             default:
                 let remedy: String = "add it with native: false, which runs the distribution's IPaddr2 agent"
-                findings.missing(pair.line, what, "a virtual IP has nothing like it here", remedy)
+                findings.missing(pair.line, what, "the built-in virtual IP does not support it", remedy)
             }
         }
-        findings.note(about: needless, "the cluster announces the address of \(label) by itself")
+        findings.note(about: needless, "the cluster itself announces the address of \(label)")
         return specification
     }
 }

@@ -53,7 +53,7 @@ extension CIBImport {
             return findings.missing(element.line, label, Self.onlyStarted)
         }
         if let discovery = element.attributes["resource-discovery"], discovery != "always" {
-            let reason = "every node with a copy is asked for its role"
+            let reason = "every node with an instance is probed for its role"
             findings.missing(element.line, "resource-discovery=\(discovery) of \(label)", reason)
         }
         if let preference = ownPreference(of: element),
@@ -73,8 +73,8 @@ extension CIBImport {
         guard ["cli-prefer-", "cli-ban-"].contains(where: { element.attributes["id"]?.hasPrefix($0) ?? false }) else {
             return
         }
-        let reason = "a move or a ban by hand left it behind, and it goes on working"
-        findings.note(element.line, Self.label(element), reason, "take it out of the file unless it is still wanted")
+        let reason = "it was left by a manual move or ban, and stays in effect"
+        findings.note(element.line, Self.label(element), reason, "remove it from the file unless you still need it")
     }
 
     /// On which nodes it is not looked for a resource, as far as such a node may not run it anyway.
@@ -82,17 +82,22 @@ extension CIBImport {
         guard let word = element.attributes["resource-discovery"], word != "always" else { return nil }
         let what = "resource-discovery=\(word) of \(Self.label(element))"
         guard let discovery = ResourceDiscovery(rawValue: word) else {
-            findings.missing(element.line, what, "it is none of always, never and exclusive")
+            findings.missing(element.line, what, "it must be always, never or exclusive")
             return nil
         }
         if discovery == .never, element.children("rule").contains(where: { !Self.isAboutNames($0) }) {
-            let remedy = "name the nodes: haven constraint location add RESOURCE NODE SCORE resource-discovery=\(word)"
-            findings.missing(element.line, what, "where a rule fits may change, and who is asked may not", remedy)
+            let remedy = "list the nodes: haven constraint location add RESOURCE NODE SCORE resource-discovery=\(word)"
+            findings.missing(
+                element.line,
+                what,
+                "the nodes that a rule matches can change, but the probed nodes must be fixed",
+                remedy
+            )
             return nil
         }
         if discovery == .never, preferences.contains(where: { $0.score != .minusInfinity }) {
-            let reason = "what may run on a node is looked for there"
-            findings.missing(element.line, what, reason, "forbid it with -INFINITY")
+            let reason = "a resource is always probed on nodes where it may run"
+            findings.missing(element.line, what, reason, "exclude the node with -INFINITY")
             return nil
         }
         return discovery
@@ -108,7 +113,7 @@ extension CIBImport {
         else {
             let reason =
                 patterns > Self.mostPatterns
-                ? "the CIB has more than \(Self.mostPatterns) patterns" : "its rsc-pattern is not understood"
+                ? "the CIB has more than \(Self.mostPatterns) patterns" : "its rsc-pattern is invalid"
             findings.missing(element.line, Self.label(element), reason)
             return nil
         }
@@ -118,7 +123,7 @@ extension CIBImport {
         if matching.isEmpty {
             findings.missing(element.line, Self.label(element), "no resource matches its rsc-pattern")
         } else {
-            let reason = "it is about the resources that match its rsc-pattern now, and about none that is added later"
+            let reason = "it applies to the resources that match its rsc-pattern now, not to any added later"
             findings.note(element.line, Self.label(element), reason)
         }
         return subjects(matching, of: element)
@@ -140,7 +145,7 @@ extension CIBImport {
         guard let node = element.attributes["node"] else { return nil }
         let score = Score(pacemaker: element.attributes["score"] ?? "0")
         if let name = nodeNames[node], let score { return Preference(node: name, score: score) }
-        let reason = score == nil ? "its score is no score" : "there is no node \"\(node)\""
+        let reason = score == nil ? "its score is invalid" : "there is no node \"\(node)\""
         findings.missing(element.line, Self.label(element), reason)
         return nil
     }
@@ -150,12 +155,12 @@ extension CIBImport {
         let what = "\(Self.label(rule)) of \(label)"
         let score = rule.attributes["score"].flatMap { Score(pacemaker: $0) }
         guard let score, Self.isPlain(rule.attributes["role"]) else {
-            findings.missing(rule.line, what, score == nil ? "its score is no score" : Self.onlyStarted)
+            findings.missing(rule.line, what, score == nil ? "its score is invalid" : Self.onlyStarted)
             return []
         }
         let condition = NodeRule(rule, Options())
         let nodes = draft.configuration.nodes.map(\.name).filter { condition.matches(["#uname": $0]) }
-        if nodes.isEmpty { findings.note(rule.line, what, "no node is meant by it") }
+        if nodes.isEmpty { findings.note(rule.line, what, "it matches no node") }
         return nodes.map { Preference(node: $0, score: score) }
     }
 
@@ -184,7 +189,7 @@ extension CIBImport {
         if constraint.score == Score(0), constraint.discovery == nil,
             draft.configuration.properties.symmetricCluster ?? true
         {
-            return findings.note(element.line, Self.label(element), "it changes nothing: its score is 0")
+            return findings.note(element.line, Self.label(element), "it has no effect: its score is 0")
         }
         let pair = [constraint.resource, constraint.node]
         if let index = locationPlaces[pair] {

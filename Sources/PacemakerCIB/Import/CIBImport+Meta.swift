@@ -44,24 +44,26 @@ extension CIBImport {
         case "target-role":
             let role = ResourceRole(pacemaker: value)
             let isCarriedOver = hasRoles ? role != nil : role == .started || role == .stopped
-            if !isCarriedOver { tell(pair, of: owner, "it is started: only promotable clones have other roles") }
+            if !isCarriedOver {
+                tell(pair, of: owner, "only promotable clones have other roles, so the resource is started")
+            }
         case "resource-stickiness", "priority":
-            if Score(pacemaker: value) == nil { tell(pair, of: owner, "it is no score") }
+            if Score(pacemaker: value) == nil { tell(pair, of: owner, "it is not a valid score") }
         case "multiple-active":
-            if MultipleActive(rawValue: pair.value) == nil { tell(pair, of: owner, "it is no such policy") }
+            if MultipleActive(rawValue: pair.value) == nil { tell(pair, of: owner, "it is not a known policy") }
         case "requires": judge(requirement: pair, value, of: owner, kind)
         case "migration-threshold":
-            if Int(pacemakerFailures: value) == nil { tell(pair, of: owner, "it is no number of failures") }
+            if Int(pacemakerFailures: value) == nil { tell(pair, of: owner, "it is not a valid failure count") }
         case "failure-timeout":
-            if Milliseconds(pacemaker: value) == nil { tell(pair, of: owner, "it is no time") }
+            if Milliseconds(pacemaker: value) == nil { tell(pair, of: owner, "it is not a valid time") }
         case "allow-migrate":
-            if isTrue { tell(pair, of: owner, "it is stopped and started when it moves") }
+            if isTrue { tell(pair, of: owner, "live migration is not supported; a move stops and starts the resource") }
         case "ordered", "collocated":
-            if !isTrue { tell(pair, of: owner, "members of a group depend on those before them") }
+            if !isTrue { tell(pair, of: owner, "group members are always ordered and colocated") }
         case "container", "remote-node", "remote-addr", "remote-port", "remote-connect-timeout":
-            let remedy = "a guest that shall run resources is a node: haven node add NODE=ADDRESS --role satellite"
-            tell(pair, of: owner, "this version has no guest nodes", remedy)
-        default: tell(pair, of: owner, "this version has no such attribute")
+            let remedy = "to run resources in a guest, add it as a node: haven node add NODE=ADDRESS --role satellite"
+            tell(pair, of: owner, "guest nodes are not supported", remedy)
+        default: tell(pair, of: owner, "this meta attribute is not supported")
         }
     }
 
@@ -71,11 +73,11 @@ extension CIBImport {
         case "quorum":
             // So it is for virtual IPs, and for everything where nothing is fenced.
             if kind?.defaultRequirement == .lease || !draft.configuration.properties.stonithEnabled { break }
-            let reason = "it starts elsewhere once its lost node is powered off"
-            let remedy = "with the property self-fence=watchdog it can have requires=lease (docs/safety.md)"
+            let reason = "it starts elsewhere only after its lost node is fenced"
+            let remedy = "with the property self-fence=watchdog it can use requires=lease (docs/guide/fencing.md)"
             tell(pair, of: owner, reason, remedy)
-        case "unfencing": tell(pair, of: owner, "nodes are powered off and on, never shut out of storage")
-        default: tell(pair, of: owner, "it is no requirement")
+        case "unfencing": tell(pair, of: owner, "unfencing is not supported; nodes are only powered off and on")
+        default: tell(pair, of: owner, "it is not a valid value for requires")
         }
     }
 

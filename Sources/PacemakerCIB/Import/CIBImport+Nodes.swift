@@ -15,8 +15,8 @@ extension CIBImport {
             }
             let label = "node \"\(name)\""
             if ["remote", "ping"].contains(element.attributes["type"]?.lowercased()) {
-                let remedy = "give it an agent, and add it with haven node add \(name)=ADDRESS --role satellite"
-                findings.missing(element.line, label, "it is no full node of the cluster", remedy)
+                let remedy = "install Haven on it, and run haven node add \(name)=ADDRESS --role satellite"
+                findings.missing(element.line, label, "it is not a full cluster node", remedy)
                 continue
             }
             // By number first: the name may be a host name there.
@@ -39,11 +39,11 @@ extension CIBImport {
             readAttributes(element, &node, label)
             nodes.append((node, element.line, rank ?? nodes.count))
         }
-        findings.note(about: leftOut, "corosync.conf does not list it any more")
+        findings.note(about: leftOut, "corosync.conf no longer lists it")
         let line = configuration.child("nodes")?.line ?? configuration.line
         for member in strangers.sorted().map({ members[$0] }) {
             let label = "node \"\(member.name ?? member.id ?? "")\" of corosync.conf"
-            findings.missing(line, label, "the CIB does not know it", "name it at set-up, if it is one")
+            findings.missing(line, label, "it is not in the CIB", "if it is a node, pass it to haven cluster setup")
         }
         nodes.sort { $0.rank < $1.rank }
         for (index, entry) in nodes.enumerated() {
@@ -57,13 +57,13 @@ extension CIBImport {
     private mutating func tellOfAddresses(_ line: Int) {
         let nodes = draft.configuration.nodes
         guard nodes.contains(where: \.addresses.isEmpty) else { return }
-        let reason = "their addresses are not known, so the file leaves nodes out"
-        let remedy = "import a corosync.conf with addresses too, or give them to haven cluster setup"
+        let reason = "their addresses are unknown, so the file omits the nodes"
+        let remedy = "also import a corosync.conf with addresses, or pass them to haven cluster setup"
         findings.note(line, "nodes", reason, remedy)
         for (index, node) in nodes.enumerated() {
             for (word, isSet) in [("standby", node.standby), ("maintenance", node.maintenance)] where isSet {
-                let reason = "\(word) is left out with the nodes"
-                let remedy = "say haven node \(word) \(node.name) once the cluster is set up"
+                let reason = "\(word) is omitted with the nodes"
+                let remedy = "run haven node \(word) \(node.name) after the cluster is set up"
                 findings.missing(draft.line(.nodes, index), "node \"\(node.name)\"", reason, remedy)
             }
             let room = node.utilization?.mapValues { "\($0)" }
@@ -72,8 +72,8 @@ extension CIBImport {
             ] {
                 guard let values else { continue }
                 let words = values.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }.joined(separator: " ")
-                let reason = "its \(what) left out with the nodes"
-                let remedy = "say haven node \(command) \(node.name) \(words) once the cluster is set up"
+                let reason = "its \(what) omitted with the nodes"
+                let remedy = "run haven node \(command) \(node.name) \(words) after the cluster is set up"
                 findings.missing(draft.line(.nodes, index), "node \"\(node.name)\"", reason, remedy)
             }
         }
@@ -100,7 +100,7 @@ extension CIBImport {
                 node.attributes = (node.attributes ?? [:]).merging([pair.name: pair.value]) { $1 }
             }
         }
-        findings.note(about: written, "resource agents wrote it down on \(node.name)")
+        findings.note(about: written, "resource agents set it on \(node.name)")
         node.utilization = readUtilization(element, label)
     }
 
@@ -119,7 +119,11 @@ extension CIBImport {
             if let value, ConfigurationLimits.room.contains(value), AttributeRule.violation(name: pair.name) == nil {
                 result[pair.name] = value
             } else {
-                findings.missing(pair.line, "utilization \(Self.shown(pair)) of \(label)", "it is no number from 1 on")
+                findings.missing(
+                    pair.line,
+                    "utilization \(Self.shown(pair)) of \(label)",
+                    "it is not a positive integer"
+                )
             }
         }
         return result.isEmpty ? nil : result

@@ -38,16 +38,16 @@ extension CIBImport {
                 case _ where Self.likeStarts.contains(name): untimed.append((name, operation.line))
                 case "monitor": monitors.append(operation)
                 case _ where Self.unasked.contains(name): unasked.append((name, operation.line))
-                default: findings.missing(operation.line, what, "this version has no such operation")
+                default: findings.missing(operation.line, what, "this operation is not supported")
                 }
             }
         }
-        findings.note(about: untimed, "of \(label) it may take as long as a start")
-        findings.note(about: unasked, "the cluster never asks this of \(label)")
+        findings.note(about: untimed, "\(label) uses its start timeout for it")
+        findings.note(about: unasked, "the cluster never runs this operation on \(label)")
         if !monitors.isEmpty {
             readMonitors(monitors, &settings, label)
         } else if kind.defaultRequirement != .lease {
-            let reason = "it had no monitor, and is looked at every \(settings.monitorInterval) now"
+            let reason = "it had no monitor, and is now monitored every \(settings.monitorInterval)"
             findings.note(element.line, label, reason)
         }
         return settings
@@ -89,7 +89,7 @@ extension CIBImport {
                 // pcs gives Galera and Redis both a monitor without a role and one for Unpromoted.
                 findings.note(monitor.line, what, "each role has one monitor, and the first one for it applies")
             } else {
-                findings.missing(monitor.line, what, "a resource has one monitor, of where it runs")
+                findings.missing(monitor.line, what, "a resource has only one monitor, on the node where it runs")
             }
         }
         guard ordinary != nil || promoted != nil else {
@@ -97,7 +97,7 @@ extension CIBImport {
             settings.monitorInterval = 0
             return
         }
-        findings.note(about: probes, "a first look at \(label) is taken as every other")
+        findings.note(about: probes, "probes of \(label) use the settings of its regular monitor")
         take(ordinary, promoted, into: &settings)
         if ordinary == nil, let line: Int = monitors.first?.line {
             findings.note(line, what, "unpromoted instances are monitored too, every \(settings.monitorInterval)")
@@ -130,10 +130,10 @@ extension CIBImport {
             if let level = Int(text), (0...100).contains(level) {
                 monitor.checkLevel = level == 0 ? nil : level
             } else {
-                findings.missing(element.line, "\(Self.depth)=\(text) of \(what)", "it is no number up to 100")
+                findings.missing(element.line, "\(Self.depth)=\(text) of \(what)", "it is not a number from 0 to 100")
             }
         }
-        if interval == nil { findings.missing(element.line, what, "its interval is no time") }
+        if interval == nil { findings.missing(element.line, what, "its interval is not a valid time") }
         (monitor.interval, monitor.timeout) = (interval, timeout(of: element, what))
         monitor.onFail = Self.onFail(of: element)
         return monitor
@@ -143,7 +143,7 @@ extension CIBImport {
         let inside = Options(operation.children("meta_attributes"))["timeout"]
         guard let text = operation.attributes["timeout"] ?? inside else { return nil }
         if let time = Milliseconds(pacemaker: text), time > 0 { return time }
-        findings.missing(operation.line, what, "its timeout is no time")
+        findings.missing(operation.line, what, "its timeout is not a valid time")
         return nil
     }
 
@@ -167,7 +167,7 @@ extension CIBImport {
         }
         let parameters = settings(operation.children("instance_attributes"), of: what, areNamedFreely: true).pairs
         for pair in parameters where name != "monitor" || pair.name != Self.depth {
-            findings.missing(pair.line, "\(pair.name) of \(what)", "operations have no parameters of their own")
+            findings.missing(pair.line, "\(pair.name) of \(what)", "operations cannot have parameters")
         }
     }
 
@@ -177,24 +177,28 @@ extension CIBImport {
         let what = "\(Self.shown(pair)) of \(owner)"
         switch pair.name {
         case "timeout":
-            if Milliseconds(pacemaker: value) == nil { findings.missing(pair.line, what, "it is no time") }
+            if Milliseconds(pacemaker: value) == nil { findings.missing(pair.line, what, "it is not a valid time") }
         case "start-delay" where Milliseconds(pacemaker: value) == 0, "record-pending": break
         case "on-fail":
             switch operation {
             case let name? where name != "monitor":
                 let choices: [String] = ActionFailurePolicies.choices(for: name).map(\.rawValue)
                 if choices.contains(value) { break }
-                findings.missing(pair.line, what, "on-fail of \(name) is one of \(choices.joined(separator: ", "))")
+                findings.missing(
+                    pair.line,
+                    what,
+                    "on-fail of \(name) must be one of \(choices.joined(separator: ", "))"
+                )
             default:
                 if value == "demote", !hasRoles {
-                    let remedy = "say it of promotable clones"
-                    findings.missing(pair.line, what, "only a promoted copy can be demoted", remedy)
+                    let remedy = "set it only on promotable clones"
+                    findings.missing(pair.line, what, "only a promoted instance can be demoted", remedy)
                     break
                 }
                 if OnFail(rawValue: value) != nil { break }
-                findings.missing(pair.line, what, "a resource on one node has nothing like it")
+                findings.missing(pair.line, what, "this on-fail value is not supported")
             }
-        default: findings.missing(pair.line, what, "operations have nothing like it here")
+        default: findings.missing(pair.line, what, "this operation option is not supported")
         }
     }
 }

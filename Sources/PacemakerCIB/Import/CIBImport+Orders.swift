@@ -39,7 +39,7 @@ extension CIBImport {
                 return
             }
             guard let pair = Self.pair(attributes) else {
-                return findings.missing(element.line, label, "its action is none of start, stop, promote and demote")
+                return findings.missing(element.line, label, "its action must be start, stop, promote or demote")
             }
             (subjects, pairs) = (named, [pair])
         } else {
@@ -48,7 +48,7 @@ extension CIBImport {
         }
         guard let kind = Self.kind(attributes) else {
             let known = OrderKind.allCases.map(\.rawValue).joined(separator: ", ")
-            return findings.missing(element.line, label, "its kind is none of \(known)")
+            return findings.missing(element.line, label, "its kind must be one of \(known)")
         }
         let isOneWay = attributes["symmetrical"].map { !Options.isTrue($0) } ?? false
         var order = OrderConstraint(id: "", first: "", then: "", kind: kind)
@@ -64,7 +64,11 @@ extension CIBImport {
             (order.first, order.then) = (firsts[0], step.pair.thenAction.ends ? then.last : then.first)
             (order.firstAction, order.thenAction) = (step.pair.firstAction, step.pair.thenAction)
             guard isPromotable(firsts, order.firstRole), isPromotable([order.then], order.thenRole) else {
-                return findings.missing(element.line, label, "what is to be promoted is no promotable clone")
+                return findings.missing(
+                    element.line,
+                    label,
+                    "it refers to the promoted role of a resource that is not a promotable clone"
+                )
             }
             order.id = (attributes["id"] ?? "order") + (steps.count == 1 ? "" : "-\(number + 1)")
             if firsts.count > 1 {
@@ -76,7 +80,7 @@ extension CIBImport {
         }
         guard isImplied else { return }
         let stops = isOneWay ? "; they also stop in reverse order" : ""
-        findings.note(element.line, label, "it is so because they must run together\(stops)")
+        findings.note(element.line, label, "their mandatory colocation already implies it\(stops)")
     }
 
     /// Adds an order of two, or tells why not.
@@ -92,7 +96,7 @@ extension CIBImport {
             if actions[0] == actions[1] || actions == [.start, .promote] || actions == [.demote, .stop] {
                 return true
             }
-            findings.missing(element.line, Self.label(element), "it joins \(order.first) with itself")
+            findings.missing(element.line, Self.label(element), "it orders \(order.first) against itself")
             return false
         }
         if order.isAboutStarts, implied.isStarted(order.pair[1], after: order.pair[0]) { return true }
@@ -127,8 +131,8 @@ extension CIBImport {
     }
 
     private mutating func tellOfReverse(_ order: OrderConstraint, _ element: XMLElement) {
-        let reason = "\(order.first) must run with \(order.then), and so it is started after it"
-        let remedy = "turn that colocation round: \(order.then) with \(order.first)"
+        let reason = "\(order.first) is colocated with \(order.then), so it starts after it"
+        let remedy = "reverse that colocation: \(order.then) with \(order.first)"
         findings.missing(element.line, Self.label(element), reason, remedy)
     }
 
@@ -136,15 +140,19 @@ extension CIBImport {
     private mutating func addChoice(of firsts: [ResourceName], _ order: OrderConstraint, _ element: XMLElement) {
         let label = Self.label(element)
         guard order.kind == .mandatory else {
-            let reason = "with kind=\(order.kind.rawValue) nothing needs any of them to run"
-            return findings.missing(element.line, label, reason, "leave require-all out, or kind")
+            let reason = "with kind=\(order.kind.rawValue) none of them has to run"
+            return findings.missing(element.line, label, reason, "remove require-all or kind")
         }
         guard order.isAboutStarts else {
-            return findings.missing(element.line, label, "one of several is enough for starts and promotions alone")
+            return findings.missing(
+                element.line,
+                label,
+                "require-all=false is supported only for starts and promotions"
+            )
         }
         let known = draft.configuration.orderSets ?? []
         guard known.count < ConfigurationLimits.setConstraints else {
-            let reason = "a cluster has at most \(ConfigurationLimits.setConstraints) constraints of sets"
+            let reason = "a cluster has at most \(ConfigurationLimits.setConstraints) set constraints"
             return findings.missing(element.line, label, reason)
         }
         guard hasRoom(for: element) else { return }
@@ -159,16 +167,16 @@ extension CIBImport {
     private mutating func add(_ order: OrderConstraint, _ element: XMLElement) {
         let label = Self.label(element)
         if let index = orderPlaces[order.steps], let known = draft.configuration.orders?[index] {
-            let reason = "it joins the same as the constraint on line \(draft.line(.orders, index))"
+            let reason = "it orders the same actions as the constraint on line \(draft.line(.orders, index))"
             if order.kind == known.kind || known.kind == .mandatory {
-                return findings.note(element.line, label, "\(reason), which says as much")
+                return findings.note(element.line, label, "\(reason), which already covers it")
             }
             guard order.kind == .mandatory else {
-                return findings.missing(element.line, label, "\(reason), and there is one at most")
+                return findings.missing(element.line, label, "\(reason), and only one is allowed")
             }
             draft.configuration.orders?[index].kind = .mandatory
             draft.configuration.orders?[index].symmetrical = order.symmetrical
-            return findings.note(element.line, label, "\(reason), which is mandatory now")
+            return findings.note(element.line, label, "\(reason), which is now mandatory")
         }
         guard hasRoom(for: element) else { return }
         if draft.configuration.orders == nil { draft.configuration.orders = [] }

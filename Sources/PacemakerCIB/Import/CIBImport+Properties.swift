@@ -17,30 +17,30 @@ extension CIBImport {
     private static let verdicts: [String: Verdict] = [
         "stop-all-resources": Verdict(
             usual: no,
-            reason: "resources are started",
-            remedy: "haven resource disable RESOURCE keeps one stopped"
+            reason: "resources are started regardless",
+            remedy: "stop each with haven resource disable RESOURCE"
         ),
-        "stop-orphan-resources": Verdict(usual: yes, reason: "what is deleted is stopped"),
-        "stop-removed-resources": Verdict(usual: yes, reason: "what is deleted is stopped"),
-        "stop-orphan-actions": Verdict(usual: yes, reason: "monitors that are not configured any more end"),
-        "cancel-removed-actions": Verdict(usual: yes, reason: "monitors that are not configured any more end"),
-        "enable-startup-probes": Verdict(usual: yes, reason: "a node that starts looks for what runs there already"),
+        "stop-orphan-resources": Verdict(usual: yes, reason: "deleted resources are always stopped"),
+        "stop-removed-resources": Verdict(usual: yes, reason: "deleted resources are always stopped"),
+        "stop-orphan-actions": Verdict(usual: yes, reason: "removed monitors are always cancelled"),
+        "cancel-removed-actions": Verdict(usual: yes, reason: "removed monitors are always cancelled"),
+        "enable-startup-probes": Verdict(usual: yes, reason: "a starting node always probes for running resources"),
         "enable-acl": Verdict(
             usual: no,
-            reason: "who is in the group haven may do everything",
-            remedy: "see docs/security.md"
+            reason: "ACLs are not supported: members of the group haven have full access",
+            remedy: "see docs/guide/security.md"
         ),
         "shutdown-lock": Verdict(
             usual: no,
-            reason: "what ran on a node that is stopped goes elsewhere",
-            remedy: "haven node maintenance NODE keeps it there"
+            reason: "the resources of a stopped node move to other nodes",
+            remedy: "haven node maintenance NODE keeps them in place"
         ),
         "have-watchdog": Verdict(
             usual: no,
-            reason: "sbd resets no node here",
-            remedy: "haven property set self-fence=watchdog has the agent do it (docs/safety.md)"
+            reason: "sbd is not used",
+            remedy: "for watchdog self-fencing, run haven property set self-fence=watchdog (docs/guide/fencing.md)"
         ),
-        "remove-after-stop": Verdict(usual: no, reason: "nothing of a stopped resource is kept"),
+        "remove-after-stop": Verdict(usual: no, reason: "no operation history is kept for a stopped resource"),
     ]
 
     /// What Pacemaker writes down itself.
@@ -75,12 +75,12 @@ extension CIBImport {
         let nameLine = pairs.first { $0.name == "cluster-name" }?.line ?? part?.line ?? configuration.line
         draft.note(.name, nameLine)
         if let clusterName, let other = options["cluster-name"], other != clusterName {
-            let reason = "corosync.conf calls the cluster \"\(clusterName)\", and that counts"
+            let reason = "the name \"\(clusterName)\" from corosync.conf is used instead"
             findings.note(nameLine, "cluster-name=\(other)", reason)
         }
         if clusterName == nil, options["cluster-name"] == nil {
-            let remedy = "change that in the file, and set the cluster up with the same name"
-            findings.note(nameLine, "cluster-name", "the CIB names no cluster: it is called \"cluster\"", remedy)
+            let remedy = "change it in the file, and set up the cluster with the same name"
+            findings.note(nameLine, "cluster-name", "the CIB has no cluster name, so \"cluster\" is used", remedy)
         }
         draft.note(.properties, part?.line ?? configuration.line)
         var groups: (state: [(name: String, line: Int)], tuning: [(name: String, line: Int)]) = ([], [])
@@ -99,8 +99,8 @@ extension CIBImport {
         }
         // Whether anybody is powered off is known by now.
         if let policy = pairs.last(where: { $0.name == "no-quorum-policy" }) { readPolicy(policy) }
-        findings.note(about: groups.state, "Pacemaker wrote it down about itself")
-        findings.note(about: groups.tuning, "it tunes Pacemaker's own work, and is not needed here")
+        findings.note(about: groups.state, "it is Pacemaker's internal state")
+        findings.note(about: groups.tuning, "it tunes Pacemaker's internals and is not needed")
     }
 
     private mutating func read(_ pair: Pair, as name: String) {
@@ -122,20 +122,20 @@ extension CIBImport {
             guard let time = Milliseconds(pacemaker: pair.value) else { return set(name, pair, nil) }
             let nearest = min(max(time, range.lowerBound), range.upperBound)
             if nearest != time {
-                findings.missing(pair.line, Self.shown(pair), "it is \(nearest) now, the nearest here")
+                findings.missing(pair.line, Self.shown(pair), "it is changed to \(nearest), the nearest allowed value")
             }
             if name == "stonith-timeout" || nearest > 0 { set(name, pair, "\(nearest)") }
         case "stonith-watchdog-timeout":
             if Milliseconds(pacemaker: pair.value).map({ $0 == 0 }) ?? false { return }
-            let reason = "a node's watchdog is the cluster's own matter here, without sbd"
-            let remedy = "see self-fence=watchdog in docs/safety.md"
+            let reason = "Haven drives the watchdog itself, without sbd"
+            let remedy = "see self-fence=watchdog in docs/guide/fencing.md"
             findings.missing(pair.line, Self.shown(pair), reason, remedy)
         case "placement-strategy", "node-health-strategy":
             // What is so anyway needs no saying.
             if !["default", "none"].contains(pair.value.lowercased()) { set(name, pair, pair.value) }
         case "node-health-base", "node-health-green", "node-health-red", "node-health-yellow":
             set(name, pair, Score(pacemaker: pair.value)?.description)
-        default: findings.missing(pair.line, Self.shown(pair), "this version has no such property")
+        default: findings.missing(pair.line, Self.shown(pair), "this property is not supported")
         }
     }
 
@@ -143,7 +143,7 @@ extension CIBImport {
         if let value, let property = try? ClusterProperty(name: name, value: value), !value.isEmpty {
             draft.configuration.set(property)
         } else {
-            findings.missing(pair.line, Self.shown(pair), "its value is not understood")
+            findings.missing(pair.line, Self.shown(pair), "its value is invalid")
         }
     }
 
@@ -154,23 +154,23 @@ extension CIBImport {
         case "demote": draft.configuration.set(.withoutQuorum(.demote))
         case "ignore":
             guard configuration.child("nodes")?.children.count ?? 0 <= 2 else {
-                let reason = "less than half of the nodes never goes on by itself"
-                return findings.missing(pair.line, what, reason, "see docs/quorum.md")
+                let reason = "a minority of the nodes never continues on its own"
+                return findings.missing(pair.line, what, reason, "see docs/guide/quorum.md")
             }
             // The usual crutch of two nodes, which need none here.
-            let reason = "half of the nodes goes on only once the others are proven off"
-            findings.note(pair.line, what, reason, "see docs/quorum.md for two nodes without fence devices")
+            let reason = "half of the nodes continue only after the others are proven off"
+            findings.note(pair.line, what, reason, "see docs/guide/quorum.md for two nodes without fence devices")
         case "freeze" where draft.configuration.properties.stonithEnabled:
             draft.configuration.set(.withoutQuorum(.freeze))
-            findings.note(pair.line, what, "a node without a quorum gives up its virtual IPs all the same")
+            findings.note(pair.line, what, "a node without quorum still releases its virtual IPs")
         case "freeze":
-            let reason = "nobody can take anything from a node that is not powered off, so it stops what it runs"
-            findings.missing(pair.line, what, reason, "see docs/quorum.md")
+            let reason = "freeze requires fencing, so a node without quorum stops its resources instead"
+            findings.missing(pair.line, what, reason, "see docs/guide/quorum.md")
         case "suicide", "fence":
-            let reason = "nothing says how a node without a quorum ends itself, so it stops what it runs"
-            let remedy = "haven property set self-fence=watchdog no-quorum-policy=fence (docs/safety.md)"
+            let reason = "no self-fence method is set, so a node without quorum stops its resources instead"
+            let remedy = "haven property set self-fence=watchdog no-quorum-policy=fence (docs/guide/fencing.md)"
             findings.missing(pair.line, what, reason, remedy)
-        default: findings.missing(pair.line, what, "its value is not understood")
+        default: findings.missing(pair.line, what, "its value is invalid")
         }
     }
 
@@ -210,8 +210,8 @@ extension CIBImport {
         guard !isSet, let weak else { return }
         let location = draft.configuration.locations[weak]
         let reason =
-            "resource-stickiness is \(usual) unless it is set, so \(location.resource) does not go back by itself"
-        let remedy = "for Pacemaker's 0 say haven property set resource-stickiness=0"
+            "resource-stickiness defaults to \(usual), so \(location.resource) does not fail back automatically"
+        let remedy = "for Pacemaker's default, run haven property set resource-stickiness=0"
         findings.note(draft.line(.locations, weak), "location constraint \"\(location.id)\"", reason, remedy)
     }
 }

@@ -10,14 +10,14 @@ extension CIBImport {
         case "bundle":
             let remedy =
                 "have systemd run the container on every node, with a listener in front (haven lb listener create)"
-            leave(element, "this version runs no bundles", remedy)
+            leave(element, "bundles are not supported", remedy)
         case "template": leave(element, Self.template, Self.templateRemedy)
-        default: leave(element, "this version has nothing like it")
+        default: leave(element, "it is not supported")
         }
     }
 
-    private static let template = "templates are not read"
-    private static let templateRemedy = "write out each resource that is made from it, and import again"
+    private static let template = "resource templates are not supported"
+    private static let templateRemedy = "expand the template in each resource that uses it, and import again"
 
     /// Tells that something, with all that is inside of it, is not carried over.
     private mutating func leave(
@@ -48,7 +48,7 @@ extension CIBImport {
             findings.missing(
                 element.line,
                 label,
-                element.attributes["id"] == nil ? "it has no id" : "its id is given twice"
+                element.attributes["id"] == nil ? "it has no id" : "its id is a duplicate"
             )
             return nil
         }
@@ -94,7 +94,7 @@ extension CIBImport {
     mutating func readGroup(_ element: XMLElement, inherited: Options, isCloned: Bool = false) -> ResourceGroup? {
         let label = Self.label(element)
         guard let name = element.attributes["id"], fates[name] == nil else {
-            leave(element, element.attributes["id"] == nil ? "it has no id" : "its id is given twice")
+            leave(element, element.attributes["id"] == nil ? "it has no id" : "its id is a duplicate")
             return nil
         }
         // Before its members are read, so that none of them can have the same name.
@@ -103,8 +103,8 @@ extension CIBImport {
         let (options, pairs) = settings(element.children("meta_attributes"), of: label)
         for pair in pairs { judge(pair, of: label) }
         for set in element.children("instance_attributes") where !set.children.isEmpty {
-            let reason = "a group has no parameters of its own"
-            findings.missing(set.line, "instance_attributes of \(label)", reason, "give them to its members")
+            let reason = "a group cannot have parameters"
+            findings.missing(set.line, "instance_attributes of \(label)", reason, "set them on its members")
         }
         var members: [ResourceName] = []
         for member in element.children("primitive") {
@@ -116,7 +116,7 @@ extension CIBImport {
         }
         guard let first = members.first, let last = members.last else {
             let isFencing = element.children("primitive").allSatisfy { $0.attributes["class"] == "stonith" }
-            let reason = "none of its members is a resource here"
+            let reason = "none of its members is imported as a resource"
             if isFencing {
                 findings.note(element.line, label, reason)
             } else {
@@ -136,7 +136,7 @@ extension CIBImport {
         let group = element.child("group")
         let copied = (group ?? element).children("primitive")
         if !copied.isEmpty, copied.allSatisfy({ $0.attributes["class"] == "stonith" }) {
-            findings.note(element.line, Self.label(element), "every node uses all fence devices")
+            findings.note(element.line, Self.label(element), "every node can use all fence devices")
             for id in [element, group].compactMap({ $0?.attributes["id"] }) { fates[id] = .fenceDevice }
             for device in copied { _ = readPrimitive(device, inherited: Options()) }
             return
@@ -147,18 +147,18 @@ extension CIBImport {
             return leave(element, as: .balancer, Self.balancer, Self.balancerRemedy)
         }
         guard let inside = group ?? copied.first else {
-            return leave(element, "it has copies of nothing that this version knows")
+            return leave(element, "it contains no supported resource")
         }
         if isPromotable, group != nil {
-            let remedy = "take what is promoted out of the group, and import again"
-            return leave(element, "this version promotes no groups", remedy)
+            let remedy = "take the promotable resource out of the group, and import again"
+            return leave(element, "promotable groups are not supported", remedy)
         }
         readClone(of: inside, in: element, isPromotable: isPromotable)
     }
 
-    private static let balancer = "every node runs the cluster's own load balancer in its place"
+    private static let balancer = "the built-in load balancer on every node replaces it"
     private static let balancerRemedy =
-        "give that the listeners of haproxy.cfg: haven lb listener create (docs/load-balancer.md)"
+        "create the listeners of haproxy.cfg with haven lb listener create (docs/guide/load-balancer.md)"
 
     private static func isBalancer(_ element: XMLElement) -> Bool {
         element.attributes["type"]?.lowercased().hasPrefix("haproxy") ?? false

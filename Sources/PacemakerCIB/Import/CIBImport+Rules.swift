@@ -22,10 +22,10 @@ extension CIBImport {
         }
         let attribute = element.attributes["score-attribute"]
         let score = attribute == nil ? element.attributes["score"].flatMap { Score(pacemaker: $0) } : Score(0)
-        guard let score else { return findings.missing(element.line, what, "its score is no score") }
+        guard let score else { return findings.missing(element.line, what, "its score is invalid") }
         guard Self.asksForAttributes(element) else {
-            let reason = "rules ask for attributes of nodes, compared with fixed values, and for dates"
-            let remedy = "say what shall hold always: haven constraint location RESOURCE rule score=SCORE EXPRESSION"
+            let reason = "rules can only test dates and compare node attributes with fixed values"
+            let remedy = "write an equivalent rule: haven constraint location RESOURCE rule score=SCORE EXPRESSION"
             return findings.missing(element.line, what, reason, remedy)
         }
         let rule = NodeRule(element, Options()).simplified

@@ -71,13 +71,13 @@ struct CIBImport {
                 let label = Self.label(element)
                 switch part.name {
                 case "alerts":
-                    let remedy = "have your monitoring ask haven status --json"
-                    findings.missing(element.line, label, "this version calls no program about events", remedy)
+                    let remedy = "have your monitoring poll haven status --json"
+                    findings.missing(element.line, label, "alerts are not supported", remedy)
                 case "acls":
-                    let reason = "who is in the group haven may do everything"
-                    findings.missing(element.line, label, reason, "see docs/security.md")
-                case "tags": findings.note(element.line, label, "tags change nothing about what runs where")
-                default: findings.missing(element.line, label, "this version has no <\(part.name)>")
+                    let reason = "ACLs are not supported: members of the group haven have full access"
+                    findings.missing(element.line, label, reason, "see docs/guide/security.md")
+                case "tags": findings.note(element.line, label, "tags do not affect placement")
+                default: findings.missing(element.line, label, "<\(part.name)> is not supported")
                 }
             }
         }
@@ -97,16 +97,16 @@ struct CIBImport {
             switch name {
             case "id", "description", "__crm_diff_marker__": break
             case "id-ref": findings.missing(element.line, label, Self.reference, Self.referenceRemedy)
-            default: findings.missing(element.line, label, "this version has nothing for its \(name)")
+            default: findings.missing(element.line, label, "its attribute \(name) is not supported")
             }
         }
         for child in element.children where !children.contains(child.name) {
-            findings.missing(child.line, "\(Self.label(child)) in \(label)", "this version has nothing for it")
+            findings.missing(child.line, "\(Self.label(child)) in \(label)", "it is not supported")
         }
     }
 
     static let reference = "it refers to another element by id-ref"
-    static let referenceRemedy = "write out what stands there, and import again"
+    static let referenceRemedy = "replace the reference with its content, and import again"
 
     /// One `nvpair` that counts.
     struct Pair {
@@ -131,8 +131,8 @@ struct CIBImport {
         for set in sets {
             let label = "\(set.name) of \(owner)"
             if set.child("rule") != nil {
-                let remedy = "set the values that shall hold always"
-                findings.missing(set.line, label, "they hold under a rule only, which this version has not", remedy)
+                let remedy = "set the values unconditionally"
+                findings.missing(set.line, label, "values that depend on a rule are not supported", remedy)
             } else if set.attributes["id-ref"] != nil {
                 findings.missing(set.line, label, Self.reference, Self.referenceRemedy)
             } else {
@@ -159,7 +159,7 @@ struct CIBImport {
                 continue
             }
             guard options.values[name] == value, seen.insert(name).inserted else {
-                findings.note(element.line, "\(name) of \(owner)", "it is set twice, and the other one counts")
+                findings.note(element.line, "\(name) of \(owner)", "it is set twice, and the other value applies")
                 continue
             }
             pairs.append(Pair(name: name, value: value, line: element.line))

@@ -47,18 +47,22 @@ struct CorosyncImport {
                 path.append(section)
                 open(number)
             case .close:
-                if path.isEmpty { throw Self.failure(number, "a section ends that did not begin") }
+                if path.isEmpty { throw Self.failure(number, "\"}\" without a matching section") }
                 close()
                 path.removeLast()
             case .setting(let key, let value): read(key, value, number)
             case .unknown:
-                throw Self.failure(number, "this is neither a section nor a setting; write NAME { or KEY: VALUE")
+                throw Self.failure(number, "neither a section nor a setting; expected NAME { or KEY: VALUE")
             }
         }
-        if let section = path.last { throw Self.failure(number, "the section \"\(section)\" has no end") }
-        findings.note(about: sealing, "everything between nodes is sealed, with a secret that is drawn at set-up")
-        findings.note(about: votes, "half of the nodes goes on once the others are proven off", "see docs/quorum.md")
-        findings.note(about: needless, "it tunes Corosync's own work, and is not needed here")
+        if let section = path.last { throw Self.failure(number, "the section \"\(section)\" is not closed") }
+        findings.note(about: sealing, "all traffic between nodes is encrypted, with a key generated at setup")
+        findings.note(
+            about: votes,
+            "half of the nodes continue only after the others are proven off",
+            "see docs/guide/quorum.md"
+        )
+        findings.note(about: needless, "it tunes Corosync's internals and is not needed")
     }
 
     private static func failure(_ line: Int, _ reason: String) -> ImportFailure {
@@ -74,8 +78,8 @@ struct CorosyncImport {
             links = [:]
             members.append(CorosyncMember(line: line))
         case ["quorum", "device"]:
-            let remedy = "add a node that votes and runs nothing: haven node add NAME=ADDRESS --role witness"
-            findings.missing(line, "quorum device", "another machine's vote is that of a node here", remedy)
+            let remedy = "add a witness, which votes but runs no resources: haven node add NAME=ADDRESS --role witness"
+            findings.missing(line, "quorum device", "quorum devices are not supported; only nodes vote", remedy)
             told = path.count
         case ["totem"], ["nodelist"], ["quorum"], ["totem", "interface"]: break
         default:
@@ -97,8 +101,8 @@ struct CorosyncImport {
         }
         // Of some addresses only, links would be joined that do not meet.
         if member.addresses.count != links.count {
-            let remedy = "put addresses in its place, and import again; or give them to haven cluster setup"
-            findings.note(member.line, label, "it is reached by a host name, which is no address", remedy)
+            let remedy = "replace it with an address and import again, or pass addresses to haven cluster setup"
+            findings.note(member.line, label, "it has a host name instead of an IP address", remedy)
             member.addresses = []
         }
         guard members.count < ConfigurationLimits.nodes else {
@@ -127,7 +131,7 @@ struct CorosyncImport {
         case "nodeid": members[index].id = value
         case "quorum_votes":
             if value == "1" { return }
-            let remedy = value == "0" ? "haven node role NODE satellite takes its vote" : ""
+            let remedy = value == "0" ? "haven node role NODE satellite removes its vote" : ""
             findings.missing(line, "quorum_votes: \(value)", "a node has one vote or none", remedy)
         default:
             // ring0_addr to ring7_addr.
@@ -135,7 +139,7 @@ struct CorosyncImport {
             if let number {
                 links[number] = (value, line)
             } else {
-                findings.missing(line, key, "a node has nothing like it here")
+                findings.missing(line, key, "this node setting is not supported")
             }
         }
     }
@@ -147,8 +151,9 @@ struct CorosyncImport {
         case "cluster_name": (name, nameLine) = (value, line)
         case "token":
             let reason =
-                "all times derive from the property profile: with lan a node is lost after 0.6 s, with wan after 3 s"
-            findings.missing(line, "token: \(value)", reason, "see docs/failure-detection.md")
+                "all timers derive from the profile property: a node is declared lost after 0.6 s with lan, 3 s "
+                + "with wan"
+            findings.missing(line, "token: \(value)", reason, "see docs/guide/failure-detection.md")
         case "secauth", "crypto_cipher", "crypto_hash", "crypto_model", "key", "keyfile":
             sealing.append((key, line))
         default: needless.append((key, line))
@@ -161,7 +166,7 @@ struct CorosyncImport {
         case "expected_votes", "two_node", "wait_for_all", "last_man_standing", "last_man_standing_window",
             "auto_tie_breaker", "auto_tie_breaker_node", "allow_downscale":
             votes.append((key, line))
-        default: findings.missing(line, key, "quorum has nothing like it here")
+        default: findings.missing(line, key, "this quorum setting is not supported")
         }
     }
 

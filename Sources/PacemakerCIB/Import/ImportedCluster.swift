@@ -49,10 +49,10 @@ public struct ImportedCluster: Sendable {
         do throws(XMLError) {
             root = try XMLElement(parsing: cib, limits: PacemakerCluster.limits)
         } catch {
-            throw ImportFailure(source: .cib, line: error.line, reason: "this is no XML: \(error.reason)")
+            throw ImportFailure(source: .cib, line: error.line, reason: "invalid XML: \(error.reason)")
         }
         guard root.name == "cib", let configuration = root.child("configuration") else {
-            let reason = "this is no CIB: <cib> with <configuration> is wanted; pcs cluster cib prints it"
+            let reason = "not a CIB: expected <cib> with <configuration>, as pcs cluster cib prints it"
             throw ImportFailure(source: .cib, line: root.line, reason: reason)
         }
         return configuration

@@ -29,7 +29,7 @@ public final class OwnerQuestion {
         let own = text.split(separator: ":").compactMap { UInt8($0, radix: 16) }
         guard let index = Int32(try Self.text("\(directory)/ifindex")), own.count == 6,
             address.family == .v4
-        else { throw TourError("\(interface) is no Ethernet interface, or \(address) no IPv4 address") }
+        else { throw TourError("\(interface) is not an Ethernet interface, or \(address) is not an IPv4 address") }
         let kind = Int32(SOCK_RAW.rawValue | SOCK_NONBLOCK.rawValue)
         let number = try SystemError.check("socket", "packet") {
             haven_socket(AF_PACKET, kind, Int32(Self.etherType.bigEndian))

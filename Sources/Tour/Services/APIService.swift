@@ -116,7 +116,7 @@ extension Stage {
     /// Runs the API service as a clone, behind an HTTP and a TCP listener.
     func setUpAPI() throws {
         guard let first = hosts.first else { return }
-        tell("\n== an API service that the cluster starts and stops on every host")
+        tell("\n== an API service, cloned on every host")
         try write(APIService.clientFile, APIService.client, on: LabSpecification.client)
         for (host, address) in try addresses() {
             try write(APIService.serverFile, APIService.server(address: address), on: host)

@@ -14,22 +14,22 @@ extension Stage {
     func setUpServices() throws {
         guard let first = hosts.first else { return }
         try write(ServiceClient.program, ServiceClient.text, on: LabSpecification.client)
-        tell("\n== encrypted HTTP: a certificate of an authority that was made for this")
+        tell("\n== HTTPS, with a certificate from a temporary CA")
         try createCertificate(on: first)
         let certificate = ["mode=http", "crt=\(ServiceFiles.directory)/public.pem"]
         try listener(.https, certificate, on: first) { _ in ["check", "inter", "1s"] }
-        tell("\n== a WebSocket on every host")
+        tell("\n== a WebSocket server on every host")
         try serve("websocket.py", ServiceFiles.websocket, "exec python3 -I -S \(ServiceFiles.directory)/websocket.py")
         try listener(.websocket, ["mode=http", "timeout-tunnel=1h"], on: first) { _ in ["check", "inter", "1s"] }
         // The leader first, for that is who will lose its power.
         let leader = try waitForLeader()
-        tell("\n== MariaDB on every host, of which \(leader) takes all writes while it can")
+        tell("\n== MariaDB on every host, with \(leader) as the single writer while it is up")
         try serve("mariadb.cnf", ServiceFiles.databaseSettings, ServiceFiles.databaseStart)
         try listener(.database, ["mode=tcp", "mysql-check=user haven"], on: first) { host in
             let words = ["check", "inter", "500ms", "on-marked-down", "shutdown-sessions"]
             return words + (host == leader ? ["on-marked-up", "shutdown-backup-sessions"] : ["backup"])
         }
-        tell("\n== Redis on every host, by its OCF agent: one copy is promoted, and the listener's check finds it")
+        tell("\n== Redis as a promotable clone; the listener's health check finds the master")
         for (host, address) in try addresses() {
             try write(ServiceFiles.redisFile, ServiceFiles.redisSettings(address: address), on: host)
             try run(["sh", "-c", ServiceFiles.namesFromFiles], on: host)
@@ -56,7 +56,7 @@ extension Stage {
         let url = "https://\(Self.address)/?id=tour"
         let words = ["curl", "--silent", "--show-error", "--fail", "--cacert", Self.authorityFile, url]
         let answer = try type(words, on: LabSpecification.client)
-        guard answer.hasSuffix(" tour\n") else { throw TourError("\(url) answers \(answer)") }
+        guard answer.hasSuffix(" tour\n") else { throw TourError("\(url) returned \(answer)") }
     }
 
     /// The addresses of all hosts' own services, by name.

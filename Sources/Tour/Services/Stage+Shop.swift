@@ -11,7 +11,7 @@ extension Stage {
     /// Makes a group of a disk, a database on it and its address, each by the agent that Pacemaker's users have for it.
     func setUpShop() throws {
         guard let first = hosts.first else { return }
-        tell("\n== a database on a disk that all hosts see: disk, database and address move together")
+        tell("\n== a database on a shared disk: a group of file system, database and virtual IP")
         let device = try lab.addSharedDisk(megabytes: 64)
         for host in hosts {
             try write("\(ServiceFiles.directory)/\(ServiceFiles.shopFile)", ServiceFiles.shopSettings, on: host)
@@ -39,7 +39,7 @@ extension Stage {
     /// Makes a clone of which the cluster promotes one copy, by the agent that Pacemaker has for trying that out.
     func setUpPromotable() throws {
         guard let first = hosts.first else { return }
-        tell("\n== a copy on every host, one of them promoted")
+        tell("\n== a promotable clone")
         try type(["haven", "resource", "create", "Scheduler", "ocf:pacemaker:Stateful", "promotable"], on: first)
     }
 }

@@ -52,12 +52,12 @@ public struct Soak {
         try stage.setUp()
         _ = try stage.waitUntilHealthy()
         var report = SoakReport()
-        tell("\n== nothing happens for \(settings.idleSeconds) s")
+        tell("\n== idle for \(settings.idleSeconds) s")
         report.idle = try idle(stage)
         tell(report.idleTable)
         for priority in settings.priorities {
             tell(
-                "\n== all processors busy for \(SoakPeriod.tenths(settings.minutes)) min, \(priority.rawValue) priority"
+                "\n== all CPUs busy for \(SoakPeriod.tenths(settings.minutes)) min, \(priority.rawValue) priority"
             )
             try setPriority(priority, stage)
             report.periods.append(try burn(priority, stage))
@@ -72,8 +72,8 @@ public struct Soak {
             tell("\nVERDICT: NOT GOOD\n" + objections.map { "  \($0)" }.joined(separator: "\n"))
             return false
         }
-        let leases = settings.pauses ? "" : ", no lease ended"
-        tell("\nVERDICT: GOOD: no peer given up, no other leader\(leases), nothing moved")
+        let leases = settings.pauses ? "" : ", no lease expired"
+        tell("\nVERDICT: GOOD: no peer declared lost, no leader change\(leases), no resource moved")
         return true
     }
 
@@ -112,7 +112,7 @@ public struct Soak {
     private func burn(_ priority: SoakPriority, _ stage: Stage) throws -> SoakPeriod {
         let before = try stage.waitUntilHealthy()
         let agents = try stage.hosts.map { host in
-            guard let agent = stage.status(seenBy: host)?.agent else { throw TourError("\(host) gives no status") }
+            guard let agent = stage.status(seenBy: host)?.agent else { throw TourError("\(host) returns no status") }
             return agent
         }
         let processors = ProcessInfo.processInfo.activeProcessorCount
@@ -129,7 +129,7 @@ public struct Soak {
         let end = began + .milliseconds(Int64(settings.minutes * 60_000))
         while Clock.monotonic() < end {
             try rest(min(Self.lookInterval, end - Clock.monotonic()), stage)
-            guard burners.areBurning else { throw TourError("a burner has ended before its time") }
+            guard burners.areBurning else { throw TourError("a CPU burner exited early") }
             tellNews(since: agents, began, stage)
         }
         let seconds = Self.seconds(Clock.monotonic() - began)
@@ -163,11 +163,11 @@ public struct Soak {
     }
 
     private func beginPauses(_ stage: Stage) throws -> Pauses {
-        guard let first = stage.hosts.first else { throw TourError("a lab without hosts") }
+        guard let first = stage.hosts.first else { throw TourError("the lab has no hosts") }
         let text = try stage.run(["haven", "property", "show", "--derived", "--json"], on: first)
         let timing = try JSONDecoder().decode(TimingView.self, from: Data(text.utf8))
         let limit = "\(Pauses.mostPercent)% of \(timing.lostAfter)"
-        tell("agents are stopped at random for up to \(limit), seed \(settings.seed)")
+        tell("agents are paused at random for up to \(limit), seed \(settings.seed)")
         return Pauses(hosts: stage.lab.hosts, lostAfter: timing.lostAfter.duration, seed: settings.seed)
     }
 
@@ -175,7 +175,7 @@ public struct Soak {
         let news = zip(stage.hosts, agents).map { host, before in
             let record = SoakRecord(host: host, before: before, after: stage.status(seenBy: host)?.agent)
             guard let lost = record.growth(of: \.peersLost), let stalls = record.growth(of: \.stallCount) else {
-                return "\(host): no answer"
+                return "\(host): no response"
             }
             return "\(host): \(stalls) stalls, \(lost) peers lost"
         }

@@ -84,19 +84,19 @@ public struct SoakPeriod: Sendable {
     public var objections: [String] {
         var objections: [String] = []
         if busyProcessors < Double(processors) * Self.leastLoad {
-            objections.append("only \(Self.tenths(busyProcessors)) of \(processors) processors were kept busy")
+            objections.append("only \(Self.tenths(busyProcessors)) of \(processors) CPUs were kept busy")
         }
         for record in records {
             guard let after = record.after else {
-                objections.append("the agent of \(record.host) gives no answer")
+                objections.append("the agent of \(record.host) does not respond")
                 continue
             }
             guard after.incarnation == record.before.incarnation else {
-                objections.append("the agent of \(record.host) was started again")
+                objections.append("the agent of \(record.host) restarted")
                 continue
             }
             if after.isRealtime != (priority == .realtime) {
-                objections.append("the agent of \(record.host) does not run as it should: \(Self.describe(after))")
+                objections.append("the agent of \(record.host) has the wrong priority: it runs \(Self.describe(after))")
             }
             // A lease is shorter than the time after which a node is lost, so that a pause may end it, and what ran
             // under it is given to the same node anew.
@@ -107,7 +107,7 @@ public struct SoakPeriod: Sendable {
             }
         }
         for pause in pauses ?? [] where pause.count == 0 {
-            objections.append("the agent of \(pause.host) was never stopped")
+            objections.append("the agent of \(pause.host) was never paused")
         }
         if leaders.before != leaders.after {
             objections.append("the leader changed from \(leaders.before ?? "-") to \(leaders.after ?? "-")")
@@ -117,17 +117,17 @@ public struct SoakPeriod: Sendable {
     }
 
     private static let forbidden: [(any KeyPath<AgentView, Int> & Sendable, String)] = [
-        (\.peersLost, "gave a peer up that lived"),
-        (\.leaderChanges, "got another leader"),
+        (\.peersLost, "declared a live peer lost"),
+        (\.leaderChanges, "saw a leader change"),
         (\.leasesEnded, "lost its lease"),
-        (\.assignments, "learned that a resource was given to a node"),
+        (\.assignments, "saw a resource assigned to a node"),
     ]
 
     /// How many of these pauses must not bring about either.
     private static let forbiddenInPauses = 2
 
     static func describe(_ agent: AgentView) -> String {
-        agent.isRealtime ? "with real-time priority" : "without real-time priority (does this machine allow it?)"
+        agent.isRealtime ? "with real-time priority" : "without real-time priority (does this host allow it?)"
     }
 
     static func tenths(_ value: Double) -> String { "\((value * 10).rounded() / 10)" }

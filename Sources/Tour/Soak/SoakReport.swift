@@ -27,9 +27,9 @@ public struct IdleUse: Hashable, Sendable {
     /// What is more than was promised.
     var objections: [String] {
         [
-            ("the idle agent takes", agentProcessor, Self.mostAgentProcessor, "% of a processor"),
-            ("the idle agent takes", agentMemory, Self.mostAgentMemory, " MB"),
-            ("the idle proxy takes", proxyMemory, Self.mostProxyMemory, " MB"),
+            ("the idle agent uses", agentProcessor, Self.mostAgentProcessor, "% of a CPU"),
+            ("the idle agent uses", agentMemory, Self.mostAgentMemory, " MB"),
+            ("the idle proxy uses", proxyMemory, Self.mostProxyMemory, " MB"),
         ]
         .filter { $0.1 >= $0.2 }
         .map { "\(host): \($0.0) \(SoakPeriod.tenths($0.1))\($0.3), not below \(SoakPeriod.tenths($0.2))\($0.3)" }
@@ -88,7 +88,7 @@ public struct SoakReport: Sendable {
     private static func pauses(_ period: SoakPeriod) -> String? {
         guard let pauses = period.pauses else { return nil }
         let texts = pauses.map { "\($0.host) \($0.count) times, up to \($0.longest) ms" }
-        return "\nagents stopped on purpose (\(period.priority.rawValue)): " + texts.joined(separator: "; ")
+        return "\nagent pauses (\(period.priority.rawValue)): " + texts.joined(separator: "; ")
     }
 }
 

@@ -47,7 +47,7 @@ struct FailoverTest {
             throw Session.unexpected
         }
         guard view.objections.isEmpty else {
-            throw CommandFailure(.failed, "not now: " + view.objections.joined(separator: "; "))
+            throw CommandFailure(.failed, "cannot start the test: " + view.objections.joined(separator: "; "))
         }
         let configuration: ClusterConfiguration = try session.configuration().0
         let status: StatusView = try session.status()
@@ -85,10 +85,10 @@ struct FailoverTest {
     ) throws(CommandFailure) {
         let command: String = "haven failover test \(node) --fault fence --yes"
         if configuration.fencingPlan(for: node).isEmpty, configuration.properties.watchdog == nil {
-            throw CommandFailure(.failed, "no fence device can power off \(node); add one: haven stonith create")
+            throw CommandFailure(.failed, "\(node) has no fence device; add one with haven stonith create")
         }
         if status.localNode == node {
-            let reason: String = "fencing \(node) would end this command, which runs there"
+            let reason: String = "this command runs on \(node) and cannot fence its own node"
             throw CommandFailure(.failed, "\(reason); on another node, run: \(command)")
         }
         if !options.isConfirmed {
@@ -98,7 +98,9 @@ struct FailoverTest {
 
     private mutating func perform(_ plan: FencingPlan) throws(CommandFailure) {
         for move in report.moves { print("\(move.resource): \(node) -> \(move.to ?? "nowhere")") }
-        for resource in report.stops { print("\(resource): has no other node, and stops until \(node) is back") }
+        for resource in report.stops {
+            print("\(resource): cannot run on another node, and stops until \(node) is back")
+        }
         probe.begin()
         defer { probe.end() }
         try measureBaseline()
@@ -146,7 +148,7 @@ struct FailoverTest {
             try measureAway()
         } catch {
             if (try? session.carryOut(end, printing: print)) == nil {
-                session.printError("\(node) may still be in standby; end that with: haven node unstandby \(node)")
+                session.printError("\(node) may still be in standby; run: haven node unstandby \(node)")
             }
             throw error
         }

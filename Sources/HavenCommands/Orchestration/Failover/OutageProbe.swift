@@ -55,7 +55,7 @@ final class OutageProbe: Sendable {
             if reset { state.tallies = targets.map { _ in RequestTally(start: Clock.monotonic()) } }
             return before
         }
-        if let fault = before.fault { throw CommandFailure(.failed, "requests cannot be sent: \(fault)") }
+        if let fault = before.fault { throw CommandFailure(.failed, "cannot send requests: \(fault)") }
         return before.tallies
     }
 
