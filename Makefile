@@ -1,5 +1,5 @@
-# Commands for developers, and for operators who try Haven out. Needs Swift 6.3 (SWIFT=/path/to/swift selects one).
-# .ci/system-packages checks for everything else, and installs it when make runs as root.
+# Targets for developers, and for operators who try Haven. Needs Swift 6.3 (SWIFT=/path/to/swift selects a toolchain).
+# .ci/system-packages checks the other dependencies, and installs them when make runs as root.
 CONFIGURATION ?= release
 SOURCES := Sources Tests packaging/StampVersion Package.swift
 
@@ -14,50 +14,51 @@ export SWIFT
 toolchain:
 	@.ci/find-swift >/dev/null
 
-# What compiling needs.
+# Build dependencies.
 build-dependencies: toolchain
 	@.ci/system-packages build
 
-# What the lab, the tests and the benchmarks need.
+# Dependencies of the lab, the tests and the benchmarks.
 ground: toolchain
 	@.ci/system-packages build test
 
-# All programs of the product.
+# Builds all programs.
 build: build-dependencies
 	$(SWIFT) build -c $(CONFIGURATION)
 
 # make package, make install
 include packaging/package.mk
 
-# Upgrades a three-node lab cluster from the last release to the working tree, node by node under client load. Needs root.
+# Rolling upgrade of a three-node lab cluster from the last release to the working tree, under client load. Needs root.
 upgrade-test: ground
 	Tests/Upgrade/run
 
-# Installs the package on three QEMU guests with Debian's kernel and systemd, and runs the main job there. Needs root.
+# Installs the package on three QEMU guests with Debian's kernel and systemd, and tests a cluster there. Needs root.
 vm-lab: package
 	@.ci/system-packages vm
 	Tests/VMLab/run
 
-# Keystone, Horizon, Galera and RabbitMQ on three lab hosts: planned work must not fail a token request. Needs root.
-# STEPS="standby:ctl1 stop" takes a part, KEEP=1 leaves the lab running.
+# Keystone, Horizon, Galera and RabbitMQ on three lab hosts: planned maintenance must not fail a token request. Needs
+# root. STEPS="standby:ctl1 stop" selects steps, KEEP=1 leaves the lab running.
 openstack-lab: ground build
 	@.ci/system-packages openstack
 	HAVEN_BIN="$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)" Tests/OpenStack/run $(STEPS)
 
-# The guided tour: three controllers on this machine, what can happen to them, and what clients see of it. Needs root.
-# KEEP=1 leaves the lab running, RUNS=n does everything n times, PROFILE=fast|lan|wan chooses the cluster's times.
-# Figures go to lab-report.json.
+# The tour: builds three controllers on this host, injects faults and measures what clients see. Needs root. KEEP=1
+# leaves the lab running, RUNS=n repeats all steps n times, PROFILE=fast|lan|wan selects the timing profile. Results go
+# to lab-report.json.
 lab: ground build
 	@"$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
 	  $(if $(KEEP),--keep) --report lab-report.json
 
-# All tests, side by side; FILTER=regex runs a part, JOBS=n limits the suites at a time. See docs/testing.md.
+# Runs all tests in parallel; FILTER=regex selects tests, JOBS=n limits the concurrent suites. See
+# docs/internals/testing.md.
 test: ground
 	$(SWIFT) build --build-tests
 	@cd .ci && /usr/bin/python3 -B -m unittest --quiet testrunner.selftest
 	HAVEN_SUSHY_EMULATOR="$$(.ci/sushy-emulator)" .ci/tests $(if $(FILTER),--filter '$(FILTER)') $(if $(JOBS),--jobs $(JOBS))
 
-# The random runs at full length, of which `make test` has a short share. SEED=n selects other faults.
+# The randomized tests at full length; `make test` runs short versions. SEED=n selects other faults.
 test-long: export HAVEN_LONG_TESTS = 1
 test-long: export HAVEN_FAULT_SECONDS = 300
 test-long: export HAVEN_FAULT_PLANS = 2000
@@ -68,21 +69,22 @@ test-long: ground
 	.ci/tests --timeout 3600 \
 	  --filter '\b(Oracle|Trial|Detection|RegisterFault|ConfigurationFault|Chaos|Conversation)Tests/'
 
-# The tests of the data plane with AddressSanitizer, or with ThreadSanitizer, in builds of their own; FILTER=ChaosTests runs a part.
+# The data plane's tests under AddressSanitizer or ThreadSanitizer, in separate builds; FILTER=ChaosTests selects tests.
 asan tsan: export HAVEN_TESTS = haven-proxy ProxyTests BalancingTests HTTP1Tests ProxyProtocolTests FuzzingTests
 asan: SANITIZER = address
 tsan: SANITIZER = thread
-# What the runtime of Swift keeps until the end is no leak. ChaosTests look after the memory of the program, of which the
-# sanitizer must not keep back much.
+# Memory that the Swift runtime holds until exit is not a leak. The quarantine is small because ChaosTests measure the
+# proxy's memory.
 asan: export ASAN_OPTIONS = detect_leaks=0:quarantine_size_mb=8
-# Threads of tests may end with the program.
+# Test threads may still be running at exit.
 tsan: export TSAN_OPTIONS = suppressions=$(CURDIR)/.ci/tsan-suppressions:report_thread_leaks=0
 asan tsan: ground
 	$(SWIFT) build --build-tests --sanitize $(SANITIZER) --scratch-path .build-$@
 	$(SWIFT) test --skip-build --no-parallel --sanitize $(SANITIZER) --scratch-path .build-$@ $(if $(FILTER),--filter $(FILTER))
 
-# New plans for haven-proxy without a pause, PLANS (5000) of them, while clients and servers do everything wrong: good requests
-# must succeed, and nothing may leak. Then CONVERSATIONS (1000) with bytes in all sizes and pieces. SEED=n is another story.
+# Reconfigures haven-proxy PLANS (5000) times without a pause while clients and servers misbehave: valid requests must
+# succeed, and nothing may leak. Then runs CONVERSATIONS (1000) with random sizes and fragmentation. SEED=n selects
+# another scenario.
 chaos: export HAVEN_TESTS = haven-proxy ProxyTests
 chaos: export HAVEN_FAULT_PLANS = $(or $(PLANS),5000)
 chaos: export HAVEN_FAULT_CONVERSATIONS = $(or $(CONVERSATIONS),1000)
@@ -91,9 +93,9 @@ chaos: ground
 	$(SWIFT) build --build-tests
 	.ci/tests --timeout 7200 --filter 'ChaosTests|ConversationTests'
 
-# Feeds a parser of strangers' bytes with ever stranger ones, for SECONDS (60): make fuzz PARSER=request-head. Bytes that break
-# a promise are left in .build-fuzz/broken, and what told something new in .build-fuzz/corpus; `make test` replays those that
-# were copied to Tests/FuzzingTests/Corpus.
+# Fuzzes a parser of untrusted input for SECONDS (60): make fuzz PARSER=request-head. Inputs that violate an invariant
+# go to .build-fuzz/broken, and inputs that add coverage to .build-fuzz/corpus. `make test` replays those that were
+# copied to Tests/FuzzingTests/Corpus.
 fuzz: ground
 	@ls Tests/FuzzingTests/Corpus | grep -qx "$(PARSER)" || { echo "PARSER= one of:" $$(ls Tests/FuzzingTests/Corpus); exit 1; }
 	HAVEN_FUZZ=1 $(SWIFT) build -c release --scratch-path .build-fuzz --sanitize fuzzer -Xswiftc -sanitize=fuzzer,address --product fuzz
@@ -102,46 +104,48 @@ fuzz: ground
 	  -print_final_stats=1 -artifact_prefix=.build-fuzz/broken/$(PARSER)- \
 	  .build-fuzz/corpus/$(PARSER) Tests/FuzzingTests/Corpus/$(PARSER)
 
-# Whole clusters in virtual time under faults: SEEDS=A..+N runs the seeds from A on, on all processors; ends with 1 if a
-# promise is broken. ARGS="--nodes 5 --mode safety --seconds 60 --verbose" says more; see docs/reliability.md.
+# Simulates whole clusters in virtual time under faults, on all CPUs; fails if an invariant is violated. SEEDS=A..+N
+# runs N seeds from A. ARGS="--nodes 5 --mode safety --seconds 60 --verbose" passes options. See
+# docs/internals/simulation.md.
 simulate: simulator
 	.build-simulate/release/simulate run --seeds $(or $(SEEDS),1..+200) $(ARGS)
 
-# Breaks the cores in every known way, one by one: each has to be noticed.
+# Enables each planted bug in turn; the simulation must detect every one.
 planted-bugs: simulator
 	.build-simulate/release/simulate planted-bugs
 
-# Clusters of two to five nodes, cut in every way.
+# Simulates every partition of clusters of two to five nodes.
 partitions: simulator
 	.build-simulate/release/simulate partitions
 
-# Linked and optimised as a whole, in a build of its own, it is a fifth faster: an event is hundreds of small calls between
-# modules. It also touches its machines dozens of times for each; the tests keep the checks of exclusive access for that.
+# A separate build with whole-program optimization is a fifth faster, because each event makes hundreds of small calls
+# between modules. Exclusivity checks are off for the same reason; the tests keep them.
 .PHONY: simulator
 simulator: ground
 	$(SWIFT) build -c release --product simulate --scratch-path .build-simulate --static-swift-stdlib \
 	  --experimental-lto-mode full -Xswiftc -use-ld=lld -Xswiftc -enforce-exclusivity=unchecked
 
-# What an idle agent costs in clusters of 5 and 32, all on this machine in a network of their own.
+# Measures the cost of an idle agent in clusters of 5 and 32 nodes, all on this host in a private network.
 bench-heartbeat: ground
 	$(SWIFT) build -c release --product bench
 	$(SWIFT) build -c release --product havend
 	.build/release/bench heartbeat
 
-# How long three real agents take to notice that one is dead, RUNS (10) times in the profiles lan and fast; PROFILE=fast|lan|wan chooses
-# one. NODES=n is a larger cluster: all of it runs on this machine, with real-time priority, which 32 agents fill.
+# Measures how long three real agents take to detect a dead one, RUNS (10) times in the profiles lan and fast;
+# PROFILE=fast|lan|wan selects one. NODES=n sets the cluster size: all agents run on this host at real-time priority,
+# and 32 saturate it.
 bench-detection: ground
 	$(SWIFT) build -c release --product bench
 	$(SWIFT) build -c release --product havend
 	.build/release/bench detection $(if $(NODES),--nodes $(NODES)) $(if $(PROFILE),--profile $(PROFILE)) $(if $(RUNS),--runs $(RUNS))
 
-# How long it takes to decide where 1,000 and 10,000 resources run, beside crm_simulate where that is installed.
+# Times the scheduler with 1,000 and 10,000 resources, and crm_simulate if it is installed.
 bench-placement: compare-schedulers
 	.build/release/oracle time
 
-# Random clusters and what happens to them, decided by Haven's scheduler and by Pacemaker's crm_simulate (package
-# pacemaker-cli-utils): SEEDS=A..+N chains of four decisions; ends with 1 if anything runs elsewhere. SAVE=1 stores what
-# crm_simulate decides for `make test`.
+# Compares Haven's scheduler with Pacemaker's crm_simulate (package pacemaker-cli-utils) on random clusters and events;
+# fails if a placement differs. SEEDS=A..+N selects the chains of four decisions. SAVE=1 stores the results of
+# crm_simulate for `make test`.
 oracle: compare-schedulers
 	.build/release/oracle compare $(or $(SEEDS),1..+2500) $(if $(SAVE),--save Tests/PacemakerCIBTests/Oracle/outcomes.txt)
 
@@ -150,21 +154,22 @@ compare-schedulers: export HAVEN_TESTS = oracle
 compare-schedulers: ground
 	$(SWIFT) build -c release --product oracle
 
-# haven-proxy beside the distribution's HAProxy and nginx: CPU time, latencies, memory; needs root. The table and the
-# figures also go to bench-results/lb.md and lb.json. WORKLOADS=128,16k measures a part, RUNS=n turns of SECONDS=n each.
+# Compares haven-proxy with the distribution's HAProxy and nginx: CPU time, latency and memory. Needs root. Results also
+# go to bench-results/lb.md and lb.json. WORKLOADS=128,16k selects workloads; RUNS=n and SECONDS=n set the number and
+# length of runs.
 bench-lb: proxy-bench
 	.build/release/bench lb $(if $(WORKLOADS),--workloads $(WORKLOADS)) $(if $(RUNS),--runs $(RUNS)) \
 	  $(if $(SECONDS),--seconds $(SECONDS))
 
-# The same for small requests over kept connections alone.
+# The same, only for small requests over keep-alive connections.
 bench: WORKLOADS ?= 128,browser
 bench: bench-lb
 
-# Instructions of haven-proxy for one request against those in docs/instructions.txt, which SAVE=1 writes anew; needs valgrind.
+# Compares haven-proxy's instructions per request with docs/instructions.txt, which SAVE=1 rewrites. Needs valgrind.
 bench-instructions: proxy-bench
 	.build/release/bench instructions $(if $(SAVE),--save yes) $(if $(WORKLOADS),--workloads $(WORKLOADS))
 
-# How fast haven-proxy, and a cluster of three, follow changes where there are 10,000 servers in 1,000 pools; needs root.
+# Times configuration changes in haven-proxy and a three-node cluster with 10,000 servers in 1,000 pools. Needs root.
 bench-changes: proxy-bench
 	$(SWIFT) build -c release --product havend
 	.build/release/bench changes
@@ -174,9 +179,10 @@ proxy-bench: ground
 	$(SWIFT) build -c release --product haven-proxy
 	$(SWIFT) build -c release --product bench
 
-# The lab's cluster while all processors are busy, MINUTES (10) with real-time priority of the agents and as many without
-# (PRIORITY=realtime|normal|both): nobody may be given up who lives. Before that, what idle programs take. Needs root.
-# PAUSES=1 also stops each agent at random, for up to 80% of the time after which a node is lost; SEED=n decides when.
+# Runs the lab cluster under full CPU load, MINUTES (10) with real-time agents and as long without
+# (PRIORITY=realtime|normal|both): no live node may be declared lost. Idle resource use is measured first. Needs root.
+# PAUSES=1 also pauses each agent at random, for up to 80% of the time after which a node is declared lost; SEED=n seeds
+# the pauses.
 soak: ground build
 	@"$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)/haven" lab soak --lab soak \
 	  --minutes $(or $(MINUTES),10) --priority $(or $(PRIORITY),both) $(if $(PAUSES),--pauses --seed $(or $(SEED),1))

@@ -7,7 +7,8 @@
 # Each service listens on each controller's own address (bind_host, ServerName and the like), never on 0.0.0.0 and never
 # on the virtual IP.
 #
-# Galera, RabbitMQ, Keystone and Horizon are resources of the cluster, as in docs/openstack-lab.md. Disable their units
+# Galera, RabbitMQ, Keystone and Horizon are resources of the cluster, as in docs/internals/openstack-lab.md.
+# Disable their units
 # in systemd, so that only Haven starts them. "resource NAME" on a server has Haven drain it before it stops or restarts
 # that resource. Here systemd runs the other API services; to hand one to Haven, copy what keystone has.
 cluster: openstack

@@ -1,4 +1,4 @@
-# Packaging targets, included by the Makefile. docs/install.md describes them.
+# Packaging targets, included by the Makefile. docs/guide/install.md describes them.
 .PHONY: programs package install
 
 PREFIX ?= /usr/local

@@ -1,5 +1,5 @@
 /// What agents can say to each other and write into the log, counted in levels, so that a cluster can be upgraded node by
-/// node (docs/upgrades.md).
+/// node (docs/guide/upgrades.md).
 ///
 /// Whatever is added to peer messages, to log entries or to the replicated state belongs to a new level. Two nodes talk at
 /// the newest level that both speak. What goes into the log waits until the cluster's own level, which is a part of

@@ -3,7 +3,7 @@ import Consensus
 import Recovery
 
 /// Two neighbouring versions in one cluster: what goes into the log waits until every node can read it, and a node that
-/// could not read it ends (docs/upgrades.md).
+/// could not read it ends (docs/guide/upgrades.md).
 extension NodeCore {
     /// What keeps the cluster's level below this node's own.
     public enum LevelHold: Hashable, Sendable {

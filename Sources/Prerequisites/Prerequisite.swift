@@ -1,6 +1,6 @@
 /// A part of the operating system, and its oldest version that Haven works with.
 ///
-/// docs/install.md gives the reasons; `packaging/check-system` has the same numbers for the installer.
+/// docs/guide/install.md gives the reasons; `packaging/check-system` has the same numbers for the installer.
 public struct Prerequisite: Sendable {
     /// The name that operators know it by.
     public let name: String

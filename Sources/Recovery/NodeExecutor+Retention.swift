@@ -4,7 +4,7 @@ import Placement
 /// Keeping virtual IPs, and what depends on them, through an election or a restart of the agent.
 ///
 /// A suspended address stays configured while the kernel keeps it silent. It answers again only on a sheet that would also
-/// allow a fresh start, so retention adds no case in which two nodes answer (docs/safety.md).
+/// allow a fresh start, so retention adds no case in which two nodes answer (docs/internals/safety.md).
 extension NodeExecutor {
     /// Sets how long addresses stay configured after the end of a lease, and how long what was found running waits to be adopted.
     ///

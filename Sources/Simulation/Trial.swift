@@ -111,9 +111,9 @@ public struct Trial: Sendable {
         let hasOrdinaryEvents = seed >= Self.firstOrdinaryEventsSeed || options.faults.ignoreClusterLevel
         if hasOrdinaryEvents, !isMixed { options.addOrdinaryEvents(seed: seed) }
         self.options = options
-        // A half that counts a lie as proof of death decides beside the other (docs/safety.md, docs/quorum.md), and
-        // nothing that rests on one history would mean anything. So controllers lie only where no voter's death is
-        // ever counted: in odd clusters whose voter sets stay odd.
+        // A half that counts a lie as proof of death decides beside the other (docs/internals/safety.md,
+        // docs/guide/quorum.md), and nothing that rests on one history would mean anything. So controllers lie only
+        // where no voter's death is ever counted: in odd clusters whose voter sets stay odd.
         let countsDeaths = count.isMultiple(of: 2) || options.checksDevices || count == 1 || changesMembership
         schedule = FaultSchedule.drawn(
             seed: seed,

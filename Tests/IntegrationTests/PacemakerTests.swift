@@ -24,7 +24,7 @@ extension IntegrationTests {
                 let isPromoted = try placesInPacemaker("Scheduler").contains { $0.hasSuffix(" Promoted") }
                 return try isPromoted && places.allSatisfy { try placesInPacemaker($0) == [$1] }
             }
-            // As an operator does it; see docs/import.md.
+            // As an operator does it; see docs/guide/import.md.
             let list = try cluster.shell(
                 "ctl1",
                 """

@@ -4,7 +4,7 @@ import Lab
 import Processes
 import Testing
 
-/// What `haven quorum status` says in the situations of the table in docs/quorum.md.
+/// What `haven quorum status` says in the situations of the table in docs/guide/quorum.md.
 ///
 /// One story for each size of cluster: each situation begins where the one before ended.
 extension IntegrationTests {

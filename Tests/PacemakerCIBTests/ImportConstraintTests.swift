@@ -298,7 +298,7 @@ struct ImportConstraintTests {
         }
         #expect(rules == ["l1: #uname eq n1 50 Promoted", "l2: #uname eq n2 -INFINITY Promoted"])
         #expect(cluster.configuration.locations.isEmpty)
-        #expect(cluster.lost.map(\.reason) == ["only promotable clones have roles other than Started"])
+        #expect(cluster.lost.map(\.reason) == ["this role or action is not supported here"])
     }
 
     @Test
@@ -335,7 +335,7 @@ struct ImportConstraintTests {
         ),
         (
             "<rsc_colocation id=\"l\" rsc=\"a\" rsc-role=\"Leader\" with-rsc=\"b\" score=\"5\"/>",
-            "only promotable clones have roles other than Started"
+            "this role or action is not supported here"
         ),
     ])
     func `What a constraint cannot mean here is told`(text: String, reason: String) throws {

@@ -1,4 +1,4 @@
-"""Upgrades a three-node lab cluster node by node under client load, in the steps of docs/upgrades.md.
+"""Upgrades a three-node lab cluster node by node under client load, in the steps of docs/guide/upgrades.md.
 
 upgrade.py OLD NEW WORK
 

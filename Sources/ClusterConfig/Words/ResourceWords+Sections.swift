@@ -25,7 +25,11 @@ extension ResourceWords {
                     let remedy = "afterwards: haven resource \(word.hasSuffix("group") ? "group add" : word)"
                     gathering.add(word, "a resource's own words have no \"\(word)\"", remedy: remedy)
                 case "master", "bundle", "ms":
-                    gathering.add(word, "this version has no \"\(word)\" resources", remedy: "see docs/resources.md")
+                    gathering.add(
+                        word,
+                        "this version has no \"\(word)\" resources",
+                        remedy: "see docs/guide/resources.md"
+                    )
                 default: add(word, part, &gathering)
                 }
             }

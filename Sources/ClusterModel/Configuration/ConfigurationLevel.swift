@@ -1,4 +1,4 @@
-/// The protocol level that settings belong to (docs/upgrades.md): a node below it would read a configuration
+/// The protocol level that settings belong to (docs/guide/upgrades.md): a node below it would read a configuration
 /// without them, and serve something else than its neighbours.
 extension ClusterConfiguration {
     /// The lowest level of a cluster that may have this configuration.

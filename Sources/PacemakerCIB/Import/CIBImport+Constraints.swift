@@ -88,7 +88,7 @@ extension CIBImport {
         return subjects(ids, of: element).map { (sets, $0) }
     }
 
-    static let onlyStarted = "only promotable clones have roles other than Started"
+    static let onlyStarted = "this role or action is not supported here"
 
     /// Whether a role or an action is what is meant without one.
     static func isPlain(_ role: String?) -> Bool { ["started", "start", nil].contains(role?.lowercased()) }

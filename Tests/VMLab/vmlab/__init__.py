@@ -1,1 +1,1 @@
-"""Haven's package on three QEMU guests; see docs/vm-lab.md."""
+"""Haven's package on three QEMU guests; see docs/internals/vm-lab.md."""

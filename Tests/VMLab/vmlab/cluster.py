@@ -95,7 +95,8 @@ def observed(
         commands: list[str] = after.power_commands[len(before[guest].power_commands):]
         # IPMI runs over UDP: a command is sent again while the BMC is still busy with it.
         cycled: bool = [command for command, _ in itertools.groupby(commands)] == ["off", "on"]
-        # A new leader may repeat the power-on of an earlier fence (docs/fencing.md), which leaves a running node alone.
+        # A new leader may repeat the power-on of an earlier fence (docs/guide/fencing.md), which leaves a running
+        # node alone.
         untouched: bool = set(commands) <= {"on"}
         require(cycled if guest in power_cycled else untouched, f"the BMC of {guest} received {commands}")
         booted: bool = after.boot_id != before[guest].boot_id
