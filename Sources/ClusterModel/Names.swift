@@ -13,7 +13,7 @@ public enum NameRule {
             return "\"\(text)\" does not start with a letter or digit"
         }
         for byte in text.utf8 where !isAlphanumeric(byte) && !Array("._-".utf8).contains(byte) {
-            return "\"\(text)\" holds a character other than letters, digits, \".\", \"_\" and \"-\""
+            return "\"\(text)\" contains a character other than letters, digits, \".\", \"_\" and \"-\""
         }
         return nil
     }

@@ -68,7 +68,9 @@ public struct LevelOffer: Hashable, Sendable {
     }
 
     /// The range in words: "level 1", "levels 1 to 2".
-    public var range: String { oldest == newest ? "level \(newest)" : "levels \(oldest) to \(newest)" }
+    public var range: String {
+        oldest == newest ? "protocol level \(newest)" : "protocol levels \(oldest) to \(newest)"
+    }
 }
 
 extension LevelOffer {
@@ -80,22 +82,23 @@ extension LevelOffer {
     /// - Returns: Both ranges, and the way out.
     public func objection(to other: LevelOffer, of peer: String) -> String {
         if other.cluster > newest {
-            return "\(peer) is in a cluster of level \(other.cluster), and \(tooOld(for: other.cluster))"
+            return "\(peer) is in a cluster at protocol level \(other.cluster), and \(tooOld(for: other.cluster))"
         }
-        let ranges = "\(peer) speaks \(other.range) of the protocol and this node \(range)"
+        let ranges = "\(peer) supports \(other.range) and this node supports \(range)"
         if cluster > other.newest {
-            return "\(ranges), and the cluster is at level \(cluster): \(peer) takes no part until a newer version of "
-                + "Haven is installed there"
+            return
+                "\(ranges), but the cluster is at protocol level \(cluster): \(peer) cannot participate until "
+                + "a newer version of Haven is installed there"
         }
         let place = other.newest < oldest ? "on \(peer)" : "on this node"
         return
-            "\(ranges), so they do not understand each other: install a newer version of Haven \(place), and skip none"
+            "\(ranges), so they are incompatible: install a newer version of Haven \(place), without skipping a version"
     }
 
     /// Why a node takes no part in a cluster of that level.
     public func tooOld(for cluster: UInt8) -> String {
-        "this node speaks level \(newest) of the protocol at most, while the cluster is at level \(cluster): "
-            + "install the version of Haven that the other nodes have"
+        "this node supports at most protocol level \(newest), but the cluster is at protocol level \(cluster): "
+            + "install the version of Haven that the other nodes run"
     }
 }
 
@@ -124,11 +127,10 @@ extension LevelOffer {
     public func objection(toJoiner payload: [UInt8]) -> String? {
         let said = payload.count == 2 ? payload : [ProtocolLevel.first, ProtocolLevel.first]
         guard let joiner = LevelOffer(oldest: said[0], newest: said[1], cluster: ProtocolLevel.first) else {
-            return "the machine speaks no level of the protocol that there is"
+            return "the joining host offers no valid protocol level"
         }
         guard common(with: joiner) == nil else { return nil }
-        let nodes = "the cluster is at level \(cluster) and its nodes speak \(range)"
-        return "the machine speaks \(joiner.range) of the protocol, while \(nodes): "
-            + "install the version of Haven that they have"
+        let nodes = "the cluster is at protocol level \(cluster) and its nodes support \(range)"
+        return "the joining host supports \(joiner.range), but \(nodes): install the version of Haven that they run"
     }
 }

@@ -67,7 +67,7 @@ struct CertificateFilesTests {
         let faults = listed.dropFirst().map { "\($0.file.path.dropFirst(folder.path.count)): \($0.file.fault ?? "")" }
         #expect(
             faults == [
-                "/gone.pem: there is no such file", "/spoiled: line 1: there is a [ without its ]",
+                "/gone.pem: there is no such file", "/spoiled: line 1: \"[\" has no closing \"]\"",
                 "/none: there is no such file",
             ]
         )

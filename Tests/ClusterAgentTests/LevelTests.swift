@@ -98,8 +98,8 @@ struct LevelTests {
     func `An older version does not start on what a newer one wrote, and says why`() throws {
         let disk = try #require(LoneLeader()).disk
         let words =
-            "this node speaks level 1 of the protocol at most, while the cluster is at level 3: install the version of "
-            + "Haven that the other nodes have"
+            "this node supports at most protocol level 1, but the cluster is at protocol level 3: install the "
+            + "version of Haven that the other nodes run"
         #expect(try #require(LoneLeader(level: 1, disk: disk)).stops == [words])
         #expect(try #require(LoneLeader(disk: disk)).stops.isEmpty)
         // The same from a snapshot.

@@ -58,7 +58,7 @@ struct AttributeWordsTests {
             }
         }
         let broken = Self.file.replacing("rack gt 6", with: "rack over 6")
-        #expect(errors(broken).first?.hasPrefix("18:13: after the attribute rack a rule needs one of") == true)
+        #expect(errors(broken).first?.hasPrefix("18:13: the attribute rack must be followed by one of") == true)
         let elsewhere = Self.file.replacing("node: n1", with: "node: n3")
         #expect(errors(elsewhere).first?.hasPrefix("22:13: ") == true, "\(errors(elsewhere))")
         let reserved = Self.file.replacing("rack: 7", with: "standby: on")

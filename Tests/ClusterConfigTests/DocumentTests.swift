@@ -48,13 +48,13 @@ struct DocumentTests {
         #expect(
             errors(yaml) == [
                 "4:17: addresses \"10.0.0.300\" is no IP address; give an IPv4 or IPv6 address; names are not resolved",
-                "5:5: node \"ctl1\" has no key \"standbye\"; did you mean \"standby\"?",
+                "5:5: unknown key \"standbye\" in node \"ctl1\"; did you mean \"standby\"?",
                 "12:7: the virtual IP has no parameter \"lvs_support\"; native=false runs the distribution's IPaddr2 "
                     + "agent, which has more parameters",
                 "14:27: monitor interval \"10\" has no unit; give ms, s, m, h or d, such as 10s",
                 "16:12: this version runs no lsb: resources (lsb:haproxy); use systemd:UNIT, process "
                     + "command=\"/path/to/program …\", or an OCF agent",
-                "17:1: the file has no key \"listener\"; did you mean \"listeners\"?",
+                "17:1: unknown key \"listener\" in the file; did you mean \"listeners\"?",
             ]
         )
     }
@@ -119,13 +119,13 @@ struct DocumentTests {
 
     @Test(arguments: [
         ("", "1:1: the file is empty"),
-        ("cluster: [a\nnodes: x", "2:6: this is no YAML: "),
+        ("cluster: [a\nnodes: x", "2:6: invalid YAML: "),
         ("cluster: c\ncluster: d\n", "1:1: key \"cluster\" is given twice"),
-        ("- a\n", "1:1: the file is a list, not a mapping"),
-        ("cluster: {a: b}\n", "1:10: \"cluster\" is a mapping, not a text"),
-        ("cluster: c\nnodes: n1\n", "2:8: \"nodes\" is a text, not a list"),
-        ("? [a]\n: b\n", "1:3: a key is a list, not a text"),
-        ("a: 1\n---\nb: 2\n", "2:1: this is no YAML: but found another document"),
+        ("- a\n", "1:1: the file must be a mapping, not a list"),
+        ("cluster: {a: b}\n", "1:10: \"cluster\" must be a string, not a mapping"),
+        ("cluster: c\nnodes: n1\n", "2:8: \"nodes\" must be a list, not a string"),
+        ("? [a]\n: b\n", "1:3: a key must be a string, not a list"),
+        ("a: 1\n---\nb: 2\n", "2:1: invalid YAML: but found another document"),
         (
             "cluster: c\nproperties: {stonith-timeout: 1s}\nnodes: [{name: n, addresses: [10.0.0.1]}]\n",
             "2:31: properties"
@@ -153,7 +153,7 @@ struct DocumentTests {
         let device = "stonith: [{name: d, agent: fence_x, nodes: {n1: 7}, "
         let plain = errors(minimal + device + "secrets: {password: hunter2}}]")
         #expect(plain.count == 1)
-        #expect(plain[0].hasPrefix("3:73: a secret does not stand in this file"), "\(plain)")
+        #expect(plain[0].hasPrefix("3:73: a secret cannot be written in this file"), "\(plain)")
         #expect(!plain[0].contains("hunter2"))
         let misplaced = errors(minimal + device + "parameters: {passwd: hunter2}}]")
         #expect(misplaced.first?.contains("move it to \"secrets\" as passwd: \"@FILE\"") == true)

@@ -51,8 +51,8 @@ struct LocalBindWordsTests {
         #expect(try problems(parse("/run/a.sock,unix@/run/a.sock")).count == 1)
         var listener = try parse("/run/a.sock")
         listener.servers = [Server(name: "s", path: "/run/a.sock")]
-        #expect(problems(listener).contains { $0.contains("is where one of its servers is") })
+        #expect(problems(listener).contains { $0.contains("is also the socket of one of its servers") })
         listener.localBinds?[0].path = "/" + String(repeating: "x", count: 103)
-        #expect(problems(listener).contains { $0.contains("give an absolute path of 103 bytes") })
+        #expect(problems(listener).contains { $0.contains("use an absolute path of at most 103 bytes") })
     }
 }

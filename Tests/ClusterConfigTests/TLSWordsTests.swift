@@ -61,12 +61,12 @@ struct TLSWordsTests {
         ("ssl=true", "there is no option \"ssl\"|this version has no \"ssl\" for listeners; give crt="),
         ("crt=a.pem", "crt cannot be \"a.pem\"; give an absolute path"),
         ("crt=/a.pem ssl-min-ver=TLSv1.0", "ssl-min-ver cannot be \"TLSv1.0\"; give TLSv1.2 or TLSv1.3"),
-        ("crt=/a.pem alpn=h2,http/1.1", "this version does not speak HTTP/2"),
+        ("crt=/a.pem alpn=h2,http/1.1", "HTTP/2 is not supported"),
         ("crt=/a.pem verify=yes ca-file=/c", "verify cannot be \"yes\""),
-        ("crt=/a.pem verify=required", "clients are verified, but by no authority; give ca-file="),
-        ("crt=/a.pem ca-file=/c.pem", "there is a ca-file, but clients are not verified"),
-        ("crt=/a.pem crl-file=/c.pem", "there is a crl-file, but clients are not verified; add verify="),
-        ("ssl-min-ver=TLSv1.3", "the listener would encrypt without a certificate; give crt="),
+        ("crt=/a.pem verify=required", "verify requires ca-file; set ca-file="),
+        ("crt=/a.pem ca-file=/c.pem", "ca-file is set, but client certificates are not verified"),
+        ("crt=/a.pem crl-file=/c.pem", "crl-file is set, but client certificates are not verified; add verify="),
+        ("ssl-min-ver=TLSv1.3", "TLS requires a certificate; give crt="),
     ])
     func `What cannot be is told by name`(words: String, starts: String) {
         let found = problems { () throws(WordProblems) in _ = try listener(words) }
@@ -121,20 +121,20 @@ struct TLSWordsTests {
     }
 
     @Test(arguments: [
-        ("ssl", "the server's certificate is verified, but by no name; give sni NAME or verifyhost NAME"),
+        ("ssl", "verifying the server's certificate requires a host name; add sni NAME or verifyhost NAME"),
         ("sni a.test", "\"sni\" is given, but not \"ssl\"; add the word ssl"),
         ("ssl verify maybe sni a", "verify cannot be \"maybe\""),
         ("ssl sni req.hdr(host)", "\"req.hdr(host)\" is no host name"),
         ("ssl sni a.test ca-file c.pem", "ca-file cannot be \"c.pem\""),
         ("ssl sni a.test check-ssl", "\"check-ssl\" is given, but not \"check\"; add the word check"),
-        ("check check-ssl", "the certificate that checks are shown is verified, but by no name; give check-sni NAME"),
+        ("check check-ssl", "verifying the certificate in checks requires a host name; add check-sni NAME"),
         (
             "check check-ssl sni a.test",
             "\"sni\" is about clients' connections, which are not encrypted; give check-sni"
         ),
         ("check check-sni a.test", "\"check-sni\" is given, but checks are not encrypted; add the word check-ssl"),
         ("ssl sni a check port 81 check-sni b", "\"check-sni\" is given, but checks are not encrypted"),
-        ("ssl verify none crl-file /c.pem", "there is a crl-file, but the server's certificate is not verified"),
+        ("ssl verify none crl-file /c.pem", "crl-file is set, but the server's certificate is not verified"),
         ("check ca-file /c.pem", "\"ca-file\" is given, but not \"ssl\"; add the word ssl"),
         ("check no-check-ssl", "this version has no \"no-check-ssl\" for servers; leave it out"),
         ("ssl verifyhost 10.0.0.1/8", "\"10.0.0.1/8\" is no host name"),

@@ -38,20 +38,20 @@ struct ArbiterPropertyTests {
     }
 
     @Test(arguments: [
-        ("127.0.0.1", "a loopback address, which always answers"),
-        ("::1", "a loopback address, which always answers"),
-        ("fe80::1", "a link-local address, which means nothing without an interface"),
-        ("::ffff:192.0.2.1", "an IPv4 address in the form of an IPv6 address"),
+        ("127.0.0.1", "a loopback address, which always responds"),
+        ("::1", "a loopback address, which always responds"),
+        ("fe80::1", "a link-local address, which is ambiguous without an interface"),
+        ("::ffff:192.0.2.1", "an IPv4-mapped IPv6 address"),
         ("0.0.0.0", "the unspecified address"),
         ("::", "the unspecified address"),
         ("224.0.0.1", "a multicast address"),
         ("255.255.255.255", "a reserved address"),
         ("ff02::2", "a multicast address"),
-        ("192.168.0.10", "an address of node \"ctl1\", which proves nothing about a way out"),
-        ("192.168.0.30", "a virtual IP of this cluster, which answers whoever holds it"),
+        ("192.168.0.10", "an address of node \"ctl1\", so it cannot show that the network is reachable"),
+        ("192.168.0.30", "a virtual IP of this cluster, which always responds to the node that holds it"),
     ])
     func `Addresses that prove nothing are refused`(value: String, role: String) {
-        let remedy = "give the address of another machine, such as the default gateway"
+        let remedy = "use the address of a host outside the cluster, such as the default gateway"
         let address = IPAddress(value)?.description ?? ""
         #expect(refusal(value) == "properties: arbiter \(address) is \(role); \(remedy)")
     }
@@ -74,7 +74,7 @@ struct ArbiterPropertyTests {
         configuration.properties.stonithEnabled = false
         #expect(configuration.isPairWithoutFencing && configuration.arbiterIdleness == nil)
         configuration.nodes[1].role = .satellite
-        #expect(configuration.arbiterIdleness?.hasPrefix("1 node votes, and only of two") == true)
+        #expect(configuration.arbiterIdleness?.hasPrefix("1 node votes, and only in a two") == true)
         configuration.nodes[1].role = .witness
         #expect(configuration.arbiterIdleness == nil)
         configuration.properties.arbiter = nil

@@ -21,7 +21,8 @@ struct AttributeEditingTests {
     }
 
     @Test(arguments: [
-        ("standby", "on", "haven node standby"), ("#uname", "x", "built in"), ("a b", "x", "no attribute's name"),
+        ("standby", "on", "haven node standby"), ("#uname", "x", "built in"),
+        ("a b", "x", "not a valid attribute name"),
         ("a", "x\ny", "line break"), ("a", String(repeating: "x", count: 3000), "longer than"),
     ])
     func `What nobody can set is refused`(name: String, value: String, words: String) throws {

@@ -27,10 +27,12 @@ struct BytePatternTests {
 
     @Test(arguments: [
         ("(", "without a \")\""), (")", "without a \"(\""), ("[a", "without a \"]\""), ("a\\", "ends in a backslash"),
-        ("*a", "repeats nothing"), ("a**", "two repetitions"), ("a++", "two repetitions"), ("\\b", "\\b"),
-        ("(a)\\1", "\\1"), ("(?=a)", "(?"), ("(?<n>a)", "(?"), ("[[:alpha:]]", "named class"), ("[z-a]", "range"),
-        ("a{2,1}", "below its start"), ("a{256}", "above 255"), ("\\xg1", "hexadecimal"), ("\\x+1", "hexadecimal"),
-        ("[é]", "beyond ASCII"), ("^*", "repeats \"^\""), ("(((a{200}){200}){200})", "too large"),
+        ("*a", "has a repetition with nothing to repeat"), ("a**", "two repetitions"), ("a++", "two repetitions"),
+        ("\\b", "\\b"),
+        ("(a)\\1", "\\1"), ("(?=a)", "(?"), ("(?<n>a)", "(?"), ("[[:alpha:]]", "named character class"),
+        ("[z-a]", "range"),
+        ("a{2,1}", "below its minimum"), ("a{256}", "above 255"), ("\\xg1", "hexadecimal"), ("\\x+1", "hexadecimal"),
+        ("[é]", "non-ASCII character"), ("^*", "repeats \"^\""), ("(((a{200}){200}){200})", "too large"),
         ("((((){255}){255}){255}){255}", "too large"), (String(repeating: "(", count: 40), "deep"),
         (String(repeating: "a", count: 513), "longer than 512"),
     ])

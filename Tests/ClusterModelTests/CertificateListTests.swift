@@ -41,19 +41,19 @@ struct CertificateListTests {
     }
 
     @Test(arguments: [
-        ("# nothing", "line 1: it names no certificate"),
-        ("a\nb [verify none", "line 2: there is a [ without its ]"),
-        ("a [curves X25519]", "line 1: a certificate has no \"curves\" of its own, only alpn, ca-file"),
-        ("a [verify]", "line 1: \"verify\" needs a value"),
+        ("# nothing", "line 1: it lists no certificate"),
+        ("a\nb [verify none", "line 2: \"[\" has no closing \"]\""),
+        ("a [curves X25519]", "line 1: \"curves\" is not supported per certificate; supported: alpn, ca-file"),
+        ("a [verify]", "line 1: \"verify\" requires a value"),
         ("a [verify maybe]", "line 1: verify cannot be \"maybe\""),
-        ("a [verify required]", "line 1: clients are verified, but by no authority"),
-        ("a [ca-file /c]", "line 1: there is a ca-file, but clients are not verified"),
-        ("a [alpn h2]", "line 1: this version does not speak HTTP/2"),
-        ("a [ca-file c.pem]", "line 1: ca-file needs an absolute path"),
+        ("a [verify required]", "line 1: verify requires ca-file"),
+        ("a [ca-file /c]", "line 1: ca-file is set, but client certificates are not verified"),
+        ("a [alpn h2]", "line 1: HTTP/2 is not supported"),
+        ("a [ca-file c.pem]", "line 1: ca-file requires an absolute path"),
         ("a [ciphers X ciphers Y]", "line 1: \"ciphers\" is given twice"),
-        ("a *", "line 1: \"*\" is no server name; whom no name fits gets the first certificate"),
-        ("a !*.b.test", "line 1: \"!*.b.test\": only whole names can be excluded"),
-        ("a b/c", "line 1: \"b/c\" is no server name"),
+        ("a *", "line 1: \"*\" is not a valid SNI filter; the first certificate is the default when no name matches"),
+        ("a !*.b.test", "line 1: \"!*.b.test\": a negative filter cannot contain a wildcard"),
+        ("a b/c", "line 1: \"b/c\" is not a valid SNI filter"),
     ])
     func `What cannot be understood is told with its line`(text: String, start: String) {
         do {

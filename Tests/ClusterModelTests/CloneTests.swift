@@ -53,7 +53,7 @@ struct CloneTests {
         func refusal(_ clone: ResourceClone) -> String { refusalText(plain, .cloneResource(clone)) }
         #expect(refusal(ResourceClone(of: "VIP")).contains("VIP is an address"))
         #expect(refusal(ResourceClone(of: "Apq")).contains("there is no resource \"Apq\""))
-        #expect(refusal(ResourceClone(of: "App", name: "VIP")).contains("a resource or a group has that name"))
+        #expect(refusal(ResourceClone(of: "App", name: "VIP")).contains("a resource or group already has that name"))
         #expect(refusal(ResourceClone(of: "App", maximum: 33)).contains("clone-max 33 is not within 1 to 32"))
         let grouped = try plain.applying(.addToGroup(group: "Shop", resources: ["App"], place: .end))
         let member = refusalText(grouped, .cloneResource(ResourceClone(of: "App")))
@@ -62,7 +62,7 @@ struct CloneTests {
         var strict = plain
         strict.resources[1].requires = .fencing
         let limited = refusalText(strict, .cloneResource(ResourceClone(of: "App", maximum: 1)))
-        #expect(limited.contains("leave out clone-max"))
+        #expect(limited.contains("remove clone-max"))
         #expect(refusalText(strict, .cloneResource(ResourceClone(of: "App"))).isEmpty)
     }
 
@@ -155,17 +155,17 @@ struct CloneTests {
         let configuration = try Self.unique(2)
         var clone = ResourceClone(of: "App")
         clone.unique = true
-        #expect(refusalText(exampleConfiguration(), .cloneResource(clone)).contains("from its creation on, or never"))
-        #expect(refusalText(configuration, .uncloneResource("Web")).contains("from its creation on, or never"))
+        #expect(refusalText(exampleConfiguration(), .cloneResource(clone)).contains("cannot be changed after"))
+        #expect(refusalText(configuration, .uncloneResource("Web")).contains("cannot be changed after"))
         var file = configuration
         file.clones = nil
-        #expect(refusalText(configuration, .replaceAll(file)).contains("from its creation on, or never"))
+        #expect(refusalText(configuration, .replaceAll(file)).contains("cannot be changed after"))
         let follow = ConfigurationEdit.addColocation(resource: "VIP", with: "Web", score: .infinity, id: nil)
-        #expect(refusalText(configuration, follow).contains("nothing can be colocated"))
+        #expect(refusalText(configuration, follow).contains("a globally unique clone cannot be colocated"))
         #expect(try configuration.applying(.deleteResource("Web")) == exampleConfiguration())
         var plain = ResourceClone(of: "App")
         plain.maximumPerNode = 2
-        #expect(refusalText(exampleConfiguration(), .cloneResource(plain)).contains("unless copies differ"))
+        #expect(refusalText(exampleConfiguration(), .cloneResource(plain)).contains("requires globally-unique=true"))
     }
 
     // MARK: - Promotion
@@ -193,10 +193,10 @@ struct CloneTests {
         #expect(configuration.resource(named: "App:promoted")?.requires == nil)
         #expect(configuration.resource(named: "App:ctl1")?.requires == .nothing)
         #expect(configuration.movable("App-clone") == "App:promoted" && configuration.movable("VIP") == "VIP")
-        #expect(refusalText(configuration, .uncloneResource("App")).contains("App is never promoted"))
+        #expect(refusalText(configuration, .uncloneResource("App")).contains("App is not promotable"))
         var called = configuration
         called.nodes[0].name = "promoted"
-        #expect(called.validate().map(\.text).contains { $0.contains("the name of a role") })
+        #expect(called.validate().map(\.text).contains { $0.contains("reserved for the role") })
         let plain = exampleConfiguration()
         #expect(
             refusalText(plain, .cloneResource(ResourceClone(of: "App", promoted: 1))).contains("ocf:PROVIDER:TYPE")
@@ -212,7 +212,7 @@ struct CloneTests {
         #expect(try kept.applying(.setEnabled(resources: ["App"], enabled: true)).resources[1].staysUnpromoted == nil)
         var plain = exampleConfiguration()
         plain.resources[1].staysUnpromoted = true
-        #expect(plain.validate().map(\.text) == ["App is never promoted, so target-role=Unpromoted says nothing"])
+        #expect(plain.validate().map(\.text) == ["App is not promotable, so target-role=Unpromoted does not apply"])
     }
 
     @Test
@@ -302,16 +302,16 @@ struct CloneTests {
             configuration.colocations.append(other)
             return configuration.validate().map(\.text)
         }
-        #expect(try refusal { $0.withRole = .unpromoted }.contains { $0.contains("apart by this one") })
-        #expect(try refusal { $0.role = .promoted }.contains { $0 == "VIP is never promoted" })
+        #expect(try refusal { $0.withRole = .unpromoted }.contains { $0.contains("this one keeps them apart") })
+        #expect(try refusal { $0.role = .promoted }.contains { $0 == "VIP is not promotable" })
         let barred = try refusal { ($0.withRole, $0.score) = (.unpromoted, .minusInfinity) }
-        #expect(barred.contains { $0.contains("runs unpromoted first") })
+        #expect(barred.contains { $0.contains("runs unpromoted before it is promoted") })
         let circle = try refusal { ($0.resource, $0.role, $0.with, $0.withRole) = ("App", .promoted, "VIP", nil) }
-        #expect(circle.contains { $0.contains("closes a circle") })
+        #expect(circle.contains { $0.contains("creates a cycle") })
         let apart = try refusal {
             ($0.resource, $0.role, $0.with, $0.withRole, $0.score) = ("App", .promoted, "VIP", nil, .minusInfinity)
         }
-        #expect(apart.contains { $0.contains("closes a circle") })
+        #expect(apart.contains { $0.contains("creates a cycle") })
     }
 
     @Test
@@ -327,7 +327,7 @@ struct CloneTests {
                 return constraint
             }
             other.colocations.append(apart)
-            return other.validate().contains { $0.text.contains("apart by this one") }
+            return other.validate().contains { $0.text.contains("this one keeps them apart") }
         }
         #expect(isRefused(.promoted) && !isRefused(nil) && !isRefused(.unpromoted))
     }

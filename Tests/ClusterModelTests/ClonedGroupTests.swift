@@ -52,12 +52,12 @@ struct ClonedGroupTests {
         func refusal(_ edit: ConfigurationEdit) -> String { refusalText(configuration, edit) }
         let address = refusal(.addToGroup(group: "shop", resources: ["VIP"], place: .end))
         #expect(address.contains("VIP is an address") && address.contains("colocation add VIP with shop"))
-        #expect(refusal(.cloneResource(ResourceClone(of: "shop", promoted: 1))).contains("groups are not promoted"))
+        #expect(refusal(.cloneResource(ResourceClone(of: "shop", promoted: 1))).contains("groups cannot be promoted"))
         let member = refusal(.cloneResource(ResourceClone(of: "db")))
         #expect(member.contains("haven resource clone shop") && member.contains("group remove shop db"))
         var told = ResourceClone(of: "shop")
         told.notify = true
-        #expect(refusal(.cloneResource(told)).contains("can be told anything"))
+        #expect(refusal(.cloneResource(told)).contains("notify requires an OCF agent"))
         // Both would leave a clone of nothing.
         let unclone = "haven resource unclone shop"
         #expect(refusal(.removeFromGroup(group: "shop", resources: [])).contains(unclone))
@@ -76,7 +76,7 @@ struct ClonedGroupTests {
             Resource(name: $0, kind: .process(ProcessSpecification(command: ["/bin/m"])))
         }
         let full = refusalText(configuration, .addToGroup(group: "shop", resources: names, place: .end))
-        #expect(full.contains("more than the limit of \(ConfigurationLimits.clones)"))
+        #expect(full.contains("exceeds the limit of \(ConfigurationLimits.clones)"))
     }
 
     @Test

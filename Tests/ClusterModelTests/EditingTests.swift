@@ -120,7 +120,7 @@ struct EditingTests {
         #expect(refusal(.deleteResource("VIP2")) == "there is no resource \"VIP2\"; resources: App, VIP")
         #expect(refusal(.setStandby(nodes: ["ctl9"], standby: true)) == "there is no node \"ctl9\"; nodes: ctl1, ctl2")
         let twice = exampleConfiguration().resources[0]
-        let expected = "there is a resource \"VIP\" already; choose another name, or delete that one first"
+        let expected = "resource \"VIP\" already exists; choose another name, or delete it first"
         #expect(refusal(.createResource(twice)) == expected)
         let server = ConfigurationEdit.setServer(listener: "horizon", server: "ctl3", weight: 1, state: nil)
         #expect(refusal(server) == "there is no server \"ctl3\"; servers: ctl1, ctl2")
@@ -149,7 +149,7 @@ struct EditingTests {
     @Test
     func `A second colocation of the same two is refused with its id`() {
         let edit = ConfigurationEdit.addColocation(resource: "VIP", with: "App", score: Score(5), id: nil)
-        #expect(refusal(edit).contains("\"colocation-VIP-App-INFINITY\" joins these two already"))
+        #expect(refusal(edit).contains("\"colocation-VIP-App-INFINITY\" already exists for these two"))
     }
 
     @Test
@@ -285,7 +285,7 @@ struct EditingTests {
         file.nodes[1].name = "ctl3"
         let text = refusal(.replaceAll(file))
         #expect(text.contains("the cluster has no node ctl3; join it"))
-        #expect(text.contains("the file leaves out node ctl2"))
+        #expect(text.contains("the file omits node ctl2"))
     }
 
     @Test

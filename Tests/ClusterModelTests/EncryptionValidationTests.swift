@@ -25,14 +25,14 @@ struct EncryptionValidationTests {
 
     private static var cases: [(change: (inout ListenerTLS) -> Void, text: String)] {
         [
-            ({ $0.certificates = [] }, "the listener would encrypt without a certificate; give crt="),
-            ({ $0.verify = .required }, "clients are verified, but by no authority; give ca-file="),
-            ({ $0.authority = "/ca.pem" }, "there is a ca-file, but clients are not verified; add verify="),
-            ({ $0.protocols = ["http/1.1", "h2"] }, "this version does not speak HTTP/2"),
+            ({ $0.certificates = [] }, "TLS requires a certificate; give crt="),
+            ({ $0.verify = .required }, "verify requires ca-file; set ca-file="),
+            ({ $0.authority = "/ca.pem" }, "ca-file is set, but client certificates are not verified; add verify="),
+            ({ $0.protocols = ["http/1.1", "h2"] }, "HTTP/2 is not supported"),
             ({ $0.protocols = [""] }, "alpn cannot be \"\""),
-            ({ $0.protocols = [String(repeating: "x", count: 256)] }, "give up to 16 names"),
+            ({ $0.protocols = [String(repeating: "x", count: 256)] }, "use up to 16 names"),
             ({ $0.protocols = ["a b"] }, "alpn cannot be \"a b\""),
-            ({ $0.protocols = Array(repeating: "x", count: 17) }, "give up to 16 names"),
+            ({ $0.protocols = Array(repeating: "x", count: 17) }, "use up to 16 names"),
         ]
     }
 
@@ -52,7 +52,7 @@ struct EncryptionValidationTests {
             configuration.listeners[0].servers[0].tls = tls
             return configuration.validate().map { "\($0)" }
         }
-        #expect(problems { _ in }.map { $0.contains("verified, but by no name; give sni NAME") } == [true])
+        #expect(problems { _ in }.map { $0.contains("requires a host name; add sni NAME") } == [true])
         #expect(problems { $0.serverName = "a.test" }.isEmpty)
         #expect(problems { $0.isVerified = false }.isEmpty)
     }
@@ -72,9 +72,9 @@ struct EncryptionValidationTests {
         careless.isVerified = false
         #expect(problems(nil, careless).isEmpty && problems(careless, nil).isEmpty)
         #expect(problems(nil, ServerTLS(), name: "a.test").isEmpty)
-        #expect(problems(nil, ServerTLS()).map { $0.contains("give check-sni NAME or verifyhost NAME") } == [true])
-        #expect(problems(careless, careless).map { $0.contains("leave out those of its checks") } == [true])
-        #expect(problems(nil, nil).map { $0.contains("its checks are to be encrypted, but not how") } == [true])
-        #expect(problems(nil, careless, name: "a b").map { $0.contains("is no host name") } == [true])
+        #expect(problems(nil, ServerTLS()).map { $0.contains("add check-sni NAME or verifyhost NAME") } == [true])
+        #expect(problems(careless, careless).map { $0.contains("remove the TLS settings of its checks") } == [true])
+        #expect(problems(nil, nil).map { $0.contains("check-ssl has no TLS settings") } == [true])
+        #expect(problems(nil, careless, name: "a b").map { $0.contains("is not a valid host name") } == [true])
     }
 }

@@ -65,7 +65,11 @@ struct GroupTests {
             }
         }
         #expect(refusal(.addToGroup(group: "x", resources: ["fx"], place: .end)).contains("no resource \"fx\""))
-        #expect(refusal(.addToGroup(group: "VIP", resources: ["fs"], place: .end)).contains("a resource has that name"))
+        #expect(
+            refusal(.addToGroup(group: "VIP", resources: ["fs"], place: .end)).contains(
+                "a resource already has that name"
+            )
+        )
         #expect(
             refusal(.addToGroup(group: "shop", resources: ["VIP"], place: .before("App"))).contains("no member \"App\"")
         )
@@ -75,7 +79,7 @@ struct GroupTests {
         #expect(refusal(.removeFromGroup(group: "shop", resources: ["VIP"])).contains("no member \"VIP\""))
         #expect(refusal(.removeFromGroup(group: "shap", resources: [])).contains("no group \"shap\""))
         #expect(
-            refusal(.addColocation(resource: "fs", with: "db", score: .infinity, id: nil)).contains("closes a circle")
+            refusal(.addColocation(resource: "fs", with: "db", score: .infinity, id: nil)).contains("creates a cycle")
         )
         #expect(refusal(.addColocation(resource: "db", with: "fs", score: .minusInfinity, id: nil)).contains("apart"))
         var file = shop

@@ -37,8 +37,8 @@ struct HealthCheckValidationTests {
             ({ $0.headers = [CheckHeader("a b", "c")] }, "\"a b\" is no header's name"),
             ({ $0.headers = [CheckHeader("a", "c\r\nd")] }, "the value of header \"a\" holds more than visible ASCII"),
             ({ $0.headers = [CheckHeader("Content-Length", "5")] }, "is written by the check itself; leave it out"),
-            ({ $0.headers = Array(repeating: CheckHeader("a", "b"), count: 17) }, "17 are more than the limit of 16"),
-            ({ $0.body = "\0" }, "the body holds a NUL byte"),
+            ({ $0.headers = Array(repeating: CheckHeader("a", "b"), count: 17) }, "17 exceeds the limit of 16"),
+            ({ $0.body = "\0" }, "the body contains a NUL byte"),
             ({ $0.expect = [HTTPExpectation(.pattern("a("))] }, "the regular expression \"a(\" has a \"(\" without"),
             ({ $0.expect = [HTTPExpectation(.statusPattern("\\b"))] }, "the regular expression \"\\b\" has \\b"),
             ({ $0.expect = [HTTPExpectation(.string(""))] }, "an empty text is in every answer"),
@@ -69,9 +69,12 @@ struct HealthCheckValidationTests {
         (ServiceCheck.script([]), "the script is empty"),
         (.script([.send("")]), "nothing would be sent"),
         (.script([.connect(port: 0)]), "port 0 is not within 1 to 65535"),
-        (.script([.expect(TCPExpectation(.pattern("*")))]), "the regular expression \"*\" repeats nothing"),
+        (
+            .script([.expect(TCPExpectation(.pattern("*")))]),
+            "the regular expression \"*\" has a repetition with nothing to repeat"
+        ),
         (.script([.expect(TCPExpectation(.binary([])))]), "an empty text is in every answer"),
-        (.script(Array(repeating: .send("x"), count: 33)), "33 are more than the limit of 32"),
+        (.script(Array(repeating: .send("x"), count: 33)), "33 exceeds the limit of 32"),
         (.mysql(user: "a b"), "\"a b\" is no user's name"), (.postgres(user: ""), "\"\" is no user's name"),
     ])
     func `A service's check that cannot be is told`(check: ServiceCheck, text: String) {

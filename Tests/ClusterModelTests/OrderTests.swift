@@ -29,7 +29,7 @@ struct OrderTests {
         #expect(configuration.level == 2)
         #expect(
             refusalText(configuration, Self.order("db", "web", .optional))
-                == "the constraint \"order-db-web-mandatory\" joins these two already; delete it first: "
+                == "the constraint \"order-db-web-mandatory\" already exists for these two; delete it first: "
                 + "haven constraint delete order-db-web-mandatory"
         )
         configuration = try configuration.applying(.deleteResource("web"))
@@ -73,7 +73,7 @@ struct OrderTests {
         }
         var configuration = Self.configuration()
         configuration.resources[2].kind = .ocf(OCFSpecification(provider: "heartbeat", type: "db"))
-        #expect(refusalText(configuration, promotion(first: true, "db", "web")).contains("db is never promoted"))
+        #expect(refusalText(configuration, promotion(first: true, "db", "web")).contains("db is not promotable"))
         configuration.groups = nil
         configuration.clones = [ResourceClone(of: "db", promoted: 1)]
         // "fs" starts between the copies and the promotion of one.
@@ -95,17 +95,19 @@ struct OrderTests {
     func `A circle is refused with all that is in it, also what must run together`() throws {
         let configuration = try Self.configuration().applying(Self.order("db", "web"))
         #expect(refusalText(configuration, Self.order("db", "wep")).contains("there is no resource \"wep\""))
-        #expect(refusalText(configuration, Self.order("web", "web")).contains("joins web with itself"))
-        #expect(refusalText(configuration, Self.order("web", "db")).contains("a circle: db before web before db;"))
+        #expect(refusalText(configuration, Self.order("web", "web")).contains("orders web after itself"))
+        #expect(refusalText(configuration, Self.order("web", "db")).contains("a cycle: db before web before db;"))
         let advice = refusalText(configuration, Self.order("web", "fs", .optional))
         #expect(advice.contains("fs before db before web before fs;"))
         // VIP must run with App, and so starts after it.
-        #expect(refusalText(configuration, Self.order("VIP", "App")).contains("a circle: App before VIP before App;"))
+        #expect(refusalText(configuration, Self.order("VIP", "App")).contains("a cycle: App before VIP before App;"))
         #expect(refusalText(configuration, Self.order("VIP", "App", .serialize)) == "")
         let apart = ConfigurationEdit.addOrder(first: "VIP", then: "web", .serialize, symmetrical: false, id: nil)
         #expect(refusalText(configuration, apart).contains("a Serialize order has no direction"))
         let together = ConfigurationEdit.addColocation(resource: "db", with: "web", score: .infinity, id: nil)
-        #expect(refusalText(configuration, together).contains("order constraint \"order-db-web-mandatory\": it closes"))
+        #expect(
+            refusalText(configuration, together).contains("order constraint \"order-db-web-mandatory\": it creates")
+        )
     }
 
     @Test
@@ -166,7 +168,7 @@ struct OrderTests {
     func `Two may stop in the order of their starts, unless something has them stop in reverse`() throws {
         let stops = Self.stops("db", "web", symmetrical: false)
         var configuration = try Self.configuration().applying(Self.order("db", "web"))
-        #expect(refusalText(configuration, stops).contains("a circle: web stops before db stops before web;"))
+        #expect(refusalText(configuration, stops).contains("a cycle: web stops before db stops before web;"))
         configuration.orders?[0].symmetrical = false
         let sequence = try #require(StartSequence(try configuration.applying(stops)))
         #expect(sequence.steps.before(stopping: "web").map(\.firsts) == [["db"]])

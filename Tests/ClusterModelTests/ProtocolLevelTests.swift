@@ -86,20 +86,21 @@ struct ProtocolLevelTests {
         let (old, new) = (try Self.offer(1, 1), try Self.offer(2, 3))
         #expect(
             new.objection(to: old, of: "n3")
-                == "n3 speaks level 1 of the protocol and this node levels 2 to 3, so they do not understand each other: "
-                + "install a newer version of Haven on n3, and skip none"
+                == "n3 supports protocol level 1 and this node supports protocol levels 2 to 3, so they are "
+                + "incompatible: install a newer version of Haven on n3, without skipping a version"
         )
         #expect(old.objection(to: new, of: "n1").contains("install a newer version of Haven on this node"))
         let raised = try Self.offer(1, 2, cluster: 2)
         #expect(
             raised.objection(to: old, of: "n3")
-                == "n3 speaks level 1 of the protocol and this node levels 1 to 2, and the cluster is at level 2: n3 takes no part "
-                + "until a newer version of Haven is installed there"
+                == "n3 supports protocol level 1 and this node supports protocol levels 1 to 2, but the cluster "
+                + "is at protocol level 2: n3 cannot participate until a newer version of Haven is installed "
+                + "there"
         )
         #expect(
             old.objection(to: raised, of: "n1")
-                == "n1 is in a cluster of level 2, and this node speaks level 1 of the protocol at most, while the cluster "
-                + "is at level 2: install the version of Haven that the other nodes have"
+                == "n1 is in a cluster at protocol level 2, and this node supports at most protocol level 1, but the "
+                + "cluster is at protocol level 2: install the version of Haven that the other nodes run"
         )
     }
 
@@ -109,8 +110,8 @@ struct ProtocolLevelTests {
         #expect(raised.objection(toJoiner: LevelOffer(speaking: 2).joining) == nil)
         #expect(
             raised.objection(toJoiner: LevelOffer(speaking: 1).joining)
-                == "the machine speaks level 1 of the protocol, while the cluster is at level 2 and its nodes speak levels 1 to 2: "
-                + "install the version of Haven that they have"
+                == "the joining host supports protocol level 1, but the cluster is at protocol level 2 and its "
+                + "nodes support protocol levels 1 to 2: install the version of Haven that they run"
         )
         // Of the time before levels, and nonsense.
         #expect(raised.objection(toJoiner: []) != nil)

@@ -64,19 +64,21 @@ struct SetTests {
         let written = try JSONEncoder().encode(configuration.orderSets)
         #expect(try JSONDecoder().decode([OrderSet]?.self, from: written) == configuration.orderSets)
         let back = ConfigurationEdit.addOrder(first: "c", then: "b", .mandatory, symmetrical: true, id: nil)
-        #expect(refusal(back, in: configuration).contains("it closes a circle: c before b before c"))
+        #expect(refusal(back, in: configuration).contains("it creates a cycle: c before b before c"))
         // Nothing waits for a set that is the last, and a group in the midst would have to wait itself.
         sets.reverse()
         let last = ConfigurationEdit.addOrderSet(OrderSet(id: "o", sets: sets))
-        #expect(refusal(last).contains("no group: make an order of its own for what comes before g"))
+        #expect(
+            refusal(last).contains("a resource, not a group: create a separate order constraint for what precedes g")
+        )
         sets[1].resources = ["a", "b"]
         let plain = ConfigurationEdit.addOrderSet(OrderSet(id: "o", sets: sets))
-        #expect(refusal(plain).contains("nothing comes after the last set"))
+        #expect(refusal(plain).contains("nothing follows it"))
         var optional = OrderSet(id: "o", sets: sets.reversed())
         optional.kind = .optional
-        #expect(refusal(.addOrderSet(optional)).contains("with kind=Optional nothing needs any of them to run"))
+        #expect(refusal(.addOrderSet(optional)).contains("require-all has no effect with kind=Optional"))
         let together = ConfigurationEdit.addColocationSet(ColocationSet(id: "o", sets: sets))
-        #expect(refusal(together).contains("one of several is enough in orders alone"))
+        #expect(refusal(together).contains("require-all applies only to order constraints"))
     }
 
     @Test(arguments: [
@@ -130,16 +132,16 @@ struct SetTests {
             .addColocationSet(ColocationSet(id: "c", sets: sets))
         }
         #expect(refusal(order(Self.sets(["a", "x"]))).contains("there is no resource \"x\""))
-        #expect(refusal(order(Self.sets(["a", "b"], ["a"]))).contains("a is in it twice"))
-        #expect(refusal(order(Self.sets(["a"]))).contains("nothing is in an order by it"))
-        #expect(refusal(together(Self.sets(["a", "b"], loose: 0))).contains("it joins nothing"))
+        #expect(refusal(order(Self.sets(["a", "b"], ["a"]))).contains("a is listed twice"))
+        #expect(refusal(order(Self.sets(["a"]))).contains("it orders no resources"))
+        #expect(refusal(together(Self.sets(["a", "b"], loose: 0))).contains("it colocates no resources"))
         let known = try Self.configuration().applying(order(Self.sets(["a", "b", "c"])))
         let reverse = ConfigurationEdit.addOrder(first: "c", then: "a", .mandatory, symmetrical: true, id: nil)
-        #expect(refusal(reverse, in: known).contains("order constraint \"o\": it closes a circle: "))
-        #expect(refusal(together(Self.sets(["c", "b"])), in: known).contains("it closes a circle"))
+        #expect(refusal(reverse, in: known).contains("order constraint \"o\": it creates a cycle: "))
+        #expect(refusal(together(Self.sets(["c", "b"])), in: known).contains("it creates a cycle"))
         let apart = ConfigurationEdit.addColocation(resource: "a", with: "c", score: .minusInfinity, id: nil)
         let joined = try Self.configuration().applying(together(Self.sets(["a", "b", "c"])))
-        #expect(refusal(apart, in: joined).contains("must be together by other constraints and apart by this one"))
+        #expect(refusal(apart, in: joined).contains("together, but this one keeps them apart"))
         var cloned = Self.configuration()
         cloned.clones = [ResourceClone(of: "b", promoted: 1)]
         let units = try StartSequence(cloned.applying(order(Self.sets(["a", "b"]))))?.orders(after: "a").map(\.then)
@@ -147,7 +149,7 @@ struct SetTests {
         var roles = Self.sets(["a"], ["b"])
         roles[1].role = .promoted
         #expect(try cloned.applying(together(roles)).statedColocations.map(\.withRole) == [.promoted])
-        #expect(refusal(together(roles)).contains("b is never promoted"))
+        #expect(refusal(together(roles)).contains("b is not promotable"))
         roles.reverse()
         let follower = try cloned.applying(together(roles)).statedColocations
         #expect(follower.map(\.role) == [.promoted] && follower.map(\.withRole) == [nil])

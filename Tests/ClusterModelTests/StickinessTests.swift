@@ -21,17 +21,17 @@ struct StickinessTests {
         #expect(problems { _ in } == [])
         #expect(problems { $0.stick = Stickiness(.source, size: 10, expire: 10_000) } == [])
         let unchecked = problems { $0.servers[0].check = nil }
-        #expect(unchecked.count == 1 && unchecked[0].hasSuffix("nothing checks it; add the word check"), "\(unchecked)")
+        #expect(unchecked.count == 1 && unchecked[0].hasSuffix("after it fails; add the word check"), "\(unchecked)")
         let wide = problems { $0.binds = ["0.0.0.0:3306"].compactMap { Endpoint($0) } }
-        #expect(wide.count == 1 && wide[0].contains("every node answers on 0.0.0.0"), "\(wide)")
+        #expect(wide.count == 1 && wide[0].contains("every node listens on 0.0.0.0"), "\(wide)")
         let several = problems { $0.binds += ["192.0.2.2:3306"].compactMap { Endpoint($0) } }
-        #expect(several.count == 1 && several[0].contains("several addresses may be on several nodes"), "\(several)")
+        #expect(several.count == 1 && several[0].contains("several addresses may be on different nodes"), "\(several)")
         #expect(problems { $0.binds += ["192.0.2.1:3307"].compactMap { Endpoint($0) } } == [])
         let cookie = problems {
             $0.mode = .http
             $0.cookie = CookiePersistence(name: "S")
         }
-        #expect(cookie.count == 1 && cookie[0].contains("cookies would lead some elsewhere"), "\(cookie)")
+        #expect(cookie.count == 1 && cookie[0].contains("cookies would send some to other servers"), "\(cookie)")
         #expect(problems { $0.stick?.size = 0 }.count == 1)
         #expect(problems { $0.stick?.expire = 9999 }.count == 1)
     }

@@ -101,7 +101,7 @@ struct ValidationTests {
                 ColocationConstraint(id: "c", resource: "Db", with: "VIP", score: .minusInfinity),
             ]
         }
-        let pair = "Db and VIP must be together by other constraints and apart by this one"
+        let pair = "other constraints keep Db and VIP together, but this one keeps them apart"
         #expect(found == ["colocation constraint \"c\": \(pair); delete one of them"])
     }
 
@@ -118,7 +118,7 @@ struct ValidationTests {
                 ColocationConstraint(id: "b", resource: "App", with: "VIP", score: .infinity)
             )
         }
-        let expected = "it closes a circle: VIP already follows App; delete one of them"
+        let expected = "it creates a cycle: VIP is already colocated with App; delete one of them"
         #expect(mandatory == ["colocation constraint \"b\": \(expected)"])
     }
 
@@ -139,7 +139,7 @@ struct ValidationTests {
             }
             configuration.fenceDevices = []
         }
-        #expect(found == ["nodes: 33 are more than the limit of 32"])
+        #expect(found == ["nodes: 33 exceeds the limit of 32"])
     }
 
     @Test
@@ -170,7 +170,7 @@ struct ValidationTests {
             configuration.fenceDevices[0].parameters = ["action": "off", "a b": "1", "password": "2"]
         }
         #expect(found.count == 5, "\(found)")
-        #expect(found[0] == "resource \"App\": \"app\" is no absolute path; give the program's whole path")
+        #expect(found[0] == "resource \"App\": \"app\" is not an absolute path; give the program's whole path")
     }
 
     @Test

@@ -117,7 +117,7 @@ struct NativeAgentTests {
         #expect(stand.carriedOut == ["1 ForceOff", "1 ForceOff", "1 On"])
         for (line, words) in [
             ("passwd=wrong", "HTTP status 401"), ("ssl_ca_file=", "trust it with ssl_fingerprint="),
-            ("uuid=00112233445566778899aabbccddee00", "say uuid=00112233-4455-6677-8899-aabbccddeeff"),
+            ("uuid=00112233445566778899aabbccddee00", "set uuid=00112233-4455-6677-8899-aabbccddeeff"),
         ] {
             let result = try AgentProgram.run(lines + ["action=off", line], by: .redfish)
             #expect(result.exit == .exited(code: 1), "\(line)")

@@ -27,7 +27,7 @@ struct AttributeCommandTests {
         #expect(cluster.run("constraint location config --json").output.contains("\"rule\" : \"defined ssd\""))
         let wrong = cluster.run("constraint location A rule weight=5 defined x")
         #expect(wrong.code == 2 && wrong.errors.contains("score-attribute="))
-        #expect(cluster.run("constraint location A rule date gt 2030").errors.contains("is no date"))
+        #expect(cluster.run("constraint location A rule date gt 2030").errors.contains("is not a valid date"))
         #expect(
             cluster.run("constraint location A rule score=5 date-spec hours=9-16 weekdays=1-5 and rack eq 4").code == 0
         )

@@ -102,9 +102,12 @@ struct PlacementWordsTests {
         let read = try? ClusterDocument(yaml: ClusterYAML.text(cluster.configuration)).configuration
         #expect(read?.orders == cluster.configuration.orders && read?.orderSets == cluster.configuration.orderSets)
         for (line, words) in [
-            ("promote A then B", "A is never promoted"),
-            ("set A B require-all=false action=stop set C", "for starts and promotions alone"),
-            ("set A action=demote set B", "A is never promoted"),
+            ("promote A then B", "A is not promotable"),
+            (
+                "set A B require-all=false action=stop set C",
+                "require-all=false applies only to the actions start and promote"
+            ),
+            ("set A action=demote set B", "A is not promotable"),
             ("run A then B", "give start, stop, promote or demote"),
         ] {
             let result = cluster.run("constraint order \(line)")
@@ -131,7 +134,7 @@ struct PlacementWordsTests {
         #expect(read == cluster.configuration.colocationSets)
         for (words, remedy) in [
             ("A", "expected two or more resources"), ("A B score=-5", "give how much they are to be so"),
-            ("A A", "A is in it twice"), ("A B with=C", "expected score= or id="),
+            ("A A", "A is listed twice"), ("A B with=C", "expected score= or id="),
         ] {
             let result = cluster.run("constraint colocation apart \(words)")
             #expect(result.code != 0 && result.errors.contains(remedy), "\(result.errors)")
@@ -153,10 +156,16 @@ struct PlacementWordsTests {
         )
         #expect(cluster.run("constraint location config --json").output.contains("\"discovery\" : \"exclusive\""))
         for (line, words) in [
-            ("add A controller2 5 resource-discovery=never", "controller2 is not asked for A, and so cannot run it"),
-            ("add A controller2 -5 resource-discovery=exclusive", "it names a node that may run A; give 0 or more"),
+            ("add A controller2 5 resource-discovery=never", "controller2 does not probe A, so it cannot run it"),
+            (
+                "add A controller2 -5 resource-discovery=exclusive",
+                "the constraint selects a node that may run A; use a score of 0 or more"
+            ),
             ("add A controller2 5 resource-discovery=no", "expected always, never or exclusive"),
-            ("A rule resource-discovery=never defined ssd", "name the nodes: haven constraint location add A NODE"),
+            (
+                "A rule resource-discovery=never defined ssd",
+                "list the nodes instead: haven constraint location add A NODE"
+            ),
         ] {
             let result = cluster.run("constraint location \(line)")
             #expect(result.code != 0 && result.errors.contains(words), "\(result.errors)")

@@ -139,7 +139,7 @@ struct TranscriptTests {
         ] { #expect(cluster.run(line).errors == "", "\(line)") }
         #expect(cluster.configuration.clones == [ResourceClone(of: "g", maximum: 2)])
         #expect(cluster.run("resource config b").output.contains("  Clone: g-clone clone-max=2\n"))
-        #expect(cluster.run("resource promotable g --force").errors.contains("groups are not promoted"))
+        #expect(cluster.run("resource promotable g --force").errors.contains("groups cannot be promoted"))
         #expect(cluster.run("resource group remove g").errors.contains("haven resource unclone g"))
         #expect(cluster.run("resource group remove g b").errors == "")
         #expect(cluster.run("resource group add g b --before a").errors == "")
@@ -189,8 +189,8 @@ struct TranscriptTests {
         #expect(result.code == 1)
         #expect(
             result.errors == """
-                Error: f.yaml:3:29: resource "A" has no key "typo"; keys: name, agent, parameters, operations, meta, utilization
-                Error: f.yaml:4:12: "listeners" is a text, not a list; start each item with "- "
+                Error: f.yaml:3:29: unknown key "typo" in resource "A"; keys: name, agent, parameters, operations, meta, utilization
+                Error: f.yaml:4:12: "listeners" must be a list, not a string; start each item with "- "
                 """
         )
         #expect(cluster.requests.isEmpty)

@@ -188,7 +188,7 @@ struct ImportConstraintTests {
             <rsc_order id="o" first="m" first-action="\(first)" then="m" then-action="\(then)" symmetrical="false"/>
             """
         let cluster = try ImportText.imported(ImportText.cib(clone, order))
-        #expect(cluster.lost.map(\.reason) == (isLost ? ["it joins x with itself"] : []))
+        #expect(cluster.lost.map(\.reason) == (isLost ? ["it orders x after itself"] : []))
         #expect(cluster.configuration.orders == nil)
     }
 
@@ -204,7 +204,7 @@ struct ImportConstraintTests {
         let orders = cluster.configuration.orders?.map { "\($0.id): \($0.first) \($0.then)" }
         #expect(orders == ["s-1: a b", "s-2: b c", "s-3: b d", "t: d a"])
         #expect(cluster.lost.map(\.kind) == [.fault])
-        #expect(cluster.lost.first?.reason == "it closes a circle: a before b before d before a")
+        #expect(cluster.lost.first?.reason == "it creates a cycle: a before b before d before a")
     }
 
     @Test
@@ -220,7 +220,7 @@ struct ImportConstraintTests {
         #expect(cluster.configuration.orders?.map { "\($0.id): \($0.first) \($0.then)" } == ["s-1: c d"])
         #expect(cluster.configuration.orderSets?.map(\.id) == ["s-2"])
         #expect(cluster.configuration.orderSets?[0].orders.map(\.firsts) == [["a", "b"]])
-        #expect(cluster.lost.map(\.reason) == ["with kind=Optional nothing needs any of them to run"])
+        #expect(cluster.lost.map(\.reason) == ["require-all has no effect with kind=Optional"])
     }
 
     @Test

@@ -82,7 +82,7 @@ struct ImportFencingTests {
         let cluster = try ImportText.imported(ImportText.cib(Self.device("d", [("ip", "10.9.0.1")])))
         #expect(
             cluster.told == [
-                "4 to be corrected: fence device \"d\": it powers off no node; name the nodes (pcmk_host_list)"
+                "4 to be corrected: fence device \"d\": it fences no node; list the nodes (pcmk_host_list)"
             ]
         )
     }

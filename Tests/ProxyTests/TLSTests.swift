@@ -249,7 +249,7 @@ struct TLSTests {
         #expect(try !connect(endpoint, name: "a.test", "-cert \(bad.path) -sess_in \(ticket)").contains("GET / "))
         // Half a file changes nothing.
         let half = PlannedFile(path: "/half.pem", content: String(revoked.content.exposed.prefix(200)))
-        #expect(try apply(half).first?.contains("keeps its certificates: /half.pem") == true)
+        #expect(try apply(half).first?.contains("keeps its previous certificates: /half.pem") == true)
         _ = try curl(endpoint, "/", ["--cert", bad.path], expectSuccess: false)
     }
 
@@ -327,7 +327,10 @@ struct TLSTests {
         spoiled.tls?.certificates[0].content = Secret("no certificate")
         let result = try proxy.client.apply(proxy.plan([spoiled]), deadline: TestProxy.soon)
         #expect(result.refusal == nil && result.faults.count == 1, "\(result)")
-        #expect(result.faults.first?.contains("keeps its certificates: /tmp/haven-tls-") == true, "\(result.faults)")
+        #expect(
+            result.faults.first?.contains("keeps its previous certificates: /tmp/haven-tls-") == true,
+            "\(result.faults)"
+        )
         #expect(try shown().contains("second"))
         #expect(try open.get("/").status == 200)
         try proxy.apply([renewed])

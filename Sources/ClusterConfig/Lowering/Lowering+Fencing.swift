@@ -70,8 +70,12 @@ extension Lowering {
             switch SecretSource(text) {
             case .some(let source) where source != .prompt: sources[entry.key] = source
             default:
-                let remedy = "write it into a file of mode 0600 and give \(entry.key): \"@FILE\""
-                let problem = Diagnostic(entry.value.position, "a secret does not stand in this file", remedy: remedy)
+                let remedy = "write it to a file with mode 0600 and set \(entry.key): \"@FILE\""
+                let problem = Diagnostic(
+                    entry.value.position,
+                    "a secret cannot be written in this file",
+                    remedy: remedy
+                )
                 diagnostics.append(problem)
             }
         }

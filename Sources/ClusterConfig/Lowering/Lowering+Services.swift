@@ -104,7 +104,7 @@ extension Lowering {
         guard let text = line.text("a server", &diagnostics) else { return nil }
         let words = text.split(whereSeparator: { $0 == " " || $0 == "\t" }).map(String.init)
         guard let name = words.first else {
-            diagnostics.append(Diagnostic(line.position, "the server has no name", remedy: "give NAME ADDRESS:PORT"))
+            diagnostics.append(Diagnostic(line.position, "the server has no name", remedy: "use NAME ADDRESS:PORT"))
             return nil
         }
         var server: Server

@@ -105,7 +105,7 @@ struct Lowering {
                 let separator = ["http-check", "tcp-check"].contains(entry.key) ? "\n" : ","
                 return Setting(name: entry.key, value: texts.joined(separator: separator))
             case .mapping:
-                let text = "\"\(entry.key)\" is a mapping, not a text"
+                let text = "\"\(entry.key)\" must be a string, not a mapping"
                 diagnostics.append(Diagnostic(entry.value.position, text))
                 return nil
             }

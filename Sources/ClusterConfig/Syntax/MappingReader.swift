@@ -15,8 +15,8 @@ struct MappingReader {
         case .empty: entries = []
         case .scalar, .sequence:
             entries = []
-            let text = "\(what) is \(node.kind), not a mapping"
-            diagnostics.append(Diagnostic(node.position, text, remedy: "write keys with values"))
+            let text = "\(what) must be a mapping, not \(node.kind)"
+            diagnostics.append(Diagnostic(node.position, text, remedy: "write key: value pairs"))
         }
     }
 
@@ -39,7 +39,7 @@ struct MappingReader {
     func finish(_ what: String, _ diagnostics: inout [Diagnostic]) {
         for entry in entries {
             let remedy = NearestName.remedy(entry.key, among: known, what: "keys")
-            diagnostics.append(Diagnostic(entry.keyPosition, "\(what) has no key \"\(entry.key)\"", remedy: remedy))
+            diagnostics.append(Diagnostic(entry.keyPosition, "unknown key \"\(entry.key)\" in \(what)", remedy: remedy))
         }
     }
 }
@@ -48,7 +48,7 @@ extension SyntaxNode {
     /// The text; anything else is told and is nil.
     func text(_ what: String, _ diagnostics: inout [Diagnostic]) -> String? {
         if case .scalar(let text) = content { return text }
-        diagnostics.append(Diagnostic(position, "\(what) is \(kind), not a text"))
+        diagnostics.append(Diagnostic(position, "\(what) must be a string, not \(kind)"))
         return nil
     }
 
@@ -58,7 +58,7 @@ extension SyntaxNode {
         case .sequence(let items): return items
         case .empty: return []
         case .scalar, .mapping:
-            let text = "\(what) is \(kind), not a list"
+            let text = "\(what) must be a list, not \(kind)"
             diagnostics.append(Diagnostic(position, text, remedy: "start each item with \"- \""))
             return []
         }

@@ -17,7 +17,7 @@ struct SyntaxNode {
     /// For messages.
     var kind: String {
         switch content {
-        case .scalar: "a text"
+        case .scalar: "a string"
         case .empty: "nothing"
         case .sequence: "a list"
         case .mapping: "a mapping"
@@ -103,14 +103,14 @@ extension SyntaxNode {
             for (key, value) in mapping {
                 let keyNode = try convert(key, position, depth: depth + 1, &left)
                 guard case .scalar(let name) = keyNode.content else {
-                    throw Diagnostics([Diagnostic(keyNode.position, "a key is \(keyNode.kind), not a text")])
+                    throw Diagnostics([Diagnostic(keyNode.position, "a key must be a string, not \(keyNode.kind)")])
                 }
                 let valueNode = try convert(value, keyNode.position, depth: depth + 1, &left)
                 entries.append(SyntaxEntry(key: name, keyPosition: keyNode.position, value: valueNode))
             }
             return SyntaxNode(content: .mapping(entries), position: position)
         case .alias:
-            throw Diagnostics([Diagnostic(position, "aliases are not understood here")])
+            throw Diagnostics([Diagnostic(position, "YAML aliases are not supported")])
         }
     }
 
@@ -122,17 +122,17 @@ extension SyntaxNode {
             let around = context.map { $0.text.isEmpty ? "" : " \($0.text)" } ?? ""
             return Diagnostic(
                 place,
-                "this is no YAML: \(problem)\(around)",
+                "invalid YAML: \(problem)\(around)",
                 remedy: "check indentation, colons and quotes"
             )
         case .duplicatedKeysInMapping(let duplicates, let context):
             let place = SourcePosition(line: context.mark.line, column: context.mark.column)
             let keys = duplicates.map { "\"\($0)\"" }.joined(separator: ", ")
-            return Diagnostic(place, "key \(keys) is given twice in one mapping", remedy: "join them")
+            return Diagnostic(place, "key \(keys) is given twice in one mapping", remedy: "merge them")
         case .reader(let problem, _, _, _):
-            return Diagnostic(start, "the file is no UTF-8 text: \(problem)")
+            return Diagnostic(start, "the file is not valid UTF-8: \(problem)")
         default:
-            return Diagnostic(start, "this is no YAML: \(error)")
+            return Diagnostic(start, "invalid YAML: \(error)")
         }
     }
 }

@@ -13,15 +13,16 @@ public enum AttributeRule {
             scalar.value > 0x20 && scalar.value < 0x7F && !["(", ")", "'", "\"", "="].contains(scalar)
         }
         if isPlain, !name.isEmpty, name.utf8.count <= longestName { return nil }
-        return "\"\(name.prefix(longestName))\" is no attribute's name: it has 1 to \(longestName) visible ASCII "
-            + "characters, and no quotes, parentheses and ="
+        return
+            "\"\(name.prefix(longestName))\" is not a valid attribute name: use 1 to \(longestName) visible "
+            + "ASCII characters, without quotes, parentheses or ="
     }
 
     /// Why an attribute cannot have a value; nil when it can.
     public static func violation(_ name: String, value: String) -> String? {
         if value.utf8.count > longestValue { return "the value of \(name) is longer than \(longestValue) bytes" }
         if value.unicodeScalars.contains(where: { $0.value < 0x20 || $0.value == 0x7F }) {
-            return "the value of \(name) holds a line break or another control character"
+            return "the value of \(name) contains a line break or another control character"
         }
         return nil
     }
@@ -29,9 +30,9 @@ public enum AttributeRule {
     /// Why an operator cannot set an attribute of that name; nil when that is possible.
     public static func reservation(of name: String) -> String? {
         switch name {
-        case "standby", "maintenance": "\(name) is no attribute here; say haven node \(name)"
+        case "standby", "maintenance": "\(name) is not a node attribute in Haven; use haven node \(name)"
         case _ where name.hasPrefix("#") && !name.hasPrefix(NodeHealthPolicy.prefix):
-            "\(name) is built in, and nobody can set it"
+            "\(name) is built in and cannot be set"
         default: nil
         }
     }

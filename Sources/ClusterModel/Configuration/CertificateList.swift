@@ -44,7 +44,7 @@ public struct CertificateList: Hashable, Sendable {
                 entries.append(entry)
             } catch { throw CertificateListFault(line: index + 1, text: error.text) }
         }
-        if entries.isEmpty { throw CertificateListFault(line: max(1, lines.count), text: "it names no certificate") }
+        if entries.isEmpty { throw CertificateListFault(line: max(1, lines.count), text: "it lists no certificate") }
     }
 
     private struct Unclear: Error { var text: String }
@@ -59,7 +59,7 @@ public struct CertificateList: Hashable, Sendable {
     ) throws(Unclear) -> [Substring] {
         let text = text.drop { $0 == " " || $0 == "\t" }
         guard text.first == "[" else { return text.split { $0 == " " || $0 == "\t" } }
-        guard let end = text.firstIndex(of: "]") else { throw Unclear(text: "there is a [ without its ]") }
+        guard let end = text.firstIndex(of: "]") else { throw Unclear(text: "\"[\" has no closing \"]\"") }
         var words = text[..<end].dropFirst().split { $0 == " " || $0 == "\t" }[...]
         var settings = listener
         (settings.certificates, settings.lists) = ([entry.path], nil)
@@ -67,7 +67,7 @@ public struct CertificateList: Hashable, Sendable {
         while let word = words.popFirst() {
             guard Self.words.contains(String(word)) else {
                 let known = Self.words.joined(separator: ", ")
-                throw Unclear(text: "a certificate has no \"\(word)\" of its own, only \(known)")
+                throw Unclear(text: "\"\(word)\" is not supported per certificate; supported: \(known)")
             }
             guard seen.insert(word).inserted else { throw Unclear(text: "\"\(word)\" is given twice") }
             guard let value = words.popFirst() else { throw Unclear(text: "\"\(word)\" needs a value") }
@@ -90,16 +90,18 @@ public struct CertificateList: Hashable, Sendable {
         case "ciphersuites": settings.cipherSuites = value
         case "ssl-min-ver":
             guard let version = TLSVersion(rawValue: value) else {
-                throw Unclear(text: "ssl-min-ver cannot be \"\(value)\", only TLSv1.2 or TLSv1.3")
+                throw Unclear(text: "ssl-min-ver cannot be \"\(value)\"; use TLSv1.2 or TLSv1.3")
             }
             settings.lowestVersion = version
         case "verify":
             guard let verification = ClientVerification(rawValue: value) else {
-                throw Unclear(text: "verify cannot be \"\(value)\", only none, optional or required")
+                throw Unclear(text: "verify cannot be \"\(value)\"; use none, optional or required")
             }
             settings.verify = verification
         default:
-            guard value.hasPrefix("/") else { throw Unclear(text: "\(word) needs an absolute path, not \"\(value)\"") }
+            guard value.hasPrefix("/") else {
+                throw Unclear(text: "\(word) requires an absolute path, not \"\(value)\"")
+            }
             if word == "ca-file" { settings.authority = value } else { settings.revocations = value }
         }
     }
@@ -114,11 +116,13 @@ public struct CertificateList: Hashable, Sendable {
                 || byte == UInt8(ascii: "-") || byte == UInt8(ascii: ".") || byte == UInt8(ascii: "_")
         }
         guard isPlain, !bare.isEmpty, name.utf8.count <= 253 else {
-            let hint = name == "*" ? "; whom no name fits gets the first certificate" : ""
-            throw Unclear(text: "\"\(filter)\" is no server name\(hint)")
+            let hint = name == "*" ? "; the first certificate is the default when no name matches" : ""
+            throw Unclear(text: "\"\(filter)\" is not a valid SNI filter\(hint)")
         }
         guard isExcluded else { return entry.names.append(name) }
-        guard !name.hasPrefix("*") else { throw Unclear(text: "\"\(filter)\": only whole names can be excluded") }
+        guard !name.hasPrefix("*") else {
+            throw Unclear(text: "\"\(filter)\": a negative filter cannot contain a wildcard")
+        }
         entry.excluded.append(name)
     }
 }

@@ -25,18 +25,18 @@ extension DateRule: CustomStringConvertible {
             let name = parts[0] == "yearsdays" ? "yeardays" : parts[0]
             guard let field = DateField(rawValue: name), parts.count == 2 else {
                 let known = DateField.allCases.map(\.rawValue).joined(separator: ", ")
-                throw NodeRuleError("date-spec has no \"\(parts[0])\"; it knows \(known)")
+                throw NodeRuleError("unknown date-spec field \"\(parts[0])\"; use \(known)")
             }
             guard fields.updateValue(try field.values(parts[1]), forKey: field) == nil else {
-                throw NodeRuleError("date-spec names \(field) twice; join two of them with or")
+                throw NodeRuleError("date-spec has \(field) twice; combine two date-specs with or")
             }
         }
-        if fields.isEmpty { throw NodeRuleError("date-spec needs conditions, such as hours=9-16 weekdays=1-5") }
+        if fields.isEmpty { throw NodeRuleError("date-spec requires conditions, such as hours=9-16 weekdays=1-5") }
         self = .matching(fields)
         if let first = fields[.monthdays]?.lowerBound, let months = fields[.months],
             !months.contains(where: { CalendarTime.days(in: $0) >= first })
         {
-            throw NodeRuleError("there is no day as \(self) says")
+            throw NodeRuleError("no date matches \(self)")
         }
     }
 
@@ -59,9 +59,9 @@ extension DateField {
             range.contains(first), range.contains(last)
         else {
             let known = "\(range.lowerBound) to \(range.upperBound)"
-            throw NodeRuleError("\(self) cannot be \"\(text)\"; give one of \(known), or a range such as \(example)")
+            throw NodeRuleError("\(self) cannot be \"\(text)\"; use one of \(known), or a range such as \(example)")
         }
-        if first > last { throw NodeRuleError("\(self)=\(text) ends before it begins; join two ranges with or") }
+        if first > last { throw NodeRuleError("\(self)=\(text) ends before it begins; combine two ranges with or") }
         return first...last
     }
 
@@ -77,7 +77,9 @@ extension RuleDate: CustomStringConvertible {
         var clock = parts.count > 1 ? parts[1] : "00:00"
         offset = try Self.takeOffset(from: &clock)
         guard Self.fits(parts[0], "0000-00-00"), Self.fits(clock, "00:00") || Self.fits(clock, "00:00:00") else {
-            throw NodeRuleError("\"\(text)\" is no date; give for example 2026-12-24 or 2026-12-24T18:00+01:00")
+            throw NodeRuleError(
+                "\"\(text)\" is not a valid date; use a date such as 2026-12-24 or 2026-12-24T18:00+01:00"
+            )
         }
         let date = parts[0].split(separator: "-").compactMap { Int($0) }
         let time = clock.split(separator: ":").compactMap { Int($0) } + [0]
@@ -105,18 +107,20 @@ extension RuleDate: CustomStringConvertible {
         for word in duration {
             let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
             guard let place = known.firstIndex(of: parts[0]) else {
-                throw NodeRuleError("a duration has no \"\(parts[0])\"; it knows \(known.joined(separator: ", "))")
+                throw NodeRuleError("unknown duration field \"\(parts[0])\"; use \(known.joined(separator: ", "))")
             }
             guard let number = Int(parts[1]), (0...100_000).contains(number) else {
-                throw NodeRuleError("\(word) is no duration; give a number, such as \(parts[0])=2")
+                throw NodeRuleError("\(word) is not a valid duration; use a number, such as \(parts[0])=2")
             }
             numbers[place] = number
         }
-        if numbers.allSatisfy({ $0 == 0 }) { throw NodeRuleError("a duration needs a number, such as hours=2") }
+        if numbers.allSatisfy({ $0 == 0 }) { throw NodeRuleError("a duration requires a number, such as hours=2") }
         let date = CalendarTime(localSeconds: localSeconds)
         let months = date.year * 12 + date.month - 1 + numbers[0] * 12 + numbers[1]
         let (year, month) = (months / 12, months % 12 + 1)
-        guard CalendarTime.years.contains(year) else { throw NodeRuleError("a date is not beyond the year 9999") }
+        guard CalendarTime.years.contains(year) else {
+            throw NodeRuleError("a date cannot be later than the year 9999")
+        }
         let day = CalendarTime.days(year, month, min(date.day, CalendarTime.days(in: month, of: year)))
         let seconds = numbers[4] * 3600 + numbers[5] * 60 + numbers[6]
         var result = self
@@ -136,7 +140,7 @@ extension RuleDate: CustomStringConvertible {
         let text = clock[sign...]
         let parts = text.dropFirst().split(separator: ":").compactMap { Int($0) }
         guard fits(text, "+00:00") || fits(text, "-00:00"), parts[0] <= 14, parts[1] < 60 else {
-            throw NodeRuleError("\"\(text)\" is no distance from Greenwich; give for example +01:00, or Z for none")
+            throw NodeRuleError("\"\(text)\" is not a valid UTC offset; use an offset such as +01:00, or Z for UTC")
         }
         clock = clock[..<sign]
         return (text.first == "-" ? -1 : 1) * (parts[0] * 60 + parts[1])

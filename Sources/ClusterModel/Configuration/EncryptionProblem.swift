@@ -19,19 +19,19 @@ extension ListenerTLS {
             problems.append(EncryptionProblem(word: word, text: text, remedy: remedy))
         }
         if certificates.isEmpty, lists ?? [] == [] {
-            add("crt", "the listener would encrypt without a certificate", "give crt=/path/file.pem")
+            add("crt", "TLS requires a certificate", "set crt=/path/file.pem")
         }
         let verifies = verify ?? .none != .none
         if verifies, authority == nil {
-            add("verify", "clients are verified, but by no authority", "give ca-file=/path/ca.pem")
+            add("verify", "verify requires ca-file", "set ca-file=/path/ca.pem")
         }
         if !verifies, authority != nil {
             let remedy = "add verify=required or verify=optional"
-            add("ca-file", "there is a ca-file, but clients are not verified", remedy)
+            add("ca-file", "ca-file is set, but client certificates are not verified", remedy)
         }
         if !verifies, revocations != nil {
             let remedy = "add verify=required or verify=optional"
-            add("crl-file", "there is a crl-file, but clients are not verified", remedy)
+            add("crl-file", "crl-file is set, but client certificates are not verified", remedy)
         }
         if let problem = protocolsProblem { problems.append(problem) }
         return problems
@@ -45,8 +45,8 @@ extension ListenerTLS {
         if protocols.contains("h2") {
             return EncryptionProblem(
                 word: "alpn",
-                text: "this version does not speak HTTP/2",
-                remedy: "give alpn=http/1.1, or leave it out"
+                text: "HTTP/2 is not supported",
+                remedy: "set alpn=http/1.1, or remove alpn"
             )
         }
         let isPlain = protocols.allSatisfy { name in
@@ -56,7 +56,7 @@ extension ListenerTLS {
         return EncryptionProblem(
             word: "alpn",
             text: "alpn cannot be \"\(protocols.joined(separator: ","))\"",
-            remedy: "give up to \(Self.mostProtocols) names, such as http/1.1"
+            remedy: "use up to \(Self.mostProtocols) names, such as http/1.1"
         )
     }
 }
@@ -68,8 +68,8 @@ extension Server {
         if problem.word != "ssl" { return problem }
         return EncryptionProblem(
             word: "check-ssl",
-            text: "the certificate that checks are shown is verified, but by no name",
-            remedy: "give check-sni NAME or verifyhost NAME; or verify none, which believes anybody"
+            text: "verifying the certificate in checks requires a host name",
+            remedy: "add check-sni NAME or verifyhost NAME; or verify none, which trusts any certificate"
         )
     }
 }
@@ -82,15 +82,15 @@ extension ServerTLS {
         if !isVerified, revocations != nil {
             return EncryptionProblem(
                 word: "crl-file",
-                text: "there is a crl-file, but the server's certificate is not verified",
-                remedy: "leave out verify none, or the crl-file"
+                text: "crl-file is set, but the server's certificate is not verified",
+                remedy: "remove verify none or crl-file"
             )
         }
         guard isVerified, verifiedName == nil else { return nil }
         return EncryptionProblem(
             word: "ssl",
-            text: "the server's certificate is verified, but by no name",
-            remedy: "give sni NAME or verifyhost NAME; or verify none, which believes anybody"
+            text: "verifying the server's certificate requires a host name",
+            remedy: "add sni NAME or verifyhost NAME; or verify none, which trusts any certificate"
         )
     }
 }

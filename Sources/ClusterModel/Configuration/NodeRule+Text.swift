@@ -53,7 +53,7 @@ extension NodeRule: CustomStringConvertible {
 
     /// Why it cannot be configured; nil when it can.
     public var violation: String? {
-        if conditions > Self.mostConditions { return "a rule has \(Self.mostConditions) conditions at most" }
+        if conditions > Self.mostConditions { return "a rule can have at most \(Self.mostConditions) conditions" }
         do throws(NodeRuleError) {
             if try NodeRule(expression: description) == self { return nil }
         } catch {
@@ -67,10 +67,10 @@ extension NodeRule: CustomStringConvertible {
         var reading = Reading(try Reading.tokens(of: expression)[...])
         self = try reading.expression(depth: 0)
         if let extra = reading.rest.first {
-            throw NodeRuleError("\"\(extra)\" is too much in a rule; join conditions with and, or")
+            throw NodeRuleError("unexpected \"\(extra)\" in a rule; combine conditions with \"and\" or \"or\"")
         }
         if conditions > Self.mostConditions {
-            throw NodeRuleError("a rule has \(Self.mostConditions) conditions at most")
+            throw NodeRuleError("a rule can have at most \(Self.mostConditions) conditions")
         }
     }
 }
@@ -146,7 +146,7 @@ private struct Reading {
     /// Conditions joined by `and` and `or`, from left to right.
     mutating func expression(depth: Int) throws(NodeRuleError) -> NodeRule {
         guard depth <= NodeRule.deepest else {
-            throw NodeRuleError("parentheses in a rule are nested \(NodeRule.deepest) deep at most")
+            throw NodeRuleError("parentheses in a rule can be nested at most \(NodeRule.deepest) deep")
         }
         var parts = [try operand(depth: depth)]
         var isAll = true
@@ -163,7 +163,7 @@ private struct Reading {
 
     private mutating func operand(depth: Int) throws(NodeRuleError) -> NodeRule {
         guard let token = rest.popFirst() else {
-            throw NodeRuleError("a rule needs a condition, such as rack eq 1 or defined ssd")
+            throw NodeRuleError("a rule requires a condition, such as rack eq 1 or defined ssd")
         }
         if token == .open {
             let inner = try expression(depth: depth + 1)
@@ -176,7 +176,7 @@ private struct Reading {
         case .word("date"): return .date(try date())
         case .word("date-spec"): return .date(try DateRule(specification: takeSettings()))
         case .word(let name), .quoted(let name): return try comparison(of: name)
-        case .open, .close: throw NodeRuleError("\"\(token)\" stands where a rule needs an attribute")
+        case .open, .close: throw NodeRuleError("expected an attribute name in a rule, found \"\(token)\"")
         }
     }
 
@@ -194,13 +194,13 @@ private struct Reading {
     private mutating func date() throws(NodeRuleError) -> DateRule {
         let word = rest.popFirst()?.text ?? ""
         guard ["gt", "lt", "in_range"].contains(word) else {
-            throw NodeRuleError("after date a rule needs one of gt, lt, in_range")
+            throw NodeRuleError("date must be followed by one of gt, lt, in_range")
         }
-        guard let first = rest.popFirst()?.text else { throw NodeRuleError("date \(word) needs a date") }
+        guard let first = rest.popFirst()?.text else { throw NodeRuleError("date \(word) requires a date") }
         if word == "gt" { return .after(try RuleDate(first)) }
         if word == "lt" { return .before(try RuleDate(first)) }
         guard rest.popFirst()?.text == "to", let last = rest.popFirst()?.text else {
-            throw NodeRuleError("date in_range needs two dates: date in_range \(first) to DATE")
+            throw NodeRuleError("date in_range requires two dates: date in_range \(first) to DATE")
         }
         let start = try RuleDate(first)
         let end = try last == "duration" ? start.adding(takeSettings()) : RuleDate(last)
@@ -208,17 +208,17 @@ private struct Reading {
     }
 
     private mutating func name(after word: String) throws(NodeRuleError) -> String {
-        guard let name = rest.popFirst()?.text else { throw NodeRuleError("\(word) needs the name of an attribute") }
+        guard let name = rest.popFirst()?.text else { throw NodeRuleError("\(word) requires an attribute name") }
         return name
     }
 
     private mutating func comparison(of name: String) throws(NodeRuleError) -> NodeRule {
         let known = NodeRule.Comparison.allCases.map(\.rawValue).joined(separator: ", ")
         guard let word = rest.popFirst()?.text, let comparison = NodeRule.Comparison(rawValue: word) else {
-            throw NodeRuleError("after the attribute \(name) a rule needs one of \(known)")
+            throw NodeRuleError("the attribute \(name) must be followed by one of \(known)")
         }
         guard let first = rest.popFirst(), var value = first.text else {
-            throw NodeRuleError("\(name) \(comparison.rawValue) needs a value")
+            throw NodeRuleError("\(name) \(comparison.rawValue) requires a value")
         }
         var kind = NodeRule.Kind.usual(comparison, value)
         if case .word(let word) = first, let wanted = NodeRule.Kind(rawValue: word), let next = valueAhead {

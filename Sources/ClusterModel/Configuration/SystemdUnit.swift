@@ -24,10 +24,10 @@ public struct SystemdUnit: Hashable, Codable, Sendable, CustomStringConvertible 
         let others = Array(":-_.\\@".utf8)
         let hasAllowedLetters = name.utf8.allSatisfy { NameRule.isAlphanumeric($0) || others.contains($0) }
         guard hasAllowedLetters, let first = name.utf8.first, NameRule.isAlphanumeric(first) else {
-            return "\"\(self)\" is no systemd unit's name"
+            return "\"\(self)\" is not a valid systemd unit name"
         }
         if name.contains("@.") {
-            return "\"\(self)\" is a template; name an instance, such as \(name.prefix { $0 != "@" })@1"
+            return "\"\(self)\" is a template; specify an instance, such as \(name.prefix { $0 != "@" })@1"
         }
         return nil
     }

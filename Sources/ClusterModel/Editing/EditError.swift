@@ -61,13 +61,14 @@ extension EditError: CustomStringConvertible {
         case .unknown(let noun, let name, let known):
             "there is no \(noun.rawValue) \"\(name)\"; \(Known(known).remedy(for: name, plural: noun.plural))"
         case .exists(let noun, let name):
-            "there is a \(noun.rawValue) \"\(name)\" already; choose another name, or delete that one first"
+            "\(noun.rawValue) \"\(name)\" already exists; choose another name, or delete it first"
         case .badValue(let what, let value, let expected):
             "\(what) cannot be \"\(value)\"; give \(expected)"
         case .constraintExists(let id):
-            "the constraint \"\(id)\" joins these two already; delete it first: haven constraint delete \(id)"
+            "the constraint \"\(id)\" already exists for these two; delete it first: haven constraint delete \(id)"
         case .levelExists(let node, let number):
-            "\"\(node)\" has a fencing level \(number) already; delete it first: haven stonith level remove \(number) \(node)"
+            "\"\(node)\" already has fencing level \(number); delete it first: haven stonith level remove "
+                + "\(number) \(node)"
         case .noLevel(let node, let number):
             "there is no fencing level\(number.map { " \($0)" } ?? "")\(node.map { " of \"\($0)\"" } ?? "")"
                 + "; haven stonith level config shows them"
@@ -76,15 +77,14 @@ extension EditError: CustomStringConvertible {
                 + "check the file, or change its name"
         case .otherNodes(let missing, let extra): Self.text(missing: missing, extra: extra)
         case .lastNode(let name):
-            "\"\(name)\" is the last node; use haven cluster destroy to end the cluster"
+            "\"\(name)\" is the last node; use haven cluster destroy to remove the cluster"
         case .maskedSecret(let device, let parameter):
-            "fence device \"\(device)\": \(parameter) is masked and no such secret is stored; give \(parameter)=@FILE"
+            "fence device \"\(device)\": \(parameter) is masked and no such secret is stored; set \(parameter)=@FILE"
         case .clonedGroup(let name):
-            "no member would be left in group \"\(name)\", which is cloned; "
-                + "end that first: haven resource unclone \(name)"
+            "the cloned group \"\(name)\" would be left empty; unclone it first: haven resource unclone \(name)"
         case .copiesDiffer(let name):
-            "\(name) has copies that differ (globally-unique) from its creation on, or never; delete it, "
-                + "and create it anew once it has stopped"
+            "globally-unique cannot be changed after \(name) is created; delete it, and create it again once "
+                + "it has stopped"
         case .invalid(let problems): problems.map(\.description).joined(separator: "\n")
         }
     }
@@ -96,7 +96,7 @@ extension EditError: CustomStringConvertible {
         }
         if !missing.isEmpty {
             let names = missing.joined(separator: ", ")
-            parts.append("the file leaves out node \(names); name it, or leave out \"nodes\" to keep all")
+            parts.append("the file omits node \(names); add it, or remove \"nodes\" to keep all nodes")
         }
         return parts.joined(separator: "\n")
     }

@@ -6,8 +6,13 @@ extension ClusterConfiguration {
             for name in set.resources where members(of: name).count > 1 {
                 // Its last member says that it runs, and its first one would have to wait.
                 guard index == 0 else {
-                    let expected = "no group: make an order of its own for what comes before \(name)"
-                    throw .badValue(what: "a set with require-all=false behind others", value: name, expected: expected)
+                    let expected =
+                        "a resource, not a group: create a separate order constraint for what precedes \(name)"
+                    throw .badValue(
+                        what: "a member of a set with require-all=false that follows another set",
+                        value: name,
+                        expected: expected
+                    )
                 }
                 constraint.sets[index].resources = set.resources.map { members(of: $0).last ?? $0 }
             }

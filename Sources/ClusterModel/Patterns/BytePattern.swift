@@ -142,7 +142,7 @@ struct PatternCompiler {
     }
 
     private static let tooLarge = BytePatternError(
-        "is too large: its repetitions make more than \(BytePattern.mostSteps) steps"
+        "is too large: its repetitions expand to more than \(BytePattern.mostSteps) steps"
     )
 
     mutating func add(_ node: PatternNode) throws(BytePatternError) {

@@ -77,13 +77,13 @@ struct PatternReader {
         guard parts.count == 2 else { return (least, least) }
         if parts[1].isEmpty { return (least, nil) }
         let most = try number(parts[1])
-        guard most >= least else { throw BytePatternError("has a count whose end is below its start") }
+        guard most >= least else { throw BytePatternError("has a repetition count whose maximum is below its minimum") }
         return (least, most)
     }
 
     private func number(_ digits: ArraySlice<UInt8>) throws(BytePatternError) -> Int {
         guard let number = Int(String(decoding: digits, as: UTF8.self)), number <= BytePattern.highestCount else {
-            throw BytePatternError("has a count above \(BytePattern.highestCount)")
+            throw BytePatternError("has a repetition count above \(BytePattern.highestCount)")
         }
         return number
     }
@@ -98,7 +98,7 @@ struct PatternReader {
         case UInt8(ascii: "["): return try readClass()
         case UInt8(ascii: "\\"): return .set(cased(try readEscape()))
         case UInt8(ascii: "*"), UInt8(ascii: "+"), UInt8(ascii: "?"):
-            throw BytePatternError("repeats nothing")
+            throw BytePatternError("has a repetition with nothing to repeat")
         default: return byte < 0x80 ? .set(cased(ByteSet([byte]))) : readScalar(byte)
         }
     }
@@ -117,11 +117,11 @@ struct PatternReader {
 
     private mutating func readGroup() throws(BytePatternError) -> PatternNode {
         if take("?"), !take(":") {
-            throw BytePatternError("has a group with \"(?\"; of those there are (?:…), and (?i) at the start")
+            throw BytePatternError("has an unsupported \"(?\" group; only (?:…) and a leading (?i) are supported")
         }
         depth += 1
         guard depth <= BytePattern.deepestGroup else {
-            throw BytePatternError("has groups more than \(BytePattern.deepestGroup) deep")
+            throw BytePatternError("has groups nested more than \(BytePattern.deepestGroup) deep")
         }
         let node = try readChoice()
         guard take(")") else { throw BytePatternError("has a \"(\" without a \")\"") }
@@ -154,7 +154,7 @@ struct PatternReader {
             let isWord = Self.words.contains(byte) && byte != UInt8(ascii: "_")
             guard !isWord, byte < 0x80 else {
                 let scalar = Unicode.Scalar(byte)
-                throw BytePatternError("has \\\(byte < 0x80 ? String(scalar) : "…"), which is not understood")
+                throw BytePatternError("has the unsupported escape \\\(byte < 0x80 ? String(scalar) : "…")")
             }
             return ByteSet([byte])
         }
@@ -183,7 +183,7 @@ struct PatternReader {
             }
             rest = rest.dropFirst()
             guard let end = try readClassMember().single, start <= end else {
-                throw BytePatternError("has a range in brackets that is none")
+                throw BytePatternError("has an invalid range in a character class")
             }
             set.formUnion(ByteSet(start...end))
         }
@@ -195,9 +195,9 @@ struct PatternReader {
     /// One byte or one escape in brackets; `single` where it can be the end of a range.
     private mutating func readClassMember() throws(BytePatternError) -> (set: ByteSet, single: UInt8?) {
         guard let byte = rest.popFirst() else { throw BytePatternError("has a \"[\" without a \"]\"") }
-        if byte >= 0x80 { throw BytePatternError("has a character beyond ASCII in brackets") }
+        if byte >= 0x80 { throw BytePatternError("has a non-ASCII character in a character class") }
         if byte == UInt8(ascii: "["), let next = rest.first, Array(":.=".utf8).contains(next) {
-            throw BytePatternError("has a named class in brackets; there are \\d, \\w and \\s")
+            throw BytePatternError("has a named character class, which is not supported; use \\d, \\w or \\s")
         }
         guard byte == UInt8(ascii: "\\") else { return (ByteSet([byte]), byte) }
         let set = try readEscape()

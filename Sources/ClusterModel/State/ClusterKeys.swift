@@ -33,9 +33,9 @@ public struct ClusterKeys: Hashable, Codable, Sendable {
 
     /// Opens datagrams under one more generation; nil when the previous rotation has not ended.
     mutating func install(_ generation: UInt32, _ secret: Secret, leavesAbsentBehind: Bool) -> RequestAnswer? {
-        guard !isRotating else { return .refused("generation \(newest) is still being handed out") }
-        guard generation == current + 1 else { return .refused("generation \(current + 1) is the next one") }
-        guard secret.exposed.utf8.count == 64 else { return .refused("a secret has 64 hexadecimal digits") }
+        guard !isRotating else { return .refused("key generation \(newest) is still being distributed") }
+        guard generation == current + 1 else { return .refused("the next key generation is \(current + 1)") }
+        guard secret.exposed.utf8.count == 64 else { return .refused("a cluster key must have 64 hexadecimal digits") }
         secrets[generation] = secret
         self.leavesAbsentBehind = leavesAbsentBehind
         retiresByItself = mustRotate
@@ -50,8 +50,8 @@ public struct ClusterKeys: Hashable, Codable, Sendable {
 
     /// Opens nothing any more under generations before the one in use.
     mutating func retire() -> RequestAnswer? {
-        guard !isRotating else { return .refused("generation \(newest) is still being handed out") }
-        guard retired + 1 < current else { return .refused("only generation \(current) is left, and it is in use") }
+        guard !isRotating else { return .refused("key generation \(newest) is still being distributed") }
+        guard retired + 1 < current else { return .refused("only key generation \(current) is left, and it is in use") }
         retired = current - 1
         secrets = secrets.filter { $0.key > retired }
         retiresByItself = false

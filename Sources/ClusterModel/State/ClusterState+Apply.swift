@@ -39,7 +39,7 @@ extension ClusterState {
         case .amend(let expected, let difference):
             guard expected == version else { return .conflict(current: version) }
             guard let wanted = difference.applied(to: configuration) else {
-                return .refused("the change was made for another configuration")
+                return .refused("the change is based on a different version of the configuration")
             }
             return configure(expected: expected, wanted, at: command.proposedAt)
         case .assign(let assignments): assign(assignments)
@@ -109,7 +109,7 @@ extension ClusterState {
         guard expected == version else { return .conflict(current: version) }
         let removed = configuration.nodes.filter { wanted.node($0.id) == nil }
         if let node = removed.first(where: { mayRun($0.id) }) {
-            return .refused("\(node.name) may still run resources: nothing proves that it was stopped or is off")
+            return .refused("\(node.name) may still run resources: it is not confirmed stopped or fenced")
         }
         if !configuration.fencesLike(wanted) { requirementsEpoch = lastEpoch }
         if configuration.properties.withoutQuorum == .freeze, wanted.properties.withoutQuorum != .freeze {

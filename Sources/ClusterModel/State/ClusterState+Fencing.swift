@@ -15,7 +15,7 @@ extension ClusterState {
         }
         if var known = fences[node], known.incarnation >= incarnation {
             guard known.incarnation == incarnation, known.outcome != .verified else {
-                return .refused("\(node) was fenced already")
+                return .refused("\(node) was already fenced")
             }
             // One incarnation is fenced once: another attempt after a failure belongs to the fence that is open.
             known.outcome = .ordered
@@ -32,7 +32,7 @@ extension ClusterState {
 
     mutating func confirmFence(of node: NodeID, _ incarnation: Incarnation, _ command: Command) -> RequestAnswer {
         guard let known = configuration.node(node) else { return .refused("\(node) is not a node of this cluster") }
-        if isProvenDead(node, incarnation) { return .refused("\(known.name) is known to be off already") }
+        if isProvenDead(node, incarnation) { return .refused("\(known.name) is already known to be off") }
         let time = command.proposedAt
         var record = FenceRecord(incarnation: incarnation, reason: "an operator confirmed it", orderedAt: time)
         record.outcome = .verified

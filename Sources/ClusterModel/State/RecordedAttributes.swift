@@ -51,13 +51,14 @@ public struct RecordedAttributes: Hashable, Codable, Sendable {
         guard let value = change.value else { return nil }
         let present = self[change.owner]
         if present[name] == nil, present.count >= AttributeRule.mostPerOwner {
-            return "\(name) would be one attribute more than \(AttributeRule.mostPerOwner)"
+            return "\(name) would exceed the limit of \(AttributeRule.mostPerOwner) attributes"
         }
         if case .utilization = change.owner,
             Int(value).map({ $0 >= 0 && $0 <= ConfigurationLimits.room.upperBound }) != true
         {
-            return "utilization \(name) cannot be \"\(value.prefix(AttributeRule.longestName))\": it is a whole number "
-                + "from 0 to \(ConfigurationLimits.room.upperBound)"
+            return
+                "utilization \(name) cannot be \"\(value.prefix(AttributeRule.longestName))\": it must be an "
+                + "integer from 0 to \(ConfigurationLimits.room.upperBound)"
         }
         return AttributeRule.violation(name, value: value)
     }

@@ -68,11 +68,11 @@ extension ClusterState {
         guard configuration.node(node) != nil else { return .refused("\(node) is not a node of this cluster") }
         guard known.enabled else { return .refused("resource \"\(resource)\" is disabled") }
         guard configuration.isUnit(resource), known.copy?.isPromotion != false else {
-            return .refused("\"\(resource)\" is cloned: it runs on many nodes, and cannot be moved to one")
+            return .refused("\"\(resource)\" is a clone and cannot be moved to a single node")
         }
         let left = assignments[resource]?.node
         if end == .nodeIsBack, left == nil || left == node {
-            return .refused("resource \"\(resource)\" leaves no node that could come back")
+            return .refused("resource \"\(resource)\" has no previous node to wait for")
         }
         moves[resource] = node
         endOrders { $0.resource == resource && ($0.node == node || $0.kind == .prefer) }

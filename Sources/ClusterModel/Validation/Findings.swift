@@ -12,12 +12,12 @@ struct Findings {
 
     mutating func checkUnique(_ name: String, _ seen: inout Set<String>, _ place: ConfigurationPlace) {
         if !seen.insert(name).inserted {
-            add(place, "the name is given twice", remedy: "choose another for one of them")
+            add(place, "the name is used twice", remedy: "rename one of them")
         }
     }
 
     mutating func checkCount(_ count: Int, _ limit: Int, _ place: ConfigurationPlace) {
-        if count > limit { add(place, "\(count) are more than the limit of \(limit)") }
+        if count > limit { add(place, "\(count) exceeds the limit of \(limit)") }
     }
 
     mutating func checkRange<Value: Comparable & CustomStringConvertible>(
@@ -42,7 +42,7 @@ struct Findings {
         if text.utf8.count > ConfigurationLimits.textLength {
             add(place, "\(what) is longer than \(ConfigurationLimits.textLength) bytes")
         }
-        if text.utf8.contains(0) { add(place, "\(what) holds a NUL byte") }
+        if text.utf8.contains(0) { add(place, "\(what) contains a NUL byte") }
     }
 
     /// Parameters of an agent: names become environment variables or `name=value` lines.
@@ -54,10 +54,10 @@ struct Findings {
                     || byte == UInt8(ascii: "_") || byte == UInt8(ascii: "-")
             }
             if !plain || name.isEmpty || name.utf8.count > NameRule.longest {
-                add(place, "\"\(name)\" is no parameter's name", remedy: "names hold letters, digits, \"_\" and \"-\"")
+                add(place, "\"\(name)\" is not a valid parameter name", remedy: "use letters, digits, \"_\" and \"-\"")
             }
             checkText(value, "parameter \"\(name)\"", place)
-            if value.utf8.contains(UInt8(ascii: "\n")) { add(place, "parameter \"\(name)\" holds a line break") }
+            if value.utf8.contains(UInt8(ascii: "\n")) { add(place, "parameter \"\(name)\" contains a line break") }
         }
     }
 }

@@ -3,7 +3,7 @@ extension ClusterConfiguration {
     func validateArbiter(_ findings: inout Findings, _ place: ConfigurationPlace) {
         guard let addresses = properties.arbiter else { return }
         if addresses.isEmpty {
-            findings.add(place, "arbiter names no address", remedy: "give one, or leave the property out")
+            findings.add(place, "arbiter has no address", remedy: "add one, or remove the property")
         }
         let limit = ConfigurationLimits.arbiterAddresses
         if addresses.count > limit {
@@ -18,20 +18,22 @@ extension ClusterConfiguration {
             } else if let node = nodes.first(where: { $0.addresses.contains(address) }) {
                 findings.add(
                     place,
-                    "arbiter \(address) is an address of node \"\(node.name)\", which proves nothing about a way out",
+                    "arbiter \(address) is an address of node \"\(node.name)\", so it cannot show that the "
+                        + "network is reachable",
                     remedy: Self.arbiterRemedy
                 )
             } else if virtual.contains(address) {
                 findings.add(
                     place,
-                    "arbiter \(address) is a virtual IP of this cluster, which answers whoever holds it",
+                    "arbiter \(address) is a virtual IP of this cluster, which always responds to the node "
+                        + "that holds it",
                     remedy: Self.arbiterRemedy
                 )
             }
         }
     }
 
-    private static let arbiterRemedy = "give the address of another machine, such as the default gateway"
+    private static let arbiterRemedy = "use the address of a host outside the cluster, such as the default gateway"
 
     /// Why the property `arbiter` has no effect, as a clause; nil where it has, or is not set.
     ///
@@ -40,10 +42,11 @@ extension ClusterConfiguration {
     public var arbiterIdleness: String? {
         guard properties.arbiter != nil, !isPairWithoutFencing else { return nil }
         if voters.count != 2 {
-            return "\(voters.count) node\(voters.count == 1 ? " votes" : "s vote"), "
-                + "and only of two with stonith-enabled=false does one go on alone"
+            return
+                "\(voters.count) node\(voters.count == 1 ? " votes" : "s vote"), and only in a two-node "
+                + "cluster with stonith-enabled=false does a node continue alone"
         }
-        return "stonith-enabled=true: a node goes on alone once the other is powered off, whatever an arbiter answers"
+        return "stonith-enabled=true: a node continues alone once the other is fenced, regardless of the arbiter"
     }
 }
 
@@ -51,16 +54,16 @@ extension IPAddress {
     /// What keeps an address from answering an echo request as a machine outside of the cluster; nil when nothing does.
     fileprivate var roleWithoutAnswer: String? {
         switch family {
-        case .v4: return bytes[0] == 127 ? "a loopback address, which always answers" : nil
+        case .v4: return bytes[0] == 127 ? "a loopback address, which always responds" : nil
         case .v6:
             if bytes.dropLast().allSatisfy({ $0 == 0 }), bytes[15] == 1 {
-                return "a loopback address, which always answers"
+                return "a loopback address, which always responds"
             }
             if bytes[0] == 0xFE, bytes[1] & 0xC0 == 0x80 {
-                return "a link-local address, which means nothing without an interface"
+                return "a link-local address, which is ambiguous without an interface"
             }
             let isMapped = bytes[..<10].allSatisfy { $0 == 0 } && bytes[10] == 0xFF && bytes[11] == 0xFF
-            return isMapped ? "an IPv4 address in the form of an IPv6 address" : nil
+            return isMapped ? "an IPv4-mapped IPv6 address" : nil
         }
     }
 }

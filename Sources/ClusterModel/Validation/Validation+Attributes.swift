@@ -21,7 +21,7 @@ extension ClusterConfiguration {
             findings.checkKnown(rule.resource, resourceNames, "resource", place.at("resource"))
             if rule.role == .promoted, clone(of: rule.resource)?.promoted == nil {
                 let remedy = "haven resource promotable \(rule.resource)"
-                findings.add(place.at("role"), "\(rule.resource) is never promoted", remedy: remedy)
+                findings.add(place.at("role"), "\(rule.resource) is not promotable", remedy: remedy)
             }
             checkDiscovery(of: rule, place.at("resource-discovery"), &findings)
             if let violation = rule.rule.violation { findings.add(place.at("rule"), violation) }
@@ -34,12 +34,12 @@ extension ClusterConfiguration {
     private func checkDiscovery(of rule: LocationRule, _ place: ConfigurationPlace, _ findings: inout Findings) {
         guard let discovery = rule.discovery else { return }
         if discovery == .never {
-            let remedy = "name the nodes: haven constraint location add \(rule.resource) NODE -INFINITY"
-            let text = "where a rule fits may change, so all nodes are asked for \(rule.resource)"
+            let remedy = "list the nodes instead: haven constraint location add \(rule.resource) NODE -INFINITY"
+            let text = "the nodes that match a rule can change, so \(rule.resource) is probed on all nodes"
             findings.add(place, text, remedy: "\(remedy) resource-discovery=never")
         } else if rule.role != nil || rule.score < Score(0) {
-            let text = "with resource-discovery=exclusive it says which nodes may run \(rule.resource)"
-            findings.add(place, text, remedy: "give a score of 0 or more, and no role")
+            let text = "with resource-discovery=exclusive the rule selects the nodes that may run \(rule.resource)"
+            findings.add(place, text, remedy: "use a score of 0 or more, and no role")
         }
     }
 }

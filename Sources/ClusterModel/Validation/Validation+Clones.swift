@@ -12,7 +12,11 @@ extension ClusterConfiguration {
             findings.checkName(clone.name, place.at("name"))
             findings.checkUnique(clone.name, &cloneNames, place.at("name"))
             if names.contains(clone.name) || groupNames.contains(clone.name) {
-                findings.add(place.at("name"), "a resource or a group has that name", remedy: "choose another")
+                findings.add(
+                    place.at("name"),
+                    "a resource or group already has that name",
+                    remedy: "choose another name"
+                )
             }
             if let maximum = clone.maximum {
                 findings.checkRange(maximum, 1...ConfigurationLimits.nodes, "clone-max", place.at("clone-max"))
@@ -24,10 +28,10 @@ extension ClusterConfiguration {
             checkDifference(of: clone, isGroup: isGroup, place, &findings)
             if clone.promoted != nil { checkPromotion(of: clone, isGroup: isGroup, place, &findings) }
             if clone.notify == true, !copiedResources(of: clone).contains(where: hasAgent) {
-                findings.add(place.at("notify"), "only agents of the kind ocf:PROVIDER:TYPE can be told anything")
+                findings.add(place.at("notify"), "notify requires an OCF agent (ocf:PROVIDER:TYPE)")
             }
             if !copied.insert(clone.resource).inserted {
-                findings.add(place.at("resource"), "another clone has copies of \(clone.resource) already")
+                findings.add(place.at("resource"), "\(clone.resource) already belongs to another clone")
             }
             if isGroup {
                 for member in copiedResources(of: clone) { checkCopies(of: member, clone, place, &findings) }
@@ -37,8 +41,8 @@ extension ClusterConfiguration {
             checkCopies(of: clone.resource, clone, place, &findings)
             if let group = group(with: clone.resource) {
                 let remedy =
-                    "clone the group instead: haven resource clone \(group.name); "
-                    + "or take it out first: haven resource group remove \(group.name) \(clone.resource)"
+                    "clone the group instead: haven resource clone \(group.name); or remove it from the group "
+                    + "first: haven resource group remove \(group.name) \(clone.resource)"
                 findings.add(
                     place.at("resource"),
                     "\(clone.resource) is in group \"\(group.name)\"",
@@ -59,10 +63,12 @@ extension ClusterConfiguration {
         if case .virtualIP = resource.kind {
             let remedy =
                 name == clone.resource
-                ? "" : "take it out, and have it follow: haven constraint colocation add \(name) with \(clone.resource)"
+                ? ""
+                : "remove it from the group and colocate it: haven constraint colocation add \(name) with "
+                    + "\(clone.resource)"
             findings.add(
                 place.at("resource"),
-                "\(name) is an address, which one node at a time can have",
+                "\(name) is a virtual IP, which can run on only one node at a time",
                 remedy: remedy
             )
         }
@@ -72,8 +78,8 @@ extension ClusterConfiguration {
         {
             findings.add(
                 place.at("clone-max"),
-                "with requires=\(requires.rawValue) a copy runs on every node",
-                remedy: "leave out clone-max, or say haven resource meta \(name) requires="
+                "with requires=\(requires.rawValue) a clone instance runs on every node",
+                remedy: "remove clone-max, or run haven resource meta \(name) requires="
             )
         }
     }
@@ -87,24 +93,29 @@ extension ClusterConfiguration {
     ) {
         guard let limit = clone.copiesPerNode else {
             guard clone.maximumPerNode != nil else { return }
-            let text = "a node has one copy at most, unless copies differ (globally-unique=true)"
+            let text = "more than one clone instance per node requires globally-unique=true"
             return findings.add(place.at("clone-node-max"), text)
         }
         let field = place.at("globally-unique")
         let range = 1...ConfigurationLimits.nodes
         findings.checkRange(limit, range, "clone-node-max", place.at("clone-node-max"))
-        if isGroup { findings.add(field, "the copies of a group do not differ", remedy: "clone one resource") }
-        if clone.promoted != nil { findings.add(field, "copies that differ are not promoted") }
-        if clone.notify == true { findings.add(field, "copies that differ are not told about each other") }
+        if isGroup {
+            findings.add(field, "a cloned group cannot be globally unique", remedy: "clone a single resource")
+        }
+        if clone.promoted != nil { findings.add(field, "a globally unique clone cannot be promotable") }
+        if clone.notify == true { findings.add(field, "a globally unique clone cannot use notify") }
         if case .systemd? = resources.first(where: { $0.name == clone.resource })?.kind {
-            findings.add(field, "a node has one unit of a name, so copies of it cannot differ")
+            findings.add(field, "a systemd unit runs only once per node, so its clone cannot be globally unique")
         }
         if let other = statedColocations.first(where: { [$0.resource, $0.with].contains(clone.resource) }) {
-            let text = "nothing can be colocated with copies that differ, as constraint \"\(other.id)\" has it"
+            let text = "a globally unique clone cannot be colocated, but constraint \"\(other.id)\" does that"
             findings.add(field, text, remedy: "use location constraints")
         }
         if let name = nodes.first(where: { Int($0.name) != nil })?.name {
-            findings.add(field, "node \"\(name)\" is called as such a copy would be")
+            findings.add(
+                field,
+                "the name of node \"\(name)\" conflicts with the instance numbers of a globally unique clone"
+            )
         }
     }
 
@@ -128,14 +139,14 @@ extension ClusterConfiguration {
         if isGroup {
             findings.add(
                 place.at("promoted-max"),
-                "\(clone.resource) is a group, and groups are not promoted",
-                remedy: "take out what is to be promoted, and then say haven resource promotable RESOURCE"
+                "\(clone.resource) is a group, and groups cannot be promoted",
+                remedy: "remove the resource to promote from the group, then run haven resource promotable RESOURCE"
             )
         } else if !hasAgent(clone.resource) {
-            findings.add(place.at("promoted-max"), "only agents of the kind ocf:PROVIDER:TYPE can be promoted")
+            findings.add(place.at("promoted-max"), "promotion requires an OCF agent (ocf:PROVIDER:TYPE)")
         }
         if nodes.contains(where: { $0.name == UnitName.rolePlace }) {
-            findings.add(place, "a node is called \(UnitName.rolePlace), which is the name of a role")
+            findings.add(place, "a node is named \(UnitName.rolePlace), which is reserved for the role")
         }
     }
 }

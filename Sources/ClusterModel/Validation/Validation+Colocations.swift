@@ -12,11 +12,11 @@ extension ClusterConfiguration {
             findings.checkKnown(colocation.with, resourceNames, "resource", place.at("with"))
             checkRoles([colocation], place.at("resource"), place.at("with"), &findings)
             if colocation.resource == colocation.with {
-                findings.add(place, "it joins \(colocation.resource) with itself")
+                findings.add(place, "it colocates \(colocation.resource) with itself")
             }
             if !pairs.insert([colocation.followerText, colocation.primaryText]).inserted {
                 let pair = "\(colocation.followerText) with \(colocation.primaryText)"
-                findings.add(place, "another one joins \(pair)", remedy: "delete one")
+                findings.add(place, "another constraint already colocates \(pair)", remedy: "delete one of them")
             }
         }
     }
@@ -33,16 +33,16 @@ extension ClusterConfiguration {
             let (follower, primary) = (colocation.resource, colocation.with)
             if colocation.role != nil, clone(of: follower)?.promoted == nil, told.insert(follower).inserted {
                 let remedy = "haven resource promotable \(follower)"
-                findings.add(followerPlace, "\(follower) is never promoted", remedy: remedy)
+                findings.add(followerPlace, "\(follower) is not promotable", remedy: remedy)
             }
             guard let role = colocation.withRole, told.insert(primary).inserted else { continue }
             guard clone(of: primary)?.promoted != nil else {
-                let remedy = role == .promoted ? "haven resource promotable \(primary)" : "leave \(role.rawValue) out"
-                findings.add(primaryPlace, "\(primary) is never promoted", remedy: remedy)
+                let remedy = role == .promoted ? "haven resource promotable \(primary)" : "remove \(role.rawValue)"
+                findings.add(primaryPlace, "\(primary) is not promotable", remedy: remedy)
                 continue
             }
             if let text = colocation.objectionToRole {
-                let remedy = "have it run with Promoted \(primary), or give a score above -INFINITY"
+                let remedy = "colocate it with Promoted \(primary), or use a score above -INFINITY"
                 findings.add(primaryPlace, text, remedy: remedy)
             }
         }
@@ -57,8 +57,8 @@ extension ClusterConfiguration {
             // Only what is joined already can close a circle; this keeps the search off the usual path.
             let joined = together.first(of: colocation.resource) == together.first(of: colocation.with)
             if joined, Self.leads(from: colocation.with, to: colocation.resource, followed) {
-                let pair = "\(colocation.with) already follows \(colocation.resource)"
-                findings.add(placeOfColocation(index), "it closes a circle: \(pair)", remedy: "delete one of them")
+                let pair = "\(colocation.with) is already colocated with \(colocation.resource)"
+                findings.add(placeOfColocation(index), "it creates a cycle: \(pair)", remedy: "delete one of them")
             }
             followed[colocation.resource, default: []].append(colocation.with)
             together.join(colocation.resource, colocation.with)
@@ -69,8 +69,8 @@ extension ClusterConfiguration {
             let (follower, primary) = (colocation.resource, colocation.with)
             guard follower != primary, together.first(of: follower) == together.first(of: primary) else { continue }
             if colocation.role != nil, Self.leads(from: primary, to: follower, followed) {
-                let text = "it closes a circle: \(primary) already follows \(follower)"
-                let remedy = "say it the other way round: \(primary) with Unpromoted \(follower)"
+                let text = "it creates a cycle: \(primary) is already colocated with \(follower)"
+                let remedy = "reverse it: \(primary) with Unpromoted \(follower)"
                 findings.add(placeOfColocation(index), text, remedy: remedy)
                 continue
             }
@@ -81,8 +81,8 @@ extension ClusterConfiguration {
             }
             findings.add(
                 placeOfColocation(index),
-                "\(colocation.followerText) and \(colocation.primaryText) must be together by other constraints and apart "
-                    + "by this one",
+                "other constraints keep \(colocation.followerText) and \(colocation.primaryText) together, but "
+                    + "this one keeps them apart",
                 remedy: "delete one of them"
             )
         }
@@ -123,7 +123,9 @@ extension ColocationConstraint {
     /// Why nothing can follow a role of a clone in that way, in a sentence; nil when it can.
     public var objectionToRole: String? {
         guard withRole == .unpromoted, score == .minusInfinity else { return nil }
-        return "a copy of \(with) that is to be promoted runs unpromoted first, so nothing can be barred from there"
+        return
+            "every instance of \(with) runs unpromoted before it is promoted, so -INFINITY with Unpromoted is "
+            + "not possible"
     }
 }
 

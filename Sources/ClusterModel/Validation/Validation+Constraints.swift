@@ -30,7 +30,11 @@ extension ClusterConfiguration {
             findings.checkKnown(location.resource, resourceNames, "resource", place.at("resource"))
             findings.checkKnown(location.node, nodeNames, "node", place.at("node"))
             if !pairs.insert([location.resource, location.node]).inserted {
-                findings.add(place, "another one joins \(location.resource) and \(location.node)", remedy: "delete one")
+                findings.add(
+                    place,
+                    "another constraint already exists for \(location.resource) and \(location.node)",
+                    remedy: "delete one of them"
+                )
             }
             check(location, place, &findings)
         }
@@ -40,12 +44,13 @@ extension ClusterConfiguration {
     private func check(_ location: LocationConstraint, _ place: ConfigurationPlace, _ findings: inout Findings) {
         switch location.discovery {
         case .never where location.score != .minusInfinity:
-            let text = "\(location.node) is not asked for \(location.resource), and so cannot run it"
-            let remedy = "give -INFINITY, or leave resource-discovery out"
+            let text = "\(location.node) does not probe \(location.resource), so it cannot run it"
+            let remedy = "use -INFINITY, or remove resource-discovery"
             findings.add(place.at("resource-discovery"), text, remedy: remedy)
         case .exclusive where location.score < Score(0):
-            let text = "with resource-discovery=exclusive it names a node that may run \(location.resource)"
-            findings.add(place.at("resource-discovery"), text, remedy: "give 0 or more")
+            let text =
+                "with resource-discovery=exclusive the constraint selects a node that may run \(location.resource)"
+            findings.add(place.at("resource-discovery"), text, remedy: "use a score of 0 or more")
         case .never, .exclusive, nil: break
         }
     }
@@ -54,11 +59,11 @@ extension ClusterConfiguration {
 extension Findings {
     mutating func checkConstraintID(_ id: String, _ seen: inout Set<String>, _ place: ConfigurationPlace) {
         if id.isEmpty || id.utf8.count > ConfigurationLimits.constraintIDLength {
-            add(place, "an id has 1 to \(ConfigurationLimits.constraintIDLength) characters")
+            add(place, "an id must have 1 to \(ConfigurationLimits.constraintIDLength) characters")
         }
         if id.unicodeScalars.contains(where: { $0.value <= 0x20 || $0.value > 0x7E }) {
-            add(place, "an id holds no space and nothing beyond ASCII")
+            add(place, "an id cannot contain spaces or non-ASCII characters")
         }
-        if !seen.insert(id).inserted { add(place, "the id is given twice", remedy: "choose another for one of them") }
+        if !seen.insert(id).inserted { add(place, "the id is used twice", remedy: "rename one of them") }
     }
 }

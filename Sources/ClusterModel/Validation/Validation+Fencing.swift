@@ -17,14 +17,18 @@ extension ClusterConfiguration {
                 findings.add(place.at("secrets"), "\"\(name)\" is given both as a parameter and as a secret")
             }
             if device.parameters["action"] != nil {
-                findings.add(place.at("parameters"), "\"action\" is chosen at each call", remedy: "leave it out")
+                findings.add(
+                    place.at("parameters"),
+                    "\"action\" is set by the cluster for each call",
+                    remedy: "leave it out"
+                )
             }
             if device.targets.isEmpty {
-                findings.add(place.at("targets"), "it powers off no node", remedy: "name the nodes (pcmk_host_list)")
+                findings.add(place.at("targets"), "it fences no node", remedy: "list the nodes (pcmk_host_list)")
             }
             for (target, word) in device.targets.sorted(by: { $0.key < $1.key }) {
                 findings.checkKnown(target, nodeNames, "node", place.at("targets"))
-                findings.checkText(word, "the agent's word for node \"\(target)\"", place.at("targets"))
+                findings.checkText(word, "the plug of node \"\(target)\"", place.at("targets"))
             }
             checkDelays(of: device, place, &findings)
             if let limit = device.actionLimit, limit != FenceDevice.unlimitedActions {
@@ -53,9 +57,9 @@ extension ClusterConfiguration {
             let place = ConfigurationPlace(.fencingLevels, index: index, label: label)
             findings.checkKnown(level.node, nodeNames, "node", place.at("node"))
             let numbers = 1...ConfigurationLimits.fencingLevels
-            findings.checkRange(level.number, numbers, "the number", place.at("level"))
+            findings.checkRange(level.number, numbers, "the fencing level", place.at("level"))
             if !seen.insert("\(level.number) \(level.node)").inserted {
-                findings.add(place, "it is given twice", remedy: "name all of its devices in one")
+                findings.add(place, "it is defined twice", remedy: "list all of its devices in one entry")
             }
             if level.devices.isEmpty { findings.add(place.at("devices"), "it has no device") }
             findings.checkCount(level.devices.count, ConfigurationLimits.devicesPerLevel, place.at("devices"))
@@ -64,7 +68,7 @@ extension ClusterConfiguration {
                 findings.checkUnique(name, &names, place.at("devices"))
                 findings.checkKnown(name, Set(known.keys), "fence device", place.at("devices"))
                 if let device = known[name], device.targets[level.node] == nil {
-                    findings.add(place.at("devices"), "fence device \"\(name)\" does not power off \"\(level.node)\"")
+                    findings.add(place.at("devices"), "fence device \"\(name)\" cannot fence \"\(level.node)\"")
                 }
             }
         }

@@ -9,13 +9,13 @@ extension ClusterConfiguration {
             findings.checkName(group.name, place.at("name"))
             findings.checkUnique(group.name, &names, place.at("name"))
             if resourceNames.contains(group.name) {
-                findings.add(place.at("name"), "a resource has that name", remedy: "choose another")
+                findings.add(place.at("name"), "a resource already has that name", remedy: "choose another name")
             }
             if group.resources.isEmpty { findings.add(place.at("resources"), "it has no member") }
             for member in group.resources {
                 findings.checkKnown(member, resourceNames, "resource", place.at("resources"))
                 guard let other = owners.updateValue(group.name, forKey: member) else { continue }
-                let text = other == group.name ? "\(member) is in it twice" : "\(member) is in group \"\(other)\" too"
+                let text = other == group.name ? "\(member) is listed twice" : "\(member) is also in group \"\(other)\""
                 findings.add(place.at("resources"), text)
             }
         }

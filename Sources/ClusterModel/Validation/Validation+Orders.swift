@@ -6,16 +6,20 @@ extension ClusterConfiguration {
             findings.checkConstraintID(order.id, &ids, place.at("id"))
             findings.checkKnown(order.first, resourceNames, "resource", place.at("first"))
             findings.checkKnown(order.then, resourceNames, "resource", place.at("then"))
-            if order.first == order.then { findings.add(place, "it joins \(order.first) with itself") }
+            if order.first == order.then { findings.add(place, "it orders \(order.first) after itself") }
             for (name, role, field) in [(order.first, order.firstRole, "first"), (order.then, order.thenRole, "then")]
             where role == .promoted && clone(of: name)?.promoted == nil {
-                findings.add(place.at(field), "\(name) is never promoted", remedy: "haven resource promotable \(name)")
+                findings.add(place.at(field), "\(name) is not promotable", remedy: "haven resource promotable \(name)")
             }
             if !pairs.insert(order.normalized.steps).inserted {
-                findings.add(place, "another one joins \(order.first) and \(order.then)", remedy: "delete one")
+                findings.add(
+                    place,
+                    "another constraint already orders \(order.first) and \(order.then)",
+                    remedy: "delete one of them"
+                )
             }
             if order.kind == .serialize, !order.symmetrical {
-                let remedy = "leave symmetrical out"
+                let remedy = "remove symmetrical"
                 findings.add(place.at("symmetrical"), "a Serialize order has no direction", remedy: remedy)
             }
         }
@@ -27,8 +31,8 @@ extension ClusterConfiguration {
                 : (circle.path.reversed() + [order.then]).joined(separator: " stops before ")
             findings.add(
                 placeOfOrder(circle.index),
-                "it closes a circle: \(path)",
-                remedy: "delete one of them; what must run with another resource starts after it, too"
+                "it creates a cycle: \(path)",
+                remedy: "delete one of them; a colocated resource also starts after its primary"
             )
         }
     }

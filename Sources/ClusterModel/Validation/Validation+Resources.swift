@@ -25,7 +25,7 @@ extension ClusterConfiguration {
                 if let violation = unit.violation { findings.add(place.at("agent"), violation) }
             }
             if resource.staysUnpromoted == true, clone(of: resource.name)?.promoted == nil {
-                let text = "\(resource.name) is never promoted, so target-role=Unpromoted says nothing"
+                let text = "\(resource.name) is not promotable, so target-role=Unpromoted does not apply"
                 findings.add(place.at("target-role"), text, remedy: "give Started or Stopped")
             }
             findings.checkOverrides(of: resource, properties, place)
@@ -34,7 +34,7 @@ extension ClusterConfiguration {
             findings.checkUtilization(resource.utilization, place.at("utilization"))
             findings.checkFence(resource.operations.onFail, properties, place.at("monitor-on-fail"))
             if resource.operations.onFail == .demote, clone(of: resource.name)?.promoted == nil {
-                let text = "\(resource.name) is never promoted, so on-fail=demote says nothing"
+                let text = "\(resource.name) is not promotable, so on-fail=demote does not apply"
                 let remedy = "give another on-fail, or say first: haven resource promotable \(resource.name)"
                 findings.add(place.at("monitor-on-fail"), text, remedy: remedy)
             }
@@ -109,7 +109,7 @@ extension Findings {
         checkCount(specification.command.count, ConfigurationLimits.commandWords, command)
         if let program = specification.command.first {
             if !program.hasPrefix("/") {
-                add(command, "\"\(program)\" is no absolute path", remedy: "give the program's whole path")
+                add(command, "\"\(program)\" is not an absolute path", remedy: "give the program's whole path")
             }
         } else {
             add(command, "the command is empty", remedy: "give command=\"/path/to/program arguments\"")
@@ -117,7 +117,7 @@ extension Findings {
         for word in specification.command { checkText(word, "a word of the command", command) }
         if let directory = specification.directory {
             checkText(directory, "the directory", place.at("directory"))
-            if !directory.hasPrefix("/") { add(place.at("directory"), "\"\(directory)\" is no absolute path") }
+            if !directory.hasPrefix("/") { add(place.at("directory"), "\"\(directory)\" is not an absolute path") }
         }
         if let user = specification.user { checkName(user, place.at("user")) }
         checkCount(specification.environment.count, ConfigurationLimits.parameters, place.at("environment"))

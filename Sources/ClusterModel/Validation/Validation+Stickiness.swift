@@ -13,30 +13,32 @@ extension Findings {
         let field = place.at("stick")
         let addresses = Set(listener.binds.map(\.address))
         if addresses.count > 1 {
-            let what = "stick on dst sends all clients to one server, and several addresses may be on several nodes"
+            let what = "stick on dst sends all clients to one server, but several addresses may be on different nodes"
             add(field, what, remedy: "bind one address, a virtual IP")
         } else if let address = addresses.first, address.bytes.allSatisfy({ $0 == 0 }) {
-            let what = "stick on dst sends all clients to one server, and every node answers on \(address)"
+            let what = "stick on dst sends all clients to one server, but every node listens on \(address)"
             add(field, what, remedy: "bind a virtual IP")
         }
         if listener.localBinds != nil {
-            let what = "stick on dst sends all clients to one server, and every node answers on its own Unix socket"
-            add(field, what, remedy: "bind a virtual IP alone")
+            let what = "stick on dst sends all clients to one server, but every node has its own Unix socket"
+            add(field, what, remedy: "bind only a virtual IP")
         }
         if listener.cookie != nil {
-            let what = "stick on dst sends all clients to one server, and cookies would lead some elsewhere"
+            let what = "stick on dst sends all clients to one server, but cookies would send some to other servers"
             add(field, what, remedy: "leave out one of them")
         }
         if let server = listener.servers.first(where: { $0.host != nil }) {
-            let what = "stick on dst sends all clients to one server, and \(server.placeText) may become another one"
-            add(field, what, remedy: "give the addresses of servers")
+            let what =
+                "stick on dst sends all clients to one server, but \(server.placeText) may resolve to a "
+                + "different one later"
+            add(field, what, remedy: "use IP addresses for the servers")
         }
         for (index, server) in listener.servers.enumerated()
         where server.check == nil && server.agent == nil && server.track == nil {
             var own = place
             own.server = index
             own.label = "\(place.label), server \"\(server.name)\""
-            let what = "all clients would stay with it after its end, as stick on dst says and nothing checks it"
+            let what = "stick on dst requires check, or all clients would stay with this server after it fails"
             add(own.at("check"), what, remedy: "add the word check")
         }
     }

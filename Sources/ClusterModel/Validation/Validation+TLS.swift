@@ -22,11 +22,11 @@ extension Findings {
     mutating func checkEncryptedChecks(_ server: Server, _ place: ConfigurationPlace) {
         guard let own = server.check?.tls else { return }
         if server.tls != nil, own.settings != nil {
-            let text = "its checks have settings of encryption beside those of its connections"
-            add(place.at("check-ssl"), text, remedy: "leave out those of its checks")
+            let text = "its checks have their own TLS settings in addition to the server's"
+            add(place.at("check-ssl"), text, remedy: "remove the TLS settings of its checks")
         }
         if server.tls == nil, own.settings == nil {
-            add(place.at("check-ssl"), "its checks are to be encrypted, but not how", remedy: "give verify, and a name")
+            add(place.at("check-ssl"), "check-ssl has no TLS settings", remedy: "set verify and a host name")
         }
         if let settings = server.tls == nil ? own.settings : nil { checkFiles(settings, place) }
         if let name = own.serverName { checkHost(name, place.at("check-sni")) }
@@ -46,7 +46,7 @@ extension Findings {
 
     private mutating func checkHost(_ host: String, _ place: ConfigurationPlace) {
         let isPlain = host.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
-        if !isPlain || !(1...253).contains(host.utf8.count) { add(place, "\"\(host)\" is no host name") }
+        if !isPlain || !(1...253).contains(host.utf8.count) { add(place, "\"\(host)\" is not a valid host name") }
     }
 
     private mutating func add(_ problem: EncryptionProblem, _ place: ConfigurationPlace) {
@@ -56,7 +56,7 @@ extension Findings {
     private mutating func checkPath(_ path: String, _ place: ConfigurationPlace) {
         checkText(path, "the path", place)
         if !path.hasPrefix("/") {
-            add(place, "\"\(path)\" is no absolute path", remedy: "give a path that begins with /")
+            add(place, "\"\(path)\" is not an absolute path", remedy: "use a path that begins with /")
         }
     }
 }
