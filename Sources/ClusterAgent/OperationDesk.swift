@@ -46,7 +46,7 @@ final class OperationDesk {
             case .processExited(let resource, let startedBy, let reason):
                 inbox.put(.processExited(resource, startedBy: startedBy, reason: reason))
             case .rival(let resource, let address, let hardwareAddress):
-                inbox.put(.rival("\(resource): another machine (\(hardwareAddress)) answers for \(address)"))
+                inbox.put(.rival("\(resource): another host (\(hardwareAddress)) answers for \(address)"))
             case .network(let event): inbox.put(.network(event))
             }
         }

@@ -145,7 +145,7 @@ struct Itinerary {
 
     /// What an agent said of others who answered for its addresses.
     private func tellOfRivals(seenBy host: String) throws {
-        let lines = try stage.run(["sh", "-c", "grep 'another machine' /var/log/haven/havend.log || true"], on: host)
+        let lines = try stage.run(["sh", "-c", "grep 'another host (' /var/log/haven/havend.log || true"], on: host)
         for line in lines.split(separator: "\n").suffix(1) {
             stage.tell("\(host) logged: \(line.split(separator: "] ", maxSplits: 1).last ?? "")")
         }
