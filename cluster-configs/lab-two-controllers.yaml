@@ -1,10 +1,11 @@
-# Two controllers with a virtual IP and, behind it, Horizon and Keystone.
+# Two controllers without fencing, with Horizon and Keystone behind a virtual IP.
 #
-#   haven plan -f lab-two-controllers.yaml     shows what would change
-#   haven apply -f lab-two-controllers.yaml    changes it, all or nothing
+#   haven plan -f lab-two-controllers.yaml     previews the changes
+#   haven apply -f lab-two-controllers.yaml    applies all of them, or none
 #
-# The machines join with "haven cluster setup openstack controller1=192.168.0.10 controller2=192.168.0.11"; a file
-# says how they shall be, and may leave "nodes" out.
+# Create the cluster first; a file cannot add nodes, and its "nodes" section is optional:
+#
+#   haven cluster setup --start openstack controller1=192.168.0.10 controller2=192.168.0.11
 cluster: openstack
 nodes:
   - name: controller1
@@ -12,7 +13,7 @@ nodes:
   - name: controller2
     addresses: [192.168.0.11]
 
-# For a lab only: without fencing, what must never run twice waits for a node that is lost.
+# For tests only: without fencing, both nodes run everything while they cannot reach each other.
 properties:
   stonith-enabled: false
 
@@ -23,8 +24,8 @@ resources:
       ip: 192.168.0.30
       cidr_netmask: 24
 
-# The services listen on each controller's own address, so that the load balancer can have the same ports on the
-# virtual IP. Every node runs the load balancer; it needs no resource.
+# The services listen on each controller's own address, so that the load balancer can bind the same ports on the
+# virtual IP. The load balancer runs on every node and needs no resource.
 listeners:
   - name: horizon
     bind: 192.168.0.30:80

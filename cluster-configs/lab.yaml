@@ -1,7 +1,7 @@
-# What the ten-minute tour of the README types, and one listener more, in TCP mode.
+# The cluster that the README's tour builds, plus a listener in TCP mode.
 #
-#   haven plan -f lab.yaml     shows what would change
-#   haven apply -f lab.yaml    changes it, all or nothing
+#   haven plan -f lab.yaml     previews the changes
+#   haven apply -f lab.yaml    applies all of them, or none
 cluster: openstack
 nodes:
   - name: ctl1

@@ -1,16 +1,14 @@
 # Three OpenStack controllers: a virtual IP, fencing over IPMI, Galera, RabbitMQ, and the API services behind the load
 # balancer.
 #
-#   haven plan -f three-controllers.yaml     shows what would change
-#   haven apply -f three-controllers.yaml    changes it, all or nothing
+#   haven plan -f three-controllers.yaml     previews the changes
+#   haven apply -f three-controllers.yaml    applies all of them, or none
 #
-# Each service listens on each controller's own address (bind_host, ServerName and the like), never on 0.0.0.0 and never
-# on the virtual IP.
+# Bind each service to its controller's own address (bind_host, Listen and so on), never to 0.0.0.0 or the virtual IP.
 #
-# Galera, RabbitMQ, Keystone and Horizon are resources of the cluster, as in docs/internals/openstack-lab.md.
-# Disable their units
-# in systemd, so that only Haven starts them. "resource NAME" on a server has Haven drain it before it stops or restarts
-# that resource. Here systemd runs the other API services; to hand one to Haven, copy what keystone has.
+# Galera, RabbitMQ, Keystone and Horizon are cluster resources. Disable their systemd units, so that only Haven starts
+# them. The server option "resource NAME" makes Haven drain the server before it stops or restarts that resource.
+# systemd runs the other API services; to let Haven manage one, configure it like keystone.
 cluster: openstack
 nodes:
   - name: controller1
@@ -27,7 +25,7 @@ resources:
       ip: 192.168.0.30
       cidr_netmask: 24
 
-  # The names in wsrep_cluster_address are those of the nodes; otherwise set cluster_host_map.
+  # If the names in wsrep_cluster_address are not the node names, set cluster_host_map.
   - name: galera
     agent: ocf:heartbeat:galera
     parameters:
@@ -50,7 +48,7 @@ resources:
       stop: {timeout: 200s}
       monitor: {interval: 60s, timeout: 90s}
 
-  # The units' names are Debian's.
+  # These are Debian's unit names.
   - name: keystone
     agent: systemd:keystone
   - name: horizon
@@ -67,8 +65,8 @@ clones:
   - resource: keystone
   - resource: horizon
 
-# One device per machine. The password stands in a file of mode 0600 on the machine where "haven apply" is typed; it is
-# stored in the cluster and never shown again.
+# One fence device per node. Each password is read from a file (mode 0600) on the node where you run "haven apply". The
+# cluster stores it and never displays it.
 stonith:
   - name: ipmi-controller1
     agent: fence_haven_ipmi
@@ -96,7 +94,7 @@ stonith:
     nodes: [controller3]
 
 listeners:
-  # The healthcheck middleware of oslo answers 200 while the service is fit.
+  # The oslo healthcheck middleware returns 200 while the service is healthy.
   - name: keystone-public
     bind: 192.168.0.30:5000
     mode: http
@@ -117,7 +115,7 @@ listeners:
       - controller2 192.168.0.12:35357 check inter 2s rise 2 fall 3 resource keystone
       - controller3 192.168.0.13:35357 check inter 2s rise 2 fall 3 resource keystone
 
-  # Images pass through: uploads and downloads may be silent for a long time.
+  # Image uploads and downloads can be idle for a long time.
   - name: glance-api
     bind: 192.168.0.30:9292
     mode: http
@@ -130,7 +128,7 @@ listeners:
       - controller2 192.168.0.12:9292 check inter 2s rise 2 fall 3
       - controller3 192.168.0.13:9292 check inter 2s rise 2 fall 3
 
-  # The root of Nova lists its versions: 300 before, 200 since.
+  # Nova's root lists the API versions, with status 200 or 300 depending on the release.
   - name: nova-api
     bind: 192.168.0.30:8774
     mode: http
@@ -161,7 +159,7 @@ listeners:
       - controller2 192.168.0.12:8776 check inter 2s rise 2 fall 3
       - controller3 192.168.0.13:8776 check inter 2s rise 2 fall 3
 
-  # Heat answers 300 at its root.
+  # Heat's root returns 300.
   - name: heat-api
     bind: 192.168.0.30:8004
     mode: http
@@ -172,7 +170,7 @@ listeners:
       - controller2 192.168.0.12:8004 check inter 2s rise 2 fall 3
       - controller3 192.168.0.13:8004 check inter 2s rise 2 fall 3
 
-  # Sessions are kept on the server that began them. The root redirects to the log-in page.
+  # A cookie keeps each session on one server. The root redirects to the login page.
   - name: horizon
     bind: 192.168.0.30:80
     mode: http
@@ -185,7 +183,7 @@ listeners:
       - controller2 192.168.0.12:80 cookie controller2 check inter 2s rise 2 fall 3 resource horizon
       - controller3 192.168.0.13:80 cookie controller3 check inter 2s rise 2 fall 3 resource horizon
 
-  # Consoles are WebSockets that may be silent for long; passed through as a stream, and checked by connecting.
+  # Consoles are WebSockets that can be idle for a long time. They are proxied and checked in TCP mode.
   - name: novncproxy
     bind: 192.168.0.30:6080
     mode: tcp
@@ -196,8 +194,8 @@ listeners:
       - controller2 192.168.0.12:6080 check inter 2s rise 2 fall 3
       - controller3 192.168.0.13:6080 check inter 2s rise 2 fall 3
 
-  # clustercheck on port 9200 answers 200 on a node that is synced. One node takes all writes until it is down or about
-  # to be stopped; then the next one does, for all clients, and keeps them when the first one is back.
+  # clustercheck on port 9200 returns 200 on a synced node. "stick on dst" sends all clients to a single writer until
+  # it fails or is drained. The next server then takes over, and there is no failback.
   - name: galera
     bind: 192.168.0.30:3306
     mode: tcp
@@ -211,7 +209,7 @@ listeners:
       - controller2 192.168.0.12:3306 check inter 2s rise 2 fall 3 port 9200 backup resource galera
       - controller3 192.168.0.13:3306 check inter 2s rise 2 fall 3 port 9200 backup resource galera
 
-  # AMQP connections stay open, and may be silent for long.
+  # AMQP connections are long-lived and can be idle for a long time.
   - name: rabbitmq
     bind: 192.168.0.30:5672
     mode: tcp

@@ -1,4 +1,4 @@
-"""Where the lab keeps its files, and its names and addresses. Those that README.md uses must match it."""
+"""Where the lab keeps its files, and its names and addresses. getting-started.md must use the same ones."""
 
 from dataclasses import dataclass
 from pathlib import Path

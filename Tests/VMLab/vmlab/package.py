@@ -25,7 +25,7 @@ def dependencies(deb: Path) -> str:
 
 
 def stage(deb: Path) -> None:
-    """Copies the package into the lab, under the name that the README expects."""
+    """Copies the package into the lab, under the name that the guide expects."""
     shutil.copy(deb, STATE / f"haven_{field(deb, 'Version')}_{field(deb, 'Architecture')}.deb")
 
 

@@ -49,7 +49,7 @@ def _settings(node: Node) -> dict[str, str]:
         "etc/ssh/ssh_known_hosts": f"* {_public(HOST_KEY)}",
         # The default key exchange takes seconds under software emulation.
         "etc/ssh/sshd_config.d/lab.conf": "HostKey /etc/ssh/lab-key\nKexAlgorithms curve25519-sha256\n",
-        # Answers apt's question, so that the README's command can be typed as it is.
+        # Answers apt's question, so that the guide's command can be typed as it is.
         "etc/apt/apt.conf.d/90lab": 'APT::Get::Assume-Yes "true";\n',
     }
 

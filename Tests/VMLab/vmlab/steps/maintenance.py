@@ -4,7 +4,7 @@ import math
 import re
 from pathlib import Path
 
-from .. import client, cluster, package, readme
+from .. import client, cluster, guide, package
 from ..guest import GUESTS, Guest, others
 from ..report import note
 from ..shell import BOOT_TIMEOUT, eventually, require
@@ -15,7 +15,7 @@ def failover_test() -> None:
     active: Guest = cluster.wait_until_healthy()
     singleton: str = active.unit_property("singleton", "InvocationID")
     with cluster.observed():
-        output: str = "\n".join(readme.type_command(GUESTS[0], line) for line in readme.commands(readme.FAILOVER))
+        output: str = "\n".join(guide.type_command(GUESTS[0], line) for line in guide.commands(guide.FAILOVER))
         for way in ("away", "back"):
             result: re.Match[str] | None = re.search(rf"^{way}: .* \d+ ms$", output, re.MULTILINE)
             require(result, f'no outage is reported for "{way}": {output}')

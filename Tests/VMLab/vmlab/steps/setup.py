@@ -1,10 +1,10 @@
-"""From three plain Debian guests to a serving cluster, by the README."""
+"""From three plain Debian guests to a serving cluster, following the guide."""
 
 import os
 import re
 from concurrent.futures import ThreadPoolExecutor
 
-from .. import cluster, package, readme
+from .. import cluster, guide, package
 from ..guest import GUESTS, Guest
 from ..report import note
 from ..shell import eventually, require
@@ -27,8 +27,8 @@ def _install_on(guest: Guest) -> None:
     require(not toolchain, f"{guest} has parts of the toolchain: {toolchain}")
     guest.upload(package.staged(), "/root")
     guest.run("apt-get update")
-    for command in readme.commands(readme.INSTALL):
-        readme.type_command(guest, command)
+    for command in guide.commands(guide.INSTALL):
+        guide.type_command(guest, command)
     require(not guest.runs("havend"), f"the package started the agent on {guest}")
     require(guest.unit_property("havend", "UnitFileState") == "disabled", f"the agent is enabled on {guest}")
 
@@ -47,15 +47,15 @@ def _require_declared_libraries(guest: Guest) -> None:
 
 
 def create_cluster() -> None:
-    """the README's commands create a cluster with fence devices, a VIP, nginx and a listener"""
+    """the guide's commands create a cluster with fence devices, a VIP, nginx and a listener"""
     first: Guest = GUESTS[0]
     set_profile: str = f"haven property set profile={os.environ.get('PROFILE') or DEFAULT_PROFILE}"
-    for command in readme.commands(readme.SET_UP):
-        readme.type_command(first, command)
+    for command in guide.commands(guide.SET_UP):
+        guide.type_command(first, command)
         if command.startswith("haven cluster setup"):
             # Before there are fence devices: an emulated guest is too slow for the default timers.
-            eventually("the profile is set", lambda: readme.type_command(first, set_profile))
-    readme.type_command(first, "haven resource create Singleton systemd:singleton")
-    readme.type_command(first, "haven constraint colocation add Singleton with VirtualIP score=INFINITY")
+            eventually("the profile is set", lambda: guide.type_command(first, set_profile))
+    guide.type_command(first, "haven resource create Singleton systemd:singleton")
+    guide.type_command(first, "haven constraint colocation add Singleton with VirtualIP score=INFINITY")
     note(f"the active node is {cluster.wait_until_healthy()}")
     require(not cluster.fence_history(first), "a node was fenced during the setup")

@@ -1,4 +1,4 @@
-"""Types the commands of README.md's section "On real machines", so that the two cannot drift apart."""
+"""Types the commands of the guide's section "Set up a cluster", so that the two cannot drift apart."""
 
 import re
 
@@ -7,7 +7,8 @@ from .layout import CHECKOUT
 from .report import note
 from .shell import BOOT_TIMEOUT, require
 
-SECTION: str = "On real machines"
+PAGE: str = "docs/guide/getting-started.md"
+SECTION: str = "Set up a cluster"
 INSTALL: str = "On every node"
 SET_UP: str = "On one node"
 FAILOVER: str = "A first failover"
@@ -17,7 +18,7 @@ CODE_INDENT: str = "    "
 def commands(heading: str) -> list[str]:
     """The commands below a heading. Lines that are indented further, and `done`, continue the command above them."""
     section: re.Match[str] | None = re.search(
-        rf"^## {SECTION}\n(.*?)(?=^## |\Z)", (CHECKOUT / "README.md").read_text(), re.MULTILINE | re.DOTALL
+        rf"^## {SECTION}\n(.*?)(?=^## |\Z)", (CHECKOUT / PAGE).read_text(), re.MULTILINE | re.DOTALL
     )
     found: dict[str, list[str]] = {}
     current: str = SECTION
@@ -30,7 +31,7 @@ def commands(heading: str) -> list[str]:
         elif code != line:
             found.setdefault(current, []).append(code)
     expected: list[str] = [INSTALL, SET_UP, FAILOVER]
-    require(list(found) == expected, f"README.md has commands under {list(found)}, but the lab types {expected}")
+    require(list(found) == expected, f"{PAGE} has commands under {list(found)}, but the lab types {expected}")
     return found[heading]
 
 
