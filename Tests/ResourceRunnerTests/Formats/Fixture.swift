@@ -1,1 +1,0 @@
-../../ClusterAgentTests/Formats/Fixture.swift

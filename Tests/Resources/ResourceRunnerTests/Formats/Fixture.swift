@@ -1,0 +1,1 @@
+../../../Daemon/ClusterAgentTests/Formats/Fixture.swift
