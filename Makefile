@@ -95,14 +95,14 @@ chaos: ground
 
 # Fuzzes a parser of untrusted input for SECONDS (60): make fuzz PARSER=request-head. Inputs that violate an invariant
 # go to .build-fuzz/broken, and inputs that add coverage to .build-fuzz/corpus. `make test` replays those that were
-# copied to Tests/FuzzingTests/Corpus.
+# copied to Tests/Tools/FuzzingTests/Corpus.
 fuzz: ground
-	@ls Tests/FuzzingTests/Corpus | grep -qx "$(PARSER)" || { echo "PARSER= one of:" $$(ls Tests/FuzzingTests/Corpus); exit 1; }
+	@ls Tests/Tools/FuzzingTests/Corpus | grep -qx "$(PARSER)" || { echo "PARSER= one of:" $$(ls Tests/Tools/FuzzingTests/Corpus); exit 1; }
 	HAVEN_FUZZ=1 $(SWIFT) build -c release --scratch-path .build-fuzz --sanitize fuzzer -Xswiftc -sanitize=fuzzer,address --product fuzz
 	@mkdir -p .build-fuzz/corpus/$(PARSER) .build-fuzz/broken
 	FUZZ_PARSER=$(PARSER) ASAN_OPTIONS=detect_leaks=0 .build-fuzz/release/fuzz -max_total_time=$(or $(SECONDS),60) -max_len=4096 \
 	  -print_final_stats=1 -artifact_prefix=.build-fuzz/broken/$(PARSER)- \
-	  .build-fuzz/corpus/$(PARSER) Tests/FuzzingTests/Corpus/$(PARSER)
+	  .build-fuzz/corpus/$(PARSER) Tests/Tools/FuzzingTests/Corpus/$(PARSER)
 
 # Simulates whole clusters in virtual time under faults, on all CPUs; fails if an invariant is violated. SEEDS=A..+N
 # runs N seeds from A. ARGS="--nodes 5 --mode safety --seconds 60 --verbose" passes options. See
@@ -147,7 +147,7 @@ bench-placement: compare-schedulers
 # fails if a placement differs. SEEDS=A..+N selects the chains of four decisions. SAVE=1 stores the results of
 # crm_simulate for `make test`.
 oracle: compare-schedulers
-	.build/release/oracle compare $(or $(SEEDS),1..+2500) $(if $(SAVE),--save Tests/PacemakerCIBTests/Oracle/outcomes.txt)
+	.build/release/oracle compare $(or $(SEEDS),1..+2500) $(if $(SAVE),--save Tests/Configuration/PacemakerCIBTests/Oracle/outcomes.txt)
 
 .PHONY: compare-schedulers
 compare-schedulers: export HAVEN_TESTS = oracle

@@ -28,13 +28,423 @@ func shell(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
     .target(name: name, dependencies: dependencies, swiftSettings: shared)
 }
 
+/// An executable: wiring, arguments, exit codes.
+func program(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
+    .executableTarget(name: name, dependencies: dependencies, swiftSettings: shared)
+}
+
 /// `exclude` names folders of data that the tests read where they stand.
 func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
     .testTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: shared)
 }
 
+/// Places targets in `Sources/NAME`, and test targets and their support in `Tests/NAME`.
+func group(_ name: String, _ targets: [Target]) -> [Target] {
+    for target in targets {
+        target.path = "\(target.isTest || name == "Support" ? "Tests" : "Sources")/\(name)/\(target.name)"
+    }
+    return targets
+}
+
 let argumentParser: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
+let yams: Target.Dependency = .product(name: "Yams", package: "Yams")
+let grdb: Target.Dependency = .product(name: "GRDB", package: "GRDB.swift")
+let sockets: Target.Dependency = .product(name: "FlyingSocks", package: "FlyingFox")
+
+// The groups from the bottom up. Apart from tests, a target depends only on targets that are declared before it
+// (TidyTests checks that).
+var targets: [Target] = []
+
+// Values and parsers that know neither the system nor a cluster.
+targets += group(
+    "Base",
+    [
+        pure("Bytes"),
+        pure("XML"),
+        // Instants, addresses, identifiers, secrets and the calendar.
+        pure("Primitives"),
+        pure("ByteRegex"),
+        // The oldest system that Haven works on.
+        pure("Prerequisites"),
+        // What --version prints. The plugin writes version and commit before every build.
+        .target(name: "BuildVersion", swiftSettings: shared, plugins: ["StampVersion"]),
+        tests("BytesTests", ["Bytes"]),
+        tests("PrimitivesTests", ["Primitives"]),
+        tests("ByteRegexTests", ["ByteRegex", "Primitives"]),
+    ]
+)
+
+// System calls and libraries; they know no cluster.
+targets += group(
+    "Platform",
+    [
+        // System calls that Swift cannot reach or that must inline.
+        .target(name: "CLinux"),
+        // The macros and handshake callbacks of libssl.
+        .target(name: "CTLS"),
+        .systemLibrary(name: "COpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
+        shell("LinuxIO", ["CLinux", "Primitives"]),
+        shell("Cryptography", ["COpenSSL"]),
+        shell("Store", ["Bytes", "CLinux", "LinuxIO", grdb]),
+        shell("Netlink", ["CLinux", "LinuxIO", "Primitives"]),
+        shell("Processes", ["CLinux", "LinuxIO", "Primitives"]),
+        shell("Supervision", ["CLinux", "LinuxIO", "Primitives", "Processes"]),
+        tests("LinuxIOTests", ["CLinux", "LinuxIO", "Primitives"]),
+        tests("CryptographyTests", ["Bytes", "Cryptography"]),
+        tests("StoreTests", ["Store", "TestSupport", grdb]),
+        tests("NetlinkTests", ["Bytes", "CLinux", "LinuxIO", "Netlink", "Primitives"]),
+        tests("ProcessesTests", ["CLinux", "LinuxIO", "Primitives", "Processes"]),
+    ]
+)
+
+// The configuration and the replicated state.
+targets += group(
+    "Model",
+    [
+        // What both configuration models share: limits, problems and the kinds of options.
+        pure("ConfigurationSchema", ["Primitives"]),
+        pure("LoadBalancerModel", ["ByteRegex", "ConfigurationSchema", "Primitives"]),
+        pure("ClusterModel", ["ConfigurationSchema", "LoadBalancerModel", "Primitives"]),
+        // What the log's entries add up to on every node.
+        pure("ReplicatedState", ["ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Primitives"]),
+        tests(
+            "ClusterModelTests",
+            ["ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Primitives", "ReplicatedState"]
+        ),
+    ]
+)
+
+// The data plane. Of the models it knows only LoadBalancerModel.
+targets += group(
+    "LoadBalancer",
+    [
+        pure("HTTP1", ["Primitives"]),
+        pure("ProxyProtocol", ["Bytes", "LoadBalancerModel"]),
+        pure("Balancing", ["ByteRegex", "Bytes", "LoadBalancerModel", "Primitives"]),
+        // The protocol between the agent and the proxy.
+        shell(
+            "ProxyControl",
+            ["Balancing", "ByteRegex", "CLinux", "ConfigurationSchema", "LinuxIO", "LoadBalancerModel", "Primitives"]
+        ),
+        shell(
+            "Proxy",
+            [
+                "Balancing", "Bytes", "CLinux", "CTLS", "HTTP1", "LinuxIO", "LoadBalancerModel", "Primitives",
+                "ProxyControl", "ProxyProtocol",
+            ]
+        ),
+        tests("HTTP1Tests", ["HTTP1"]),
+        tests("ProxyProtocolTests", ["Bytes", "LoadBalancerModel", "Primitives", "ProxyProtocol"]),
+        tests("BalancingTests", ["Balancing", "Bytes", "LoadBalancerModel", "Primitives"]),
+        tests(
+            "ProxyTests",
+            [
+                "Balancing", "CLinux", "CTLS", "ClusterModel", "HTTP1", "LinuxIO", "LoadBalancerModel", "Primitives",
+                "Processes", "Proxy", "ProxyControl", "TestSupport",
+            ],
+            exclude: ["Measured"]
+        ),
+    ]
+)
+
+// Quorum, scheduling and the traffic between agents.
+targets += group(
+    "Cluster",
+    [
+        pure("Consensus", ["Bytes", "ClusterModel", "Primitives", "ReplicatedState"]),
+        pure("Placement", ["ClusterModel", "Primitives", "ReplicatedState"]),
+        pure(
+            "Recovery",
+            ["ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Placement", "Primitives", "ReplicatedState"]
+        ),
+        // One node's cores wired together: the value that both the agent and the simulator run.
+        pure(
+            "NodeCore",
+            [
+                "ClusterModel", "ConfigurationSchema", "Consensus", "Placement", "Primitives", "Recovery",
+                "ReplicatedState",
+            ]
+        ),
+        // The tie-breaker check of a two-node cluster.
+        pure("Arbiter", ["Bytes", "ClusterModel", "ConfigurationSchema", "Primitives"]),
+        pure("TransportCore", ["Bytes", "ClusterModel", "Primitives"]),
+        shell("SealedTransport", ["Bytes", "ClusterModel", "Cryptography", "Primitives", "TransportCore"]),
+        shell(
+            "ClusterSetup",
+            [
+                "Bytes", "CLinux", "ClusterModel", "LinuxIO", "Netlink", "Primitives", "Processes", "SealedTransport",
+                "Store", "TransportCore",
+            ]
+        ),
+        tests("ConsensusTests", ["Bytes", "ClusterModel", "Consensus", "Primitives"]),
+        tests("PlacementTests", ["ClusterModel", "Placement", "Primitives", "ReplicatedState"]),
+        tests(
+            "RecoveryTests",
+            [
+                "ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Placement", "Primitives", "Recovery",
+                "ReplicatedState",
+            ],
+            exclude: ["Golden"]
+        ),
+        tests("ArbiterTests", ["Arbiter", "Bytes", "Primitives"]),
+        tests("TransportCoreTests", ["Bytes", "ClusterModel", "Primitives", "TransportCore"]),
+        tests(
+            "SealedTransportTests",
+            ["Bytes", "ClusterModel", "Cryptography", "Primitives", "SealedTransport", "TestSupport", "TransportCore"]
+        ),
+    ]
+)
+
+// Running resources on a node.
+targets += group(
+    "Resources",
+    [
+        // The OCF resource agent API. Fence agents describe themselves in the same metadata format.
+        pure("OCF", ["ClusterModel", "Primitives", "ReplicatedState", "XML"]),
+        shell(
+            "ResourceRunner",
+            [
+                "CLinux", "ClusterModel", "ConfigurationSchema", "LinuxIO", "Netlink", "OCF", "Primitives", "Processes",
+                "Recovery", "Supervision",
+            ]
+        ),
+        // Releases what a lease covered when the agent cannot.
+        shell("Guard", ["CLinux", "ClusterModel", "LinuxIO", "Netlink", "Primitives", "Processes", "ReplicatedState"]),
+        tests("OCFTests", ["ClusterModel", "OCF", "Primitives", "ReplicatedState"]),
+        tests(
+            "ResourceRunnerTests",
+            [
+                "CLinux", "ClusterModel", "ConfigurationSchema", "LinuxIO", "Netlink", "OCF", "Primitives", "Processes",
+                "Recovery", "ReplicatedState", "ResourceRunner", "Supervision", "TestSupport",
+            ]
+        ),
+        tests(
+            "GuardTests",
+            [
+                "CLinux", "ClusterModel", "Guard", "LinuxIO", "Netlink", "Primitives", "Processes", "ReplicatedState",
+                "TestSupport",
+            ]
+        ),
+    ]
+)
+
+// Fence agents and the native BMC clients.
+targets += group(
+    "Fencing",
+    [
+        // The fence agent API and the sequence of a verified power-off.
+        pure("FenceProtocol", ["ClusterModel", "OCF", "Primitives"]),
+        // IPMI 2.0 sessions.
+        pure("RMCPPlus", ["Bytes", "FenceProtocol", "Primitives"]),
+        pure("Redfish", ["FenceProtocol", "HTTP1", "Primitives"]),
+        shell(
+            "FenceRunner",
+            [
+                "Bytes", "CLinux", "CTLS", "ClusterModel", "Cryptography", "FenceProtocol", "LinuxIO", "OCF",
+                "Primitives", "Processes", "RMCPPlus", "Redfish", "Supervision",
+            ]
+        ),
+        // The native clients as fence agents, for Pacemaker too.
+        shell(
+            "FenceCommands",
+            ["BuildVersion", "CLinux", "FenceProtocol", "FenceRunner", "LinuxIO", "Primitives", "Processes"]
+        ),
+        tests("FenceProtocolTests", ["ClusterModel", "FenceProtocol", "OCF", "Primitives"]),
+        tests(
+            "RMCPPlusTests",
+            ["Bytes", "Cryptography", "FenceProtocol", "Primitives", "RMCPPlus", "SimulatedBMC"],
+            exclude: ["Vectors"]
+        ),
+        tests("RedfishTests", ["FenceProtocol", "Primitives", "Redfish", "SimulatedRedfish"], exclude: ["Replies"]),
+        tests(
+            "FenceRunnerTests",
+            [
+                "CLinux", "ClusterModel", "FenceProtocol", "FenceRunner", "LinuxIO", "OCF", "Primitives", "Processes",
+                "RMCPPlus", "Redfish", "SimulatedBMC", "SimulatedRedfish", "Supervision", "TestSupport",
+            ]
+        ),
+    ]
+)
+
+// The text forms of a configuration.
+targets += group(
+    "Configuration",
+    [
+        // Cluster YAML and command-line options.
+        pure(
+            "ClusterConfig",
+            ["Bytes", "ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Primitives", yams]
+        ),
+        pure("PacemakerCIB", ["ByteRegex", "ClusterModel", "ConfigurationSchema", "Placement", "Primitives", "XML"]),
+        tests(
+            "ClusterConfigTests",
+            [
+                "ClusterConfig", "ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Primitives",
+                "ReplicatedState", "TestSupport",
+            ]
+        ),
+        tests(
+            "PacemakerCIBTests",
+            [
+                "ClusterConfig", "ClusterModel", "ConfigurationSchema", "PacemakerCIB", "Placement", "Primitives",
+                "RandomClusters", "ReplicatedState", "TestSupport",
+            ],
+            exclude: ["Oracle"]
+        ),
+    ]
+)
+
+// The agent and its admin socket.
+targets += group(
+    "Daemon",
+    [
+        shell(
+            "AdminAPI",
+            ["ClusterModel", "HTTP1", "LoadBalancerModel", "Placement", "Primitives", "ReplicatedState", sockets]
+        ),
+        shell(
+            "ClusterAgent",
+            [
+                "AdminAPI", "Arbiter", "Balancing", "Bytes", "CLinux", "ClusterModel", "ClusterSetup",
+                "ConfigurationSchema", "Consensus", "Cryptography", "FenceProtocol", "FenceRunner", "Guard", "LinuxIO",
+                "LoadBalancerModel", "NodeCore", "OCF", "Placement", "Primitives", "Processes", "ProxyControl",
+                "Recovery", "ReplicatedState", "ResourceRunner", "SealedTransport", "Store", "TransportCore", logging,
+            ]
+        ),
+        tests("AdminAPITests", ["AdminAPI", "ClusterModel", "Placement", "Primitives"]),
+        tests(
+            "ClusterAgentTests",
+            [
+                "AdminAPI", "Arbiter", "Balancing", "Bytes", "CLinux", "ClusterAgent", "ClusterModel", "ClusterSetup",
+                "Consensus", "Cryptography", "FenceProtocol", "Guard", "LinuxIO", "LoadBalancerModel", "NodeCore",
+                "OCF", "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState",
+                "ResourceRunner", "Store", "TestSupport", "TransportCore", logging,
+            ]
+        ),
+    ]
+)
+
+// The commands of `haven`.
+targets += group(
+    "CLI",
+    [
+        shell(
+            "HavenCommands",
+            [
+                "AdminAPI", "Balancing", "BuildVersion", "ByteRegex", "CLinux", "CTLS", "ClusterConfig", "ClusterModel",
+                "ClusterSetup", "ConfigurationSchema", "LinuxIO", "LoadBalancerModel", "PacemakerCIB", "Placement",
+                "Primitives", "ReplicatedState", argumentParser,
+            ]
+        ),
+        tests(
+            "HavenCommandsTests",
+            [
+                "AdminAPI", "ClusterConfig", "ClusterModel", "HavenCommands", "Lab", "LoadBalancerModel", "Placement",
+                "Primitives", "ReplicatedState", "TestSupport", argumentParser,
+            ]
+        ),
+    ]
+)
+
+// What the main package ships. IntegrationTests run them on lab hosts and need root.
+targets += group(
+    "Programs",
+    [
+        program("haven", ["HavenCommands"]),
+        program(
+            "havend",
+            [
+                "BuildVersion", "ClusterAgent", "ClusterSetup", "LinuxIO", "Prerequisites", "Primitives", "Processes",
+                argumentParser, logging,
+            ]
+        ),
+        program("haven-proxy", ["BuildVersion", "CLinux", "LinuxIO", "Proxy", "ProxyControl"]),
+        program("haven-guard", ["BuildVersion", "CLinux", "Guard", "LinuxIO", "Processes"]),
+        program("fence_haven_ipmi", ["CLinux", "FenceCommands", "FenceRunner"]),
+        program("fence_haven_redfish", ["CLinux", "FenceCommands", "FenceRunner"]),
+        tests(
+            "IntegrationTests",
+            [
+                "AdminAPI", "ClusterModel", "Lab", "LinuxIO", "Primitives", "Processes", "ReplicatedState",
+                "TestSupport", "Tour",
+            ]
+        ),
+        tests("PackagingTests", ["Prerequisites", "Processes", "TestSupport"]),
+    ]
+)
+
+// Not part of the main package.
+targets += group(
+    "Tools",
+    [
+        // Hosts as network namespaces, with BMCs and faults.
+        shell("Lab", ["CLinux", "LinuxIO", "Primitives", "Processes"]),
+        shell(
+            "Tour",
+            ["AdminAPI", "CLinux", "ClusterModel", "Lab", "LinuxIO", "Primitives", "Processes", "ReplicatedState"]
+        ),
+        program(
+            "haven-lab",
+            ["BuildVersion", "ClusterModel", "Lab", "LinuxIO", "Primitives", "Processes", "Tour", argumentParser]
+        ),
+        pure(
+            "Simulation",
+            [
+                "Bytes", "ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "Primitives", "Recovery",
+                "ReplicatedState", "TransportCore",
+            ]
+        ),
+        program("simulate", ["Simulation", argumentParser]),
+        pure("RandomClusters", ["PacemakerCIB", "Placement", "Primitives"]),
+        // Compares the scheduler with Pacemaker's.
+        program(
+            "oracle",
+            [
+                "ClusterModel", "ConfigurationSchema", "PacemakerCIB", "Placement", "Primitives", "RandomClusters",
+                "ReplicatedState", "XML", argumentParser,
+            ]
+        ),
+        // The fuzz targets, shared by the tests and `make fuzz`.
+        shell(
+            "Fuzzing",
+            [
+                "Balancing", "FenceProtocol", "HTTP1", "LoadBalancerModel", "Primitives", "ProxyControl",
+                "ProxyProtocol", "RMCPPlus", "Redfish",
+            ]
+        ),
+        program(
+            "bench",
+            [
+                "AdminAPI", "Bytes", "CLinux", "CTLS", "ClusterModel", "ClusterSetup", "LinuxIO", "LoadBalancerModel",
+                "Primitives", "Processes", "ProxyControl", "Store",
+            ]
+        ),
+        program("manpages", [argumentParser]),
+        tests("LabTests", ["Lab", "LinuxIO", "Primitives", "Processes", "TestSupport"]),
+        tests("TourTests", ["AdminAPI", "Primitives", "Tour"]),
+        tests(
+            "SimulationTests",
+            [
+                "ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "Primitives", "ReplicatedState",
+                "Simulation",
+            ],
+            exclude: ["Golden"]
+        ),
+        tests("FuzzingTests", ["Fuzzing"], exclude: ["Corpus"]),
+        tests("TidyTests", ["TestSupport"]),
+    ]
+)
+
+// What test targets share.
+targets += group(
+    "Support",
+    [
+        shell("TestSupport"),
+        shell("SimulatedBMC", ["Cryptography", "LinuxIO", "Primitives", "Supervision"]),
+        shell("SimulatedRedfish", ["CLinux", "CTLS", "LinuxIO", "Primitives", "Supervision"]),
+    ]
+)
 
 let package = Package(
     name: "haven",
@@ -50,260 +460,12 @@ let package = Package(
         // SQLite for what must survive a power loss.
         .package(url: "https://github.com/groue/GRDB.swift.git", from: "7.10.0"),
     ],
-    targets: [
-        // C shims: system calls that Swift cannot reach or that must inline.
-        .target(name: "CLinux"),
-        // libssl under the proxy's connections: forms that Swift cannot reach, and the callbacks of handshakes.
-        .target(name: "CTLS"),
-        .systemLibrary(name: "COpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
-
-        // What --version prints; the plugin writes version and commit before every build.
-        .target(name: "BuildVersion", swiftSettings: shared, plugins: ["StampVersion"]),
-        .plugin(name: "StampVersion", capability: .buildTool(), path: "packaging/StampVersion"),
-        // The oldest system that Haven works on.
-        pure("Prerequisites"),
-
-        // Nouns and bytes.
-        pure("Bytes"),
-        // Documents of agents and of other clusters.
-        pure("XML"),
-        pure("ClusterModel"),
-
-        // Platform: know system calls, know no cluster.
-        shell("LinuxIO", ["CLinux", "ClusterModel"]),
-        shell("Cryptography", ["COpenSSL"]),
-        // LinuxIO for files that are written whole or not at all.
-        shell("Store", ["Bytes", "CLinux", "LinuxIO", .product(name: "GRDB", package: "GRDB.swift")]),
-        // LinuxIO for descriptors and errors.
-        shell("Netlink", ["CLinux", "LinuxIO", "ClusterModel"]),
-        shell("Processes", ["CLinux", "LinuxIO", "ClusterModel"]),
-        shell("Supervision", ["CLinux", "ClusterModel", "LinuxIO", "Processes"]),
-
-        // Pure: decide and parse. Recovery asks Placement for the wanted state.
-        pure("Consensus", ["Bytes", "ClusterModel"]),
-        pure("Placement", ["ClusterModel"]),
-        pure("Recovery", ["ClusterModel", "Placement"]),
-        // A Pacemaker cluster's configuration and status, as Placement understands them.
-        pure("PacemakerCIB", ["ClusterModel", "Placement", "XML"]),
-        // One node's cores, wired: the value that production and simulation both run.
-        pure("NodeCore", ["ClusterModel", "Consensus", "Placement", "Recovery"]),
-        // Traffic between agents: the core decides, SealedTransport seals.
-        pure("TransportCore", ["Bytes", "ClusterModel"]),
-        pure("AgentAPI", ["ClusterModel", "XML"]),
-        // What may veto that one of two nodes goes on alone: when it is asked, and what an answer is.
-        pure("Arbiter", ["Bytes", "ClusterModel"]),
-        // A management controller's session (IPMI 2.0) and how it powers a machine off, verified.
-        pure("RMCPPlus", ["AgentAPI", "Bytes", "ClusterModel"]),
-        pure("HTTP1"),
-        // What a Redfish service is asked, and when a machine is proven off by its answers; they come over HTTP.
-        pure("Redfish", ["AgentAPI", "ClusterModel", "HTTP1"]),
-        // What proxies tell each other of a connection's client.
-        pure("ProxyProtocol", ["Bytes", "ClusterModel"]),
-        pure("Balancing", ["Bytes", "ClusterModel"]),
-        pure("ClusterConfig", ["Bytes", "ClusterModel", .product(name: "Yams", package: "Yams")]),
-
-        // Shells: do.
-        shell(
-            "ResourceRunner",
-            ["CLinux", "ClusterModel", "LinuxIO", "Netlink", "Processes", "AgentAPI", "Supervision", "Recovery"]
-        ),
-        shell(
-            "FenceRunner",
-            [
-                "AgentAPI", "Bytes", "CLinux", "CTLS", "ClusterModel", "Cryptography", "LinuxIO", "Processes",
-                "RMCPPlus", "Redfish", "Supervision",
-            ]
-        ),
-        shell(
-            "FenceCommands",
-            ["AgentAPI", "BuildVersion", "CLinux", "ClusterModel", "FenceRunner", "LinuxIO", "Processes"]
-        ),
-        shell("ProxyControl", ["Balancing", "ClusterModel", "LinuxIO", "CLinux"]),
-        shell(
-            "Proxy",
-            [
-                "Balancing", "Bytes", "HTTP1", "ProxyProtocol", "ProxyControl", "ClusterModel", "LinuxIO", "CLinux",
-                "CTLS",
-            ]
-        ),
-        // Ends what a lease covered when the agent cannot.
-        shell("Guard", ["CLinux", "ClusterModel", "LinuxIO", "Netlink", "Processes"]),
-        shell("AdminAPI", ["ClusterModel", "Placement", .product(name: "FlyingSocks", package: "FlyingFox")]),
-        shell("SealedTransport", ["TransportCore", "Cryptography", "Bytes", "ClusterModel"]),
-        shell(
-            "ClusterSetup",
-            [
-                "Bytes", "CLinux", "ClusterModel", "Cryptography", "LinuxIO", "Netlink", "Processes", "SealedTransport",
-                "Store", "TransportCore",
-            ]
-        ),
-        shell("Lab", ["Processes", "CLinux", "LinuxIO", "ClusterModel"]),
-        // The lab's guided tour: clients, faults, measurements.
-        shell("Tour", ["AdminAPI", "CLinux", "ClusterModel", "Lab", "LinuxIO", "Processes"]),
-        shell(
-            "ClusterAgent",
-            [
-                "AdminAPI", "AgentAPI", "Arbiter", "Balancing", "Bytes", "CLinux", "ClusterModel", "ClusterSetup",
-                "Consensus", "Cryptography", "FenceRunner", "Guard", "LinuxIO", "NodeCore", "Placement", "Processes",
-                "ProxyControl",
-                "Recovery", "ResourceRunner", "SealedTransport", "Store", "TransportCore", logging,
-            ]
-        ),
-        shell(
-            "HavenCommands",
-            [
-                "AdminAPI", "Balancing", "CLinux", "CTLS", "ClusterConfig", "ClusterModel", "ClusterSetup", "Lab",
-                "LinuxIO", "PacemakerCIB", "Placement", "Processes", "Tour", "BuildVersion", argumentParser,
-            ]
-        ),
-
-        // Programs: wiring, arguments, exit codes.
-        .executableTarget(name: "haven", dependencies: ["HavenCommands", argumentParser], swiftSettings: shared),
-        .executableTarget(
-            name: "havend",
-            dependencies: [
-                "BuildVersion", "ClusterAgent", "ClusterModel", "ClusterSetup", "LinuxIO", "Prerequisites", "Processes",
-                argumentParser, logging,
-            ],
-            swiftSettings: shared
-        ),
-        .executableTarget(
-            name: "haven-proxy",
-            dependencies: ["BuildVersion", "Proxy", "ProxyControl", "LinuxIO", "CLinux"],
-            swiftSettings: shared
-        ),
-        .executableTarget(
-            name: "haven-guard",
-            dependencies: ["BuildVersion", "Guard", "LinuxIO", "Processes", "CLinux"],
-            swiftSettings: shared
-        ),
-        // Our clients of management controllers as fence agents, for Pacemaker too.
-        .executableTarget(
-            name: "fence_haven_ipmi",
-            dependencies: ["CLinux", "FenceCommands", "FenceRunner"],
-            swiftSettings: shared
-        ),
-        .executableTarget(
-            name: "fence_haven_redfish",
-            dependencies: ["CLinux", "FenceCommands", "FenceRunner"],
-            swiftSettings: shared
-        ),
-        // Development only.
-        .executableTarget(name: "manpages", dependencies: [argumentParser], swiftSettings: shared),
-        pure("Simulation", ["Bytes", "ClusterModel", "Consensus", "NodeCore", "Recovery", "TransportCore"]),
-        .executableTarget(
-            name: "simulate",
-            dependencies: ["Simulation", argumentParser],
-            swiftSettings: shared
-        ),
-        .executableTarget(
-            name: "bench",
-            dependencies: [
-                "AdminAPI", "Bytes", "CLinux", "CTLS", "ClusterModel", "ClusterSetup", "LinuxIO", "Processes",
-                "ProxyControl", "Store",
-            ],
-            swiftSettings: shared
-        ),
-        // Small clusters with all that a scheduler looks at, and what happens to them.
-        pure("RandomClusters", ["ClusterModel", "PacemakerCIB", "Placement"]),
-        // Haven's scheduler beside Pacemaker's: what runs where, and how long that takes to decide.
-        .executableTarget(
-            name: "oracle",
-            dependencies: ["ClusterModel", "PacemakerCIB", "Placement", "RandomClusters", "XML", argumentParser],
-            swiftSettings: shared
-        ),
-
-        // A management controller with faults to choose, for tests and measurements.
-        shell("SimulatedBMC", ["ClusterModel", "Cryptography", "LinuxIO", "Supervision"]),
-        // A Redfish service with faults to choose, for tests.
-        shell("SimulatedRedfish", ["CLinux", "CTLS", "ClusterModel", "LinuxIO", "Supervision"]),
-        // What strangers' bytes must never break; the tests and `make fuzz` examine the same.
-        shell(
-            "Fuzzing",
-            [
-                "AgentAPI", "Balancing", "ClusterModel", "HTTP1", "ProxyControl", "ProxyProtocol", "RMCPPlus",
-                "Redfish",
-            ]
-        ),
-
-        // The house rules; they read sources and import nothing.
-        tests("TidyTests", []),
-        tests("PackagingTests", ["ClusterModel", "LinuxIO", "Prerequisites", "Processes"]),
-        tests("BytesTests", ["Bytes"]),
-        tests("ClusterModelTests", ["ClusterModel"]),
-        tests("LinuxIOTests", ["LinuxIO", "CLinux"]),
-        tests("TransportCoreTests", ["TransportCore", "Bytes", "ClusterModel"]),
-        tests("SealedTransportTests", ["SealedTransport", "TransportCore", "Cryptography", "Bytes", "ClusterModel"]),
-        tests("NetlinkTests", ["Netlink", "Bytes", "CLinux", "LinuxIO", "ClusterModel"]),
-        tests("CryptographyTests", ["Cryptography", "Bytes"]),
-        tests("StoreTests", ["Store", "CLinux", "LinuxIO"]),
-        tests("LabTests", ["Lab", "Processes", "LinuxIO", "ClusterModel"]),
-        tests("TourTests", ["AdminAPI", "ClusterModel", "Tour"]),
-        // The house rules; reads all sources and imports none.
-        tests("ProcessesTests", ["Processes", "LinuxIO", "CLinux", "ClusterModel"]),
-        tests("ConsensusTests", ["Bytes", "ClusterModel", "Consensus"]),
-        tests("SimulationTests", ["ClusterModel", "Consensus", "NodeCore", "Recovery", "Simulation"]),
-        tests("PlacementTests", ["ClusterModel", "Placement"]),
-        tests(
-            "PacemakerCIBTests",
-            ["ClusterConfig", "ClusterModel", "PacemakerCIB", "Placement", "RandomClusters"],
-            exclude: ["Oracle"]
-        ),
-        tests("RecoveryTests", ["ClusterModel", "Placement", "Recovery"], exclude: ["Golden"]),
-        tests("AgentAPITests", ["AgentAPI", "ClusterModel"]),
-        tests(
-            "ResourceRunnerTests",
-            [
-                "ResourceRunner", "AgentAPI", "ClusterModel", "LinuxIO", "Netlink", "Processes", "Recovery",
-                "Supervision", "CLinux",
-            ]
-        ),
-        tests("GuardTests", ["Guard", "ClusterModel", "LinuxIO", "Processes", "CLinux"]),
-        tests(
-            "FenceRunnerTests",
-            [
-                "FenceRunner", "AgentAPI", "ClusterModel", "LinuxIO", "Processes", "CLinux", "RMCPPlus", "Redfish",
-                "SimulatedBMC", "SimulatedRedfish", "Supervision",
-            ]
-        ),
-        tests(
-            "RMCPPlusTests",
-            ["RMCPPlus", "AgentAPI", "Bytes", "ClusterModel", "Cryptography", "SimulatedBMC"],
-            exclude: ["Vectors"]
-        ),
-        tests("ArbiterTests", ["Arbiter", "Bytes", "ClusterModel"]),
-        tests("HTTP1Tests", ["HTTP1"]),
-        tests("RedfishTests", ["Redfish", "AgentAPI", "ClusterModel", "SimulatedRedfish"], exclude: ["Replies"]),
-        tests("FuzzingTests", ["Fuzzing"], exclude: ["Corpus"]),
-        tests("ProxyProtocolTests", ["ProxyProtocol", "Bytes", "ClusterModel"]),
-        tests("BalancingTests", ["Balancing", "Bytes", "ClusterModel"]),
-        tests(
-            "ProxyTests",
-            [
-                "Proxy", "Balancing", "ProxyControl", "HTTP1", "ClusterModel", "LinuxIO", "CLinux", "CTLS", "Processes",
-            ]
-        ),
-        tests("ClusterConfigTests", ["ClusterConfig", "ClusterModel"]),
-        tests("AdminAPITests", ["AdminAPI", "ClusterModel", "Placement"]),
-        tests(
-            "ClusterAgentTests",
-            [
-                "ClusterAgent", "AdminAPI", "AgentAPI", "Arbiter", "Bytes", "ClusterModel", "Consensus", "Cryptography",
-                "NodeCore", "LinuxIO", "Placement", "Processes", "ProxyControl", "Store", "TransportCore", "CLinux",
-                logging,
-            ]
-        ),
-        tests("HavenCommandsTests", ["HavenCommands", "AdminAPI", "ClusterConfig", "ClusterModel", "Placement"]),
-        // The programs themselves, on the hosts of a lab; needs root.
-        tests("IntegrationTests", ["Lab", "Tour", "AdminAPI", "ClusterModel", "LinuxIO", "Processes"]),
-    ]
+    targets: targets + [.plugin(name: "StampVersion", capability: .buildTool(), path: "packaging/StampVersion")]
 )
 
 // libFuzzer brings the main function of this program, so it only exists where that is linked: in `make fuzz`.
 if Context.environment["HAVEN_FUZZ"] != nil {
-    package.targets.append(
-        .executableTarget(name: "fuzz", dependencies: ["Fuzzing"], swiftSettings: shared)
-    )
+    package.targets += group("Tools", [program("fuzz", ["Fuzzing"])])
 }
 
 // `make chaos` builds what these targets need, and nothing else.

@@ -14,9 +14,9 @@ class Kind(enum.Enum):
 
 # Modules that need no more than a processor.
 COMPUTE_MODULES: frozenset[str] = frozenset(
-    """AgentAPITests ArbiterTests BalancingTests BytesTests ClusterConfigTests ClusterModelTests ConsensusTests
-    CryptographyTests FuzzingTests HTTP1Tests PacemakerCIBTests PlacementTests ProxyProtocolTests RecoveryTests
-    SimulationTests TidyTests TransportCoreTests""".split()
+    """ArbiterTests BalancingTests ByteRegexTests BytesTests ClusterConfigTests ClusterModelTests ConsensusTests
+    CryptographyTests FenceProtocolTests FuzzingTests HTTP1Tests OCFTests PacemakerCIBTests PlacementTests
+    PrimitivesTests ProxyProtocolTests RecoveryTests SimulationTests TidyTests TransportCoreTests""".split()
 )
 
 # Modules that take too long for one process: each suite is a job.

@@ -4,13 +4,14 @@ public enum NearestName {
     private static let longest = 64
 
     /// The known name nearest to `text`, if it is near: at most a third of the letters differ, case aside.
-    public static func among(_ known: some Sequence<String>, to text: String) -> String? {
+    /// Short names may differ by `tolerance` edits.
+    public static func among(_ known: some Sequence<String>, to text: String, tolerance: Int = 1) -> String? {
         let wanted = Array(text.lowercased().utf8.prefix(longest))
         var best: (name: String, distance: Int)?
         for name in known {
             let candidate = Array(name.lowercased().utf8.prefix(longest))
             let distance = distance(wanted, candidate)
-            guard distance <= max(1, max(wanted.count, candidate.count) / 3) else { continue }
+            guard distance <= max(tolerance, max(wanted.count, candidate.count) / 3) else { continue }
             if distance < best?.distance ?? .max { best = (name, distance) }
         }
         return best?.name

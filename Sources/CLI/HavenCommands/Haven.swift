@@ -1,8 +1,10 @@
 import AdminAPI
 import ArgumentParser
 import BuildVersion
+import ByteRegex
 import ClusterConfig
 import ClusterModel
+import Primitives
 
 /// The command `haven`.
 public enum Haven {
@@ -21,7 +23,10 @@ public enum Haven {
     /// Runs a command line (without the program's name) and says which code to exit with.
     public static func run(_ arguments: [String], _ session: Session) -> Int32 {
         do {
-            var command = try HavenCommand.parseAsRoot(arguments)
+            let asksLabForHelp: Bool = arguments.starts(with: ["help", "lab"])
+            var command = try HavenCommand.parseAsRoot(
+                asksLabForHelp ? ["lab", "help"] + arguments.dropFirst(2) : arguments
+            )
             guard let own = command as? any AgentCommand else {
                 try command.run()
                 return CommandFailure.Code.done.rawValue
@@ -78,7 +83,7 @@ struct HavenCommand: ParsableCommand {
             NodeCommand.self,
             ResourceCommand.self, ConstraintCommand.self, StonithCommand.self, LoadBalancerCommand.self,
             PlanCommand.self, HistoryCommand.self, ReplayCommand.self, ApplyCommand.self, ImportCommand.self,
-            FailoverCommand.self, LabCommand.self,
+            FailoverCommand.self, LabLauncher.self,
         ]
     )
 }

@@ -1,9 +1,9 @@
 import AdminAPI
 import ClusterConfig
-import ClusterModel
 import FoundationEssentials
 import Glibc
 import LinuxIO
+import Primitives
 
 extension Session {
     /// The agent of this node (`HAVEN_SOCKET` names another socket), this terminal and this machine's files.

@@ -1,6 +1,7 @@
 public import AdminAPI
 public import ClusterConfig
 public import ClusterModel
+public import Primitives
 
 /// What commands reach the world through: the agent, the terminal and files.
 ///

@@ -1,5 +1,5 @@
 import AdminAPI
-import ClusterModel
+import Primitives
 
 extension StatusView {
     /// The node on which the command was typed; `answeredBy` is usually the leader.

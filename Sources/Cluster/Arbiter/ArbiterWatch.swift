@@ -1,4 +1,6 @@
-public import ClusterModel
+import ClusterModel
+import ConfigurationSchema
+public import Primitives
 
 /// Asks the addresses of the property `arbiter` again and again, so that it is known at any time, and can be shown long
 /// before it matters, whether this node reaches them.

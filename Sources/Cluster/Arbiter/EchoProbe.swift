@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// A question to an address that only the machine there can answer: an ICMP echo request (RFC 792 page 14; for IPv6,
 /// RFC 4443 §4.1).

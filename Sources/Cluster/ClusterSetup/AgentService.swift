@@ -1,8 +1,8 @@
 internal import CLinux
-import ClusterModel
 import Foundation
 import LinuxIO
 import Netlink
+import Primitives
 import Processes
 
 /// Starts the agent of this machine: through systemd where it runs and has our unit, otherwise as a daemon of our own

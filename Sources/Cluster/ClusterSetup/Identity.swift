@@ -2,6 +2,7 @@ import Bytes
 public import ClusterModel
 import Foundation
 import LinuxIO
+public import Primitives
 import Store
 
 /// Who a node is: written once when it joins, read at every start of its agent.

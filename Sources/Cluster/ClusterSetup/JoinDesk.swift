@@ -1,6 +1,7 @@
 public import ClusterModel
 import Glibc
 public import LinuxIO
+public import Primitives
 import SealedTransport
 import TransportCore
 

@@ -1,5 +1,6 @@
 import ClusterModel
 import LinuxIO
+import Primitives
 import SealedTransport
 import Store
 import TransportCore

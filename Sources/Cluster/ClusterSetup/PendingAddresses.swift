@@ -1,5 +1,6 @@
-public import ClusterModel
+import ClusterModel
 import LinuxIO
+public import Primitives
 
 /// `haven node address --local`: gives a stopped node heartbeat addresses that it cannot learn from the cluster.
 public enum PendingAddresses {

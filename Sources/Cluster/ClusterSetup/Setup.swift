@@ -2,6 +2,7 @@ import Bytes
 public import ClusterModel
 import Foundation
 import LinuxIO
+import Primitives
 import Synchronization
 
 /// Sets a cluster up on all its nodes from one of them.

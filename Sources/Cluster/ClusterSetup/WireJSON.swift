@@ -1,5 +1,5 @@
-import ClusterModel
 public import Foundation
+import Primitives
 
 /// JSON for what stays between agents and in their files: secrets are written out, keys are sorted, so that equal values
 /// have equal bytes on every node.

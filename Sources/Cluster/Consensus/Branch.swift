@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// A history of the cluster that began when a node went on alone, without the voters that could have decided otherwise
 /// (RULE 4.2-e).

@@ -1,4 +1,4 @@
-import ClusterModel
+import ReplicatedState
 
 /// Bounds of everything that consensus keeps or sends.
 public enum ConsensusLimits {

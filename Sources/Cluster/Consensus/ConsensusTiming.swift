@@ -1,4 +1,5 @@
 public import ClusterModel
+import Primitives
 
 /// Every time that consensus uses.
 ///

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// What a node must find again after any crash, and what a restart reads back.
 public struct DurableState: Hashable, Sendable {

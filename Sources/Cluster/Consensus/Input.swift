@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// What can happen to a core.
 public enum Input: Sendable {

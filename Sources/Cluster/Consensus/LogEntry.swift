@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// One entry of the replicated log.
 public struct LogEntry: Hashable, Sendable {

@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// A set of nodes in 256 bits: no allocation, and the same bytes whatever the voter set is.
 public struct NodeSet: Hashable, Sendable, CustomStringConvertible {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// What a node keeps of another voter.
 struct PeerRecord: Sendable {

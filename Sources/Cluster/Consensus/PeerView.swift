@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// What a node knows of another node, for status and for decisions.
 public struct PeerView: Hashable, Sendable {

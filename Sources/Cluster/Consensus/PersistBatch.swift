@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// Numbers batches in the order in which they must reach the disk.
 public typealias PersistID = UInt64

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// What a shell has to do after one input, in this order: hand `persist` to the disk, send `sendNow`, act on `events`,
 /// apply `committed`.

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// The entries that this node holds, behind a base that stands for everything compacted away.
 struct ReplicatedLog: Sendable {

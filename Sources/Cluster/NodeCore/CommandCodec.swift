@@ -1,5 +1,6 @@
 public import ClusterModel
 public import Consensus
+public import ReplicatedState
 
 /// How entries and states become bytes; handed in, because text formats need libraries that a core must not import.
 ///

@@ -1,5 +1,5 @@
-import ClusterModel
 import Consensus
+import Primitives
 
 /// Whether the disk takes writes soon enough for the node to take part.
 ///

@@ -1,6 +1,7 @@
-import ClusterModel
 import Consensus
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// What a node tells the leader about itself, and how long it keeps its addresses without a lease.
 extension NodeCore {

@@ -1,6 +1,8 @@
 import ClusterModel
 import Consensus
+import Primitives
 import Recovery
+import ReplicatedState
 
 extension NodeCore {
     /// Runs consensus and acts on what it hands out.

@@ -1,5 +1,8 @@
 import ClusterModel
+import ConfigurationSchema
 import Consensus
+import Primitives
+import ReplicatedState
 
 /// Nodes that were away while others were added: they know only whom they knew then, and would not understand a leader
 /// who came later. Whoever they know tells them.

@@ -1,5 +1,7 @@
 import ClusterModel
 import Consensus
+import Primitives
+import ReplicatedState
 
 /// By what this node powered another one off.
 struct FencedHere: Sendable {

@@ -1,6 +1,8 @@
 import ClusterModel
 import Consensus
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// Drains of load-balanced servers that end by themselves.
 extension NodeCore {

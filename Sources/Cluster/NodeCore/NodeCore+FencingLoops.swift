@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// When the cluster powered nodes off, by this node's own clock: who sets a wall clock must not hide that a node is powered
 /// off again and again.
@@ -27,7 +29,7 @@ extension NodeCore {
     /// By what a node is powered off; it stays off if that has happened too often of late, by the log's times or by this
     /// node's clock.
     func breakingLoops(_ plan: FencingPlan, of node: NodeID, now: Instant) -> FencingPlan {
-        let limit = state.configuration.properties.fencingLoopLimit ?? FencingLoop.defaultLimit
+        let limit = state.configuration.properties.fencingLoopLimit ?? ClusterProperties.defaultFencingLoopLimit
         guard recentFences.count(node, now: now) >= limit else { return plan }
         var plan = plan
         plan.fencedNodes = .off

@@ -1,6 +1,8 @@
-public import ClusterModel
+import ClusterModel
 import Consensus
+public import Primitives
 import Recovery
+public import ReplicatedState
 
 /// Two neighbouring versions in one cluster: what goes into the log waits until every node can read it, and a node that
 /// could not read it ends (docs/guide/upgrades.md).

@@ -1,5 +1,7 @@
 import ClusterModel
 import Consensus
+import Primitives
+import ReplicatedState
 
 /// Nodes that were powered off to be powered on again by another node, which may die before.
 struct PowerOnWatch: Sendable {

@@ -1,6 +1,8 @@
-public import ClusterModel
+import ClusterModel
 public import Consensus
+public import Primitives
 import Recovery
+import ReplicatedState
 
 /// Powering off the other half of the voters, so that this half decides.
 ///

@@ -1,6 +1,8 @@
 import ClusterModel
 import Consensus
+import Primitives
 import Recovery
+import ReplicatedState
 
 extension NodeCore {
     mutating func becomeLeader(

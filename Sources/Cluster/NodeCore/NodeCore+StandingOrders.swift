@@ -1,6 +1,7 @@
-import ClusterModel
 import Consensus
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// Bans and moves of resources that end by themselves.
 extension NodeCore {

@@ -1,7 +1,9 @@
 public import ClusterModel
 public import Consensus
 public import Placement
+public import Primitives
 public import Recovery
+public import ReplicatedState
 
 /// One node: consensus, the replicated state, the executor of its own resources and, while it leads, recovery.
 ///

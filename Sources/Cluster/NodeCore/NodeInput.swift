@@ -1,6 +1,8 @@
 public import ClusterModel
 public import Consensus
+public import Primitives
 public import Recovery
+public import ReplicatedState
 
 /// What one node's core is told.
 ///

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// Which resource is placed, started and kept relative to which: the colocations of a configuration without what
 /// they cannot mean (unknown names, a resource with itself) and without the ones that close a circle.

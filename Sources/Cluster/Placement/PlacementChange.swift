@@ -1,4 +1,5 @@
-public import ClusterModel
+import ClusterModel
+public import Primitives
 
 /// One resource that a leader gave to another node, or to none, and why.
 ///

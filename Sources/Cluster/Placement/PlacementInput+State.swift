@@ -1,4 +1,6 @@
 public import ClusterModel
+public import Primitives
+public import ReplicatedState
 
 extension PlacementInput {
     /// Describes what the replicated state says of a situation.

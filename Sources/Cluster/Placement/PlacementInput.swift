@@ -1,4 +1,6 @@
 public import ClusterModel
+public import Primitives
+public import ReplicatedState
 
 /// All that placement looks at; equal inputs give equal plans on every machine.
 ///

@@ -1,4 +1,5 @@
-public import ClusterModel
+public import Primitives
+import ReplicatedState
 
 /// What becomes of resources while one node leads: where they were given to, and by which plan.
 ///

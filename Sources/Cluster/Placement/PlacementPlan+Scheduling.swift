@@ -1,4 +1,6 @@
 public import ClusterModel
+public import Primitives
+import ReplicatedState
 
 extension PlacementPlan {
     /// Places every resource.

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// Where every resource should be, and why.
 public struct PlacementPlan: Sendable {

@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 extension SchedulerQuestion {
     /// One resource or clone instance as the scheduler sees it; `numbers` are the positions of the nodes.

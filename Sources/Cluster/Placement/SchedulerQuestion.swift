@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// A situation of a cluster in the scheduler's words, and what its positions mean.
 struct SchedulerQuestion: Sendable {

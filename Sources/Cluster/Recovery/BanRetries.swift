@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Retries a resource that its failures have banned from every node, instead of waiting for `failure-timeout`.
 ///

@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// What the copies of one resource know of each other, and what they are being told (`notify=true`).
 struct CloneTalk: Sendable {

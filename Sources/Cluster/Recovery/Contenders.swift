@@ -1,4 +1,6 @@
-public import ClusterModel
+import ClusterModel
+public import Primitives
+public import ReplicatedState
 
 extension ClusterState {
     /// Whether another node may still answer for addresses that were given away from it: it is to be powered off, that

@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// What a leader remembers about drains: when each began, and which stops an operator wants without one.
 struct DrainLedger: Sendable {

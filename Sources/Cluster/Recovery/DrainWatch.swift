@@ -1,4 +1,6 @@
 public import ClusterModel
+public import LoadBalancerModel
+public import Primitives
 
 /// When drains of servers are over, by this node's own clock: see ``TimedOrders``.
 public struct DrainWatch: Sendable {

@@ -1,5 +1,6 @@
 public import ClusterModel
 import Placement
+public import Primitives
 
 extension ClusterConfiguration {
     /// What must be true of a lost node before its resource may start elsewhere: the strictest of the resource's own

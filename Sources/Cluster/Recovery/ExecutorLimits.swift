@@ -1,5 +1,3 @@
-import ClusterModel
-
 /// Times and bounds of a node's executor.
 public enum ExecutorLimits {
     /// The time between repetitions of an unchanged report.

@@ -1,4 +1,6 @@
 public import ClusterModel
+public import Primitives
+public import ReplicatedState
 
 /// Looks after the fence devices that could power off other nodes: asks each for real, again and again, so that a device
 /// that would not work is known before it is needed, and an odd set of voters can shrink (RULE 4.2-d).

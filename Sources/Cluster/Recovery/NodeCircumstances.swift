@@ -1,4 +1,8 @@
-public import ClusterModel
+import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
+public import Primitives
+import ReplicatedState
 
 /// What a node knows about itself apart from its resources.
 ///

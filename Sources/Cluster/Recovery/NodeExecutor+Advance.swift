@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Deciding what each resource needs next.
 extension NodeExecutor {

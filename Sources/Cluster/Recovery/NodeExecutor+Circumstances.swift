@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// How the node's circumstances and planned work affect single resources.
 extension NodeExecutor {

@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// What is known of the copies of a resource beside the one on which an agent acts.
 extension NodeExecutor {

@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 
 /// Units of one node that cannot be treated alone: what runs on top of another one, and what one agent looks after.
 extension NodeExecutor {

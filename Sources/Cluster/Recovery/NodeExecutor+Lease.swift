@@ -1,5 +1,6 @@
 import ClusterModel
 import Placement
+import Primitives
 
 /// The node's lease: while it holds, orders count; when it ends, so does everything that is recovered by its end.
 extension NodeExecutor {

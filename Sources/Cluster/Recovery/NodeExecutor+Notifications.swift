@@ -1,4 +1,6 @@
-public import ClusterModel
+import ClusterModel
+public import Primitives
+import ReplicatedState
 
 /// Telling the agents of copies here what is done to others (`notify=true`).
 extension NodeExecutor {

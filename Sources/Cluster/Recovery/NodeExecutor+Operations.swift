@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// What the end of an operation means.
 extension NodeExecutor {

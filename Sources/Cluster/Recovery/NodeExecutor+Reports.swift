@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// When the node's report was made and when it is due again.
 struct ReportOutbox: Sendable {

@@ -1,5 +1,7 @@
-public import ClusterModel
+import ClusterModel
 import Placement
+public import Primitives
+import ReplicatedState
 
 /// Keeping virtual IPs, and what depends on them, through an election or a restart of the agent.
 ///

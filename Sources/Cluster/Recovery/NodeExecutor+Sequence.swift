@@ -1,5 +1,6 @@
 import ClusterModel
 import Placement
+import Primitives
 
 /// Orders between resources of this node; those with resources of other nodes are the leader's affair.
 extension NodeExecutor {

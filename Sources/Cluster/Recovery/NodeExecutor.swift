@@ -1,5 +1,7 @@
-public import ClusterModel
+import ClusterModel
 import Placement
+public import Primitives
+import ReplicatedState
 
 /// What one node does about its orders: it turns the newest sheet of its leader into operations of its runner.
 ///

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Values by node, in ascending order of nodes.
 ///

@@ -1,4 +1,5 @@
-import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// What the leader knows of one node.
 struct NodeView {

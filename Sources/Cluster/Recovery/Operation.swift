@@ -1,4 +1,6 @@
 public import ClusterModel
+public import Primitives
+public import ReplicatedState
 
 /// One thing that a node's runner shall do with one resource.
 public struct Operation: Hashable, Sendable {

@@ -1,4 +1,5 @@
-import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// Changes that were proposed and whose effect has not been seen, so that none is proposed twice in a row.
 ///

@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// The question on which safety rests: can a resource be active on the node that it was given to?
 extension RecoveryCore {

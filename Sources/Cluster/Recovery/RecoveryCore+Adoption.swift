@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Letting a restarted agent keep what its predecessor ran (protocol level 3).
 ///

@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Giving resources to nodes and taking them back.
 extension RecoveryCore {

@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Counting failures and forgetting them.
 extension RecoveryCore {

@@ -1,4 +1,6 @@
-public import ClusterModel
+import ClusterModel
+public import Primitives
+import ReplicatedState
 
 /// What this leader has done about fencing one node.
 struct FenceAttempt {

@@ -1,5 +1,8 @@
 import ClusterModel
+import ConfigurationSchema
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Which nodes can be used, and what is written down about them.
 extension RecoveryCore {

@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Telling the copies of a resource what is done to others, before and after it (`notify=true`).
 ///

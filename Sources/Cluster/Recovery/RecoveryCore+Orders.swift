@@ -1,4 +1,5 @@
-import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// Telling nodes what to run, and the operator what is wrong.
 extension RecoveryCore {

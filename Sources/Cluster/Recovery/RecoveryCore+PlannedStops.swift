@@ -1,5 +1,8 @@
 import ClusterModel
+import LoadBalancerModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Planned stops (protocol level 3): restarts, and the drain of load-balanced servers that precedes a stop.
 extension RecoveryCore {

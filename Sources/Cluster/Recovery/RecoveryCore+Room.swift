@@ -1,5 +1,6 @@
 import ClusterModel
 import Placement
+import Primitives
 
 /// Room on nodes (`placement-strategy`), which must suffice at every step and not just in the end.
 extension RecoveryCore {

@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// How things stand to the orders between resources in one round; nil in a round where there are none.
 struct Standing {

@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Orders with a stop or a demotion in them (`StepOrder`).
 ///

@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Resources that run where nobody ordered them to: noticed, written down once, and dealt with as `multiple-active` says.
 extension RecoveryCore {

@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// What a lost node's watchdog proves: the last means, where no fence device works or there is none.
 ///

@@ -1,5 +1,7 @@
-public import ClusterModel
+import ClusterModel
 public import Placement
+public import Primitives
+import ReplicatedState
 
 /// What the leader does about the difference between what should run and what does.
 ///

@@ -1,4 +1,6 @@
 public import ClusterModel
+public import Primitives
+public import ReplicatedState
 
 /// What the leader's core wants done, in this order.
 public enum RecoveryEffect: Hashable, Sendable {

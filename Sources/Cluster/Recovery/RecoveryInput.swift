@@ -1,4 +1,5 @@
-public import ClusterModel
+public import Primitives
+public import ReplicatedState
 
 /// What the leader's core is told.
 public enum RecoveryInput: Sendable {

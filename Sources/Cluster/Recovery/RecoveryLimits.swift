@@ -1,5 +1,3 @@
-import ClusterModel
-
 /// Times and bounds of recovery that are not configurable in this version.
 public enum RecoveryLimits {
     /// How long a new leader waits for the first reports of the nodes that it hears, before it moves anything.

@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// One resource on one node, as its executor knows it.
 struct ResourceCell: Sendable {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// When orders of operators are over that last for a time, by this node's own clock.
 ///

@@ -1,6 +1,6 @@
 internal import Bytes
-public import ClusterModel
 public import Cryptography
+public import Primitives
 public import TransportCore
 
 /// The joiner's side: asks with a token until it has its identity document, is refused, or its time is over.

@@ -1,6 +1,6 @@
 internal import Bytes
-public import ClusterModel
 public import Cryptography
+public import Primitives
 public import TransportCore
 
 /// A machine that asks to join with a good token; the agent decides and calls `settle`.

@@ -1,6 +1,6 @@
 internal import Bytes
-internal import ClusterModel
 internal import Cryptography
+internal import Primitives
 internal import TransportCore
 
 /// The keys of one attempt to join, derived from its token.

@@ -1,6 +1,6 @@
 internal import Bytes
-internal import ClusterModel
 internal import Cryptography
+internal import Primitives
 internal import TransportCore
 
 /// The keys of one cluster: for every sender's session one, derived from the cluster's secret when it is first needed.

@@ -1,6 +1,7 @@
 internal import Bytes
 public import ClusterModel
 public import Cryptography
+public import Primitives
 public import TransportCore
 
 /// A datagram as it goes on the wire.

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import ClusterModel
+internal import Primitives
 
 /// What a message is about; it decides how it travels, not what it means.
 public enum MessageClass: UInt8, Sendable, CaseIterable {

@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// What a datagram between agents is.
 public enum DatagramKind: UInt8, Sendable, CaseIterable {

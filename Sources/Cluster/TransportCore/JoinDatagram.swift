@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// Bounds of joining.
 public enum JoinLimit {

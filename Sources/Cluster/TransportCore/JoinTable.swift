@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// The open tokens of one agent: each serves one attempt, for fifteen minutes, until revoked.
 public struct JoinTable: Sendable {

@@ -1,5 +1,5 @@
 internal import Bytes
-public import ClusterModel
+public import Primitives
 
 /// What lets one machine join: a secret, where to ask, and which cluster it is; one line of text for a pipe.
 ///

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// The two addresses between which a link runs.
 public struct LinkPath: Hashable, Sendable {

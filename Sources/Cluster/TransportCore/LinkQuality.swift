@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// How well one link carries what both ends send on it.
 struct LinkQuality: Sendable {

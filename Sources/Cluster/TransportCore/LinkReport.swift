@@ -1,5 +1,4 @@
 internal import Bytes
-internal import ClusterModel
 
 /// In front of every urgent message: what one end of a link tells the other about it, so that loss and round-trip time
 /// are measured without a datagram of their own.

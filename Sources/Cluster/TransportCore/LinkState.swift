@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// One network path to a peer.
 struct LinkState: Sendable {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Messages to one peer that are too large for a datagram, sent part by part at a bounded pace.
 struct PartQueue: Sendable {

@@ -1,5 +1,5 @@
 internal import Bytes
-import ClusterModel
+import Primitives
 
 /// Finds how large a datagram may be on one link, by sending probes of several sizes that must not be fragmented.
 ///

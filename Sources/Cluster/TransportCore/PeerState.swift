@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 
 /// What is known of one peer.
 struct PeerState: Sendable {

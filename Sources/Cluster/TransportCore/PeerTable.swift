@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// The peers by their numbers.
 ///

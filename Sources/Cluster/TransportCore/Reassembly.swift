@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Puts one message of one class of one peer together.
 struct Reassembly: Sendable {

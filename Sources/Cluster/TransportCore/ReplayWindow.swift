@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Which counters of a peer's session were seen (a ring of bits as in RFC 6479).
 ///

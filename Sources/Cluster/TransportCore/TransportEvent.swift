@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// One run of a peer's agent, proven to be alive now by a handshake.
 public struct PeerSession: Hashable, Sendable {

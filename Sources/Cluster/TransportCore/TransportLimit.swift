@@ -1,5 +1,3 @@
-internal import ClusterModel
-
 /// Bounds of the traffic between agents.
 public enum TransportLimit {
     /// Bytes of a part of an identity document; joining uses no path that was probed, so it fits one with tunnels.

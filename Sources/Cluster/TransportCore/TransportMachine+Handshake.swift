@@ -1,5 +1,6 @@
 internal import Bytes
 internal import ClusterModel
+internal import Primitives
 
 /// Sessions: greeting, proof of freshness, and refusal of outdated or copied identities.
 extension TransportMachine {

@@ -1,5 +1,5 @@
 internal import Bytes
-internal import ClusterModel
+internal import Primitives
 
 /// Which links work, which of them is used, and how much fits on it.
 extension TransportMachine {

@@ -1,5 +1,5 @@
 internal import Bytes
-public import ClusterModel
+public import Primitives
 
 /// Messages: whole in one datagram, or in parts.
 extension TransportMachine {

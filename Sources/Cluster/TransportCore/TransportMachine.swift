@@ -1,5 +1,6 @@
 internal import Bytes
 public import ClusterModel
+public import Primitives
 
 /// Who this agent is in this run.
 public struct LocalIdentity: Hashable, Sendable {

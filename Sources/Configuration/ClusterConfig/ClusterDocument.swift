@@ -1,4 +1,6 @@
 public import ClusterModel
+public import ConfigurationSchema
+public import Primitives
 
 /// A cluster file that was read: the configuration, where each part of it stands, and which secrets are still to be
 /// fetched.

@@ -1,5 +1,7 @@
+import ByteRegex
 import ClusterModel
 import Placement
+import Primitives
 import XML
 
 extension CIBReader {

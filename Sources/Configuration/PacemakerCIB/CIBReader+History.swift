@@ -1,5 +1,6 @@
 import ClusterModel
 import Placement
+import Primitives
 import XML
 
 extension CIBReader {

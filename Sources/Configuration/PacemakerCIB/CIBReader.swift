@@ -1,5 +1,6 @@
 import ClusterModel
 import Placement
+import Primitives
 import XML
 
 /// Turns a CIB into the scheduler's input; each part of the document has a file of its own.

@@ -1,5 +1,5 @@
-import ClusterModel
 import Placement
+import Primitives
 import XML
 
 /// What a resource does on a node, concluded from its last operations there, the oldest first.

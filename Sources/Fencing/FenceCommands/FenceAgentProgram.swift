@@ -1,9 +1,9 @@
-internal import AgentAPI
 internal import BuildVersion
 internal import CLinux
-internal import ClusterModel
+internal import FenceProtocol
 public import FenceRunner
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 
 /// One of our fence agents as a program by the ClusterLabs FenceAgentAPI; exit codes are 0 for success, 1 for failure,

@@ -1,4 +1,6 @@
 public import ClusterModel
+public import OCF
+public import Primitives
 
 /// An action of a fence agent (ClusterLabs FenceAgentAPI).
 public enum FenceAction: String, Sendable {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// How one node is powered off: which device is asked what, in which order, and when that counts as proof.
 ///

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// The way of a task to its end, whatever the controller speaks: what it is told next, and what its readings prove.
 ///

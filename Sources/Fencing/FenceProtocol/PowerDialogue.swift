@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// A task for a management controller as a value: it decides what is said, and somebody else says it.
 public protocol PowerDialogue: Sendable {

@@ -1,6 +1,6 @@
 internal import CLinux
-internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 internal import Supervision
 
 /// The GUIDs of the controllers that were seen, by device, so that another machine's controller at the same address is

@@ -1,7 +1,7 @@
-internal import AgentAPI
-internal import ClusterModel
 internal import Cryptography
+internal import FenceProtocol
 internal import LinuxIO
+internal import Primitives
 internal import RMCPPlus
 internal import Supervision
 

@@ -1,6 +1,7 @@
-internal import AgentAPI
 public import ClusterModel
+internal import FenceProtocol
 internal import LinuxIO
+public import Primitives
 
 /// What a device is asked when nobody has to be powered off.
 public struct DeviceCheckup: Sendable {

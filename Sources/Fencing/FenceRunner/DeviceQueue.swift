@@ -1,6 +1,7 @@
-internal import AgentAPI
 internal import ClusterModel
+internal import FenceProtocol
 internal import LinuxIO
+internal import Primitives
 internal import Supervision
 
 /// Asks devices by their agents, each no more often at a time than it allows.

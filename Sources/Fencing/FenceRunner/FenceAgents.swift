@@ -1,7 +1,9 @@
-internal import AgentAPI
 internal import CLinux
 internal import ClusterModel
+internal import FenceProtocol
 internal import LinuxIO
+internal import OCF
+internal import Primitives
 internal import Processes
 internal import Supervision
 

@@ -1,5 +1,6 @@
-public import AgentAPI
 public import ClusterModel
+public import FenceProtocol
+public import Primitives
 
 /// A node to be powered off, or only on again.
 public struct FenceOrder: Sendable {

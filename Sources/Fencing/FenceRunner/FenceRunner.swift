@@ -1,5 +1,5 @@
-public import AgentAPI
 public import LinuxIO
+public import OCF
 internal import Supervision
 
 /// Powers nodes off by fence agents (ClusterLabs FenceAgentAPI), on a thread of its own.

@@ -1,6 +1,8 @@
-internal import AgentAPI
 internal import ClusterModel
+internal import FenceProtocol
 internal import LinuxIO
+internal import OCF
+internal import Primitives
 internal import Supervision
 
 /// Carries orders out on the runner's thread: one `FenceSequence` each, its effects executed here.

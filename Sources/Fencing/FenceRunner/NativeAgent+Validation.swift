@@ -1,5 +1,6 @@
-internal import AgentAPI
 public import ClusterModel
+internal import FenceProtocol
+internal import Primitives
 internal import RMCPPlus
 
 extension NativeAgent {

@@ -1,4 +1,5 @@
-public import AgentAPI
+public import FenceProtocol
+import OCF
 
 /// A fence agent of ours: a program for Pacemaker and for hands, and a client that this process has in it.
 public enum NativeAgent: String, CaseIterable, Sendable {

@@ -1,6 +1,7 @@
-internal import AgentAPI
 internal import ClusterModel
+internal import FenceProtocol
 internal import LinuxIO
+internal import Primitives
 internal import Supervision
 
 /// Our own clients on the runner's loop, which may talk to all controllers of a cluster at a time.

@@ -1,6 +1,6 @@
-public import AgentAPI
-public import ClusterModel
+public import FenceProtocol
 internal import LinuxIO
+public import Primitives
 public import RMCPPlus
 public import Redfish
 internal import Supervision

@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 internal import RMCPPlus
 internal import Redfish
 

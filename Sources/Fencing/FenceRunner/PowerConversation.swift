@@ -1,6 +1,6 @@
-internal import AgentAPI
-internal import ClusterModel
+internal import FenceProtocol
 internal import LinuxIO
+internal import Primitives
 internal import Supervision
 
 /// What carries bytes between a controller and a dialogue.

@@ -1,8 +1,8 @@
-internal import AgentAPI
 internal import CLinux
 internal import CTLS
-internal import ClusterModel
+internal import FenceProtocol
 internal import LinuxIO
+internal import Primitives
 internal import Supervision
 
 /// A connection to a service: TCP, TLS 1.2 or later, and nothing is sent before the other end has proven to be the right

@@ -1,7 +1,7 @@
 internal import Bytes
 internal import CLinux
 internal import CTLS
-internal import ClusterModel
+internal import Primitives
 
 /// What makes the other end of an encrypted connection the right one.
 public enum ServiceTrust: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 /// One attempt to log in: Open Session and the four messages of RAKP (IPMI 2.0, 13.17 to 13.24).
 ///

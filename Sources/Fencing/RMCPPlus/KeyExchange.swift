@@ -1,5 +1,3 @@
-internal import ClusterModel
-
 /// The numbers that both ends have told each other, and what they prove and derive from them (IPMI 2.0, 13.28 to 13.32).
 struct KeyExchange: Sendable {
     let suite: CipherSuite

@@ -1,5 +1,5 @@
 internal import Bytes
-public import ClusterModel
+public import Primitives
 
 /// Who logs in to a controller, how, and which controller that has to be.
 public struct Login: Hashable, Sendable {

@@ -1,5 +1,5 @@
-public import AgentAPI
-public import ClusterModel
+public import FenceProtocol
+public import Primitives
 
 /// A task for a controller, from the first datagram to the proof.
 ///

@@ -1,5 +1,5 @@
-public import AgentAPI
-public import ClusterModel
+public import FenceProtocol
+public import Primitives
 
 /// Who a controller proved to be.
 public struct ControllerIdentity: Hashable, Sendable, CustomStringConvertible {

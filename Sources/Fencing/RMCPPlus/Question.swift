@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 /// A command without an answer yet: when it is sent again, and how often.
 struct Question: Sendable {

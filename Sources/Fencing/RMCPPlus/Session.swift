@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 /// A session with a controller from the first question to the last: finds out whether it speaks IPMI 2.0, logs in, gets
 /// the privilege, and then carries one command at a time.

@@ -1,5 +1,5 @@
-internal import AgentAPI
-public import ClusterModel
+internal import FenceProtocol
+public import Primitives
 
 /// A step of the log-in to a controller.
 public enum LoginStep: Hashable, Sendable, CustomStringConvertible {

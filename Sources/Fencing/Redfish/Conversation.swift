@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 /// One question at a time to a service, over connections that come and go.
 ///

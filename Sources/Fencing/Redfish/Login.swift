@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// Who logs in to a service, and which of its systems that is about.
 public struct Login: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import AgentAPI
+public import FenceProtocol
 
 /// Which system a task was about.
 public struct SystemIdentity: Hashable, Sendable, CustomStringConvertible {

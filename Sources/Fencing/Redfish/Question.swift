@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 /// A request to a service.
 struct Question: Hashable, Sendable, CustomStringConvertible {

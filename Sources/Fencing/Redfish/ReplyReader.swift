@@ -1,4 +1,3 @@
-internal import ClusterModel
 internal import HTTP1
 
 /// An answer of a service.

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// Values of persistence cookies that are computed instead of configured: the same on every node that has the key, and
 /// without it nobody can tell the server's address from them.

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import LoadBalancerModel
 
 /// Whether a server is up, from the results of its checks: HAProxy's rise and fall, including how it starts.
 ///

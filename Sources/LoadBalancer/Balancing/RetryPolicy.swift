@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// What follows a connection attempt that failed; HAProxy's `retries` and `option redispatch`.
 public struct RetryPolicy: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import LoadBalancerModel
 
 /// What the cluster knows of a server's node, which counts before any check.
 public enum NodeCondition: String, Codable, Sendable {

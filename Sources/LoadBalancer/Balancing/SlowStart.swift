@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// How the share of a server grows after it came up again: HAProxy's `slowstart`.
 ///

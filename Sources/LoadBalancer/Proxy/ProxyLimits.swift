@@ -1,5 +1,5 @@
-import ClusterModel
 import HTTP1
+import Primitives
 import ProxyProtocol
 
 /// Every bound of the data plane in one place.

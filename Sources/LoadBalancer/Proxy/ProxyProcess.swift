@@ -1,6 +1,7 @@
 import CLinux
-import ClusterModel
 public import LinuxIO
+import LoadBalancerModel
+import Primitives
 public import ProxyControl
 import Synchronization
 

@@ -1,7 +1,7 @@
 import Balancing
 import CTLS
-import ClusterModel
 import HTTP1
+import LoadBalancerModel
 import ProxyControl
 import Synchronization
 

@@ -1,6 +1,7 @@
 import CLinux
-public import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+public import Primitives
 
 /// The listening sockets that the agent has borrowed for a drain, and the filters on them.
 ///

@@ -1,6 +1,7 @@
 internal import CLinux
-internal import ClusterModel
 internal import LinuxIO
+internal import LoadBalancerModel
+internal import Primitives
 
 /// One end of a control connection that sends and receives whole frames, waiting up to a deadline.
 struct ControlChannel: ~Copyable {

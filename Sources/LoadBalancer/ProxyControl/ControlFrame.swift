@@ -1,5 +1,6 @@
-public import ClusterModel
 internal import FoundationEssentials
+public import LoadBalancerModel
+internal import Primitives
 
 /// What agent and proxy say to each other, over a Unix stream socket.
 ///

@@ -1,5 +1,5 @@
 public import Balancing
-public import ClusterModel
+public import Primitives
 
 /// Asks a proxy what is in flight, and sets how it treats the clients of virtual IPs that are about to stop.
 ///

@@ -1,5 +1,6 @@
 public import Balancing
-public import ClusterModel
+public import LoadBalancerModel
+public import Primitives
 
 /// What a proxy knows of a server's health: the agent hands it to the next process, so that a restart does not send
 /// clients to servers that are known to be down.

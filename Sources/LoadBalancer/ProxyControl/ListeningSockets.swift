@@ -1,6 +1,7 @@
 internal import CLinux
-public import ClusterModel
 public import LinuxIO
+public import LoadBalancerModel
+public import Primitives
 
 /// The listening sockets of one place, one per event-loop thread; the kernel spreads connections over them.
 ///

@@ -1,4 +1,5 @@
-public import ClusterModel
+import LoadBalancerModel
+public import Primitives
 
 /// What is new in a plan, for a proxy that runs the one before it: most changes are about one of many listeners.
 public struct PlanChange: Hashable, Codable, Sendable {

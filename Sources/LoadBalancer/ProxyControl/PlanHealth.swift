@@ -1,4 +1,6 @@
-internal import ClusterModel
+internal import ByteRegex
+internal import ConfigurationSchema
+internal import LoadBalancerModel
 
 extension Listener {
     /// What is wrong with its checks, in the operator's words; nil for nothing.

@@ -1,4 +1,5 @@
-public import ClusterModel
+public import LoadBalancerModel
+public import Primitives
 
 /// What a proxy needs to encrypt a listener's connections: the contents of the files that its configuration names, read by
 /// the agent, since the proxy has no right to read keys.

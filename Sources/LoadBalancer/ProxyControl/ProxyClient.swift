@@ -1,5 +1,6 @@
-public import ClusterModel
 internal import LinuxIO
+internal import LoadBalancerModel
+public import Primitives
 import Synchronization
 
 /// The agent's end of the control connection: opens listening sockets, because the proxy has no right to, and hands

@@ -1,6 +1,6 @@
 internal import CLinux
-public import ClusterModel
 internal import LinuxIO
+public import Primitives
 
 /// The process behind a control socket, as the kernel tells it: also one that is hung and greets nobody.
 ///

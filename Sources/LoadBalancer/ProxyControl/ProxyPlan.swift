@@ -1,5 +1,7 @@
 public import Balancing
-public import ClusterModel
+import ConfigurationSchema
+public import LoadBalancerModel
+public import Primitives
 
 /// All that a proxy shall do, sent by the agent whenever any of it changes.
 public struct ProxyPlan: Hashable, Codable, Sendable {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Lets a file that many servers name stand once in a message: the authorities of a system are some 200 KiB.
 ///

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// How soon a proxy that ended or hung is started again, and how often that has happened lately.
 ///

@@ -1,6 +1,6 @@
 import CLinux
-import ClusterModel
 import LinuxIO
+import Primitives
 
 /// A socket filter that makes a listening socket ignore new connection attempts to some addresses.
 ///

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import LoadBalancerModel
 
 /// A header as it is sent.
 public struct ProxyHeaderBytes: Sendable {

@@ -102,19 +102,6 @@ extension LevelOffer {
     }
 }
 
-extension Change {
-    /// The lowest level of a cluster in whose log this entry may stand.
-    public var level: UInt8 {
-        switch self {
-        case .addresses, .drain, .restart, .adopt: 3
-        case .historyGaveWay, .amend, .watchdog, .attributes: 2
-        case .configure(_, let configuration): configuration.level
-        case .failure(_, _, _, _, _, _, _?), .move(_, _, _?), .ban, .clear: 2
-        default: ProtocolLevel.first
-        }
-    }
-}
-
 /// Joining has no handshake: a machine says what it speaks with its token.
 extension LevelOffer {
     /// What a machine says of itself when it asks to join: the oldest and the newest level that it speaks.

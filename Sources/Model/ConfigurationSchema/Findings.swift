@@ -1,26 +1,30 @@
-/// Collects problems; the checks that several parts of a configuration share.
-struct Findings {
-    private(set) var problems: [ConfigurationProblem] = []
+import Primitives
 
-    mutating func add(_ place: ConfigurationPlace, _ text: String, remedy: String = "") {
+/// Collects problems; the checks that several parts of a configuration share.
+package struct Findings {
+    package private(set) var problems: [ConfigurationProblem] = []
+
+    package init() {}
+
+    package mutating func add(_ place: ConfigurationPlace, _ text: String, remedy: String = "") {
         problems.append(ConfigurationProblem(place, text, remedy: remedy))
     }
 
-    mutating func checkName(_ name: String, _ place: ConfigurationPlace) {
+    package mutating func checkName(_ name: String, _ place: ConfigurationPlace) {
         if let violation = NameRule.violation(name) { add(place, violation) }
     }
 
-    mutating func checkUnique(_ name: String, _ seen: inout Set<String>, _ place: ConfigurationPlace) {
+    package mutating func checkUnique(_ name: String, _ seen: inout Set<String>, _ place: ConfigurationPlace) {
         if !seen.insert(name).inserted {
             add(place, "the name is used twice", remedy: "rename one of them")
         }
     }
 
-    mutating func checkCount(_ count: Int, _ limit: Int, _ place: ConfigurationPlace) {
+    package mutating func checkCount(_ count: Int, _ limit: Int, _ place: ConfigurationPlace) {
         if count > limit { add(place, "\(count) exceeds the limit of \(limit)") }
     }
 
-    mutating func checkRange<Value: Comparable & CustomStringConvertible>(
+    package mutating func checkRange<Value: Comparable & CustomStringConvertible>(
         _ value: Value,
         _ range: ClosedRange<Value>,
         _ what: String,
@@ -32,13 +36,14 @@ struct Findings {
     }
 
     /// A reference to something that must be there.
-    mutating func checkKnown(_ name: String, _ known: Set<String>, _ what: String, _ place: ConfigurationPlace) {
+    package mutating func checkKnown(_ name: String, _ known: Set<String>, _ what: String, _ place: ConfigurationPlace)
+    {
         guard !known.contains(name) else { return }
         add(place, "there is no \(what) \"\(name)\"", remedy: Known(known).remedy(for: name, plural: "\(what)s"))
     }
 
     /// Free text: bounded and without the byte that ends it in every system call.
-    mutating func checkText(_ text: String, _ what: String, _ place: ConfigurationPlace) {
+    package mutating func checkText(_ text: String, _ what: String, _ place: ConfigurationPlace) {
         if text.utf8.count > ConfigurationLimits.textLength {
             add(place, "\(what) is longer than \(ConfigurationLimits.textLength) bytes")
         }
@@ -46,7 +51,7 @@ struct Findings {
     }
 
     /// Parameters of an agent: names become environment variables or `name=value` lines.
-    mutating func checkParameters(_ parameters: [String: String], _ place: ConfigurationPlace) {
+    package mutating func checkParameters(_ parameters: [String: String], _ place: ConfigurationPlace) {
         checkCount(parameters.count, ConfigurationLimits.parameters, place)
         for (name, value) in parameters.sorted(by: { $0.key < $1.key }) {
             let plain = name.utf8.allSatisfy { byte in
@@ -63,15 +68,15 @@ struct Findings {
 }
 
 /// The names that exist, told to who asked for one that does not.
-struct Known {
+package struct Known {
     private let names: [String]
     /// How many names an error lists.
     private static let listed = 8
 
-    init(_ names: some Sequence<String>) { self.names = names.sorted() }
+    package init(_ names: some Sequence<String>) { self.names = names.sorted() }
 
     /// `resources: App, VIP`, or the nearest one where one is near.
-    func remedy(for name: String, plural: String) -> String {
+    package func remedy(for name: String, plural: String) -> String {
         if names.isEmpty { return "there are no \(plural) yet" }
         if let nearest = NearestName.among(names, to: name), names.count > Self.listed {
             return "did you mean \"\(nearest)\"?"

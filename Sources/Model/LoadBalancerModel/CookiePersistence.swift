@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A cookie by which a client comes back to its server; HAProxy's `cookie NAME …` of a listener.
 ///
 /// What is nil is what it was before the setting existed, and HAProxy's default.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// The HTTP version of a check's request.
 public enum HTTPCheckVersion: String, Codable, CaseIterable, Sendable {
     /// HTTP/1.0: no Host is needed.

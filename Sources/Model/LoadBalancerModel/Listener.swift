@@ -1,3 +1,5 @@
+public import Primitives
+
 /// What clients connect to, with the servers behind it; a `listen` section of HAProxy.
 public struct Listener: Hashable, Codable, Sendable {
     /// Its name; unique among listeners.
@@ -308,4 +310,24 @@ public enum ServerAdminState: String, Codable, Sendable {
     case drain
     /// Serves nobody and is not checked.
     case maint
+}
+
+extension Server {
+    /// Where it is reached.
+    public var place: ServerPlace { path.map(ServerPlace.local) ?? .network(endpoint) }
+
+    /// Where it is reached, in the words of the configuration: with its name if it has one.
+    public var placeText: String { host.map { "\($0):\(endpoint.port)" } ?? "\(place)" }
+
+    /// Describes a server by the name of its machine.
+    public init(name: String, host: String, port: UInt16) {
+        self.init(name: name, endpoint: Endpoint(address: .unspecified, port: port))
+        self.host = host
+    }
+
+    /// Describes a server at a Unix socket.
+    public init(name: String, path: String) {
+        self.init(name: name, endpoint: Endpoint(address: .unspecified, port: 0))
+        self.path = path
+    }
 }

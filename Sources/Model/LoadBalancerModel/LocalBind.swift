@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A Unix socket on which a listener listens, on every node its own: `unix@PATH` of a haproxy.cfg `bind` line.
 public struct LocalBind: Hashable, Codable, Sendable {
     /// Where it is; an absolute path.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A drain that ends by itself: how long clients may stay with a server, and what happens to those who have not gone.
 ///
 /// While it lasts the server is in ``ServerAdminState/drain``; when the time is over the leader puts it into
@@ -32,51 +34,5 @@ public struct DrainedServer: Hashable, Sendable {
         self.listener = listener
         self.server = server
         self.begun = begun
-    }
-}
-
-extension ClusterConfiguration {
-    /// Drains that end by themselves and are under way.
-    public var drains: [(drained: DrainedServer, drain: ServerDrain)] {
-        listeners.flatMap { listener in
-            listener.servers.compactMap { server in
-                guard server.state == .drain, let drain = server.drain else { return nil }
-                return (DrainedServer(listener: listener.name, server: server.name, begun: drain.begun), drain)
-            }
-        }
-    }
-
-    /// Notes the time on drains that were just ordered.
-    mutating func beginDrains(at time: Int64) {
-        for listener in listeners.indices {
-            for server in listeners[listener].servers.indices
-            where listeners[listener].servers[server].drain?.begun == 0 {
-                listeners[listener].servers[server].drain?.begun = max(1, time)
-            }
-        }
-    }
-
-    /// This configuration with the servers of those drains in maintenance.
-    public func ending(_ over: Set<DrainedServer>) -> ClusterConfiguration {
-        var copy = self
-        for (drained, _) in drains where over.contains(drained) {
-            guard let listener = copy.listeners.firstIndex(where: { $0.name == drained.listener }),
-                let server = copy.listeners[listener].servers.firstIndex(where: { $0.name == drained.server })
-            else { continue }
-            copy.listeners[listener].servers[server].state = .maint
-        }
-        return copy
-    }
-
-    /// A listener from elsewhere, with the drains of its servers that this configuration knows: files say only that a server is
-    /// in drain or in maintenance, and not since when or how long.
-    func keepingDrains(_ listener: Listener) -> Listener {
-        guard let known = listeners.first(where: { $0.name == listener.name }) else { return listener }
-        var result = listener
-        for index in result.servers.indices where result.servers[index].drain == nil {
-            let before = known.servers.first { $0.name == result.servers[index].name }
-            if before?.state == result.servers[index].state { result.servers[index].drain = before?.drain }
-        }
-        return result
     }
 }

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Who comes back to the same server without a cookie, and how that is remembered: HAProxy's `stick on` with its
 /// `stick-table`.
 ///

@@ -1,3 +1,6 @@
+import ClusterModel
+public import Primitives
+
 /// A watchdog that resets its machine once the node has had no lease for long enough.
 public struct ArmedWatchdog: Hashable, Codable, Sendable {
     /// After how long without being fed it resets the machine.

@@ -1,3 +1,6 @@
+import ClusterModel
+import Primitives
+
 /// The constraints that a batch of assignments could break, by the resources that they are about.
 ///
 /// They are looked up once for a batch, for sets of resources mean very many pairs.

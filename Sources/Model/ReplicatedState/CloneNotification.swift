@@ -1,3 +1,6 @@
+public import ClusterModel
+public import Primitives
+
 /// What is done to copies of a resource, in the order in which Pacemaker does it.
 public enum CloneOperation: String, Hashable, Codable, Sendable, CaseIterable {
     /// A promoted copy becomes one of the others again.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// The generations of the cluster's secret that the log has seen; the first came with each node's identity.
 ///
 /// A rotation has two steps: a generation is installed, and opens datagrams; once every node has it, it is used, and seals.

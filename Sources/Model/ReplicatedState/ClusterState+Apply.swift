@@ -1,3 +1,6 @@
+import ClusterModel
+public import Primitives
+
 /// Applying the log: the only way in which `ClusterState` changes. Every node applies the same entries in the same
 /// order, so nothing here may depend on anything but the state and the entry.
 extension ClusterState {

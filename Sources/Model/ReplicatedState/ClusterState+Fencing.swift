@@ -1,3 +1,6 @@
+public import ClusterModel
+public import Primitives
+
 /// What the log says of nodes that are powered off.
 extension ClusterState {
     /// How many earlier fences are remembered.
@@ -114,7 +117,7 @@ extension ClusterState {
             record.outcome == .verified && record.request == nil && record.orderedAt < time
                 && record.orderedAt > time - FencingLoop.window
         }
-        return counted >= configuration.properties.fencingLoopLimit ?? FencingLoop.defaultLimit
+        return counted >= configuration.properties.fencingLoopLimit ?? ClusterProperties.defaultFencingLoopLimit
     }
 }
 

@@ -1,3 +1,7 @@
+import ClusterModel
+import ConfigurationSchema
+public import Primitives
+
 /// A drain of load-balanced servers that precedes the planned stop of an assignment.
 public struct AssignmentDrain: Hashable, Codable, Sendable {
     /// Which servers leave rotation.

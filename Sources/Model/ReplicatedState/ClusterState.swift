@@ -1,3 +1,6 @@
+public import ClusterModel
+public import Primitives
+
 /// What all nodes agree on: the result of applying the replicated log in order.
 public struct ClusterState: Hashable, Codable, Sendable {
     /// The operator's wishes.
@@ -225,4 +228,11 @@ public enum RequestAnswer: Hashable, Codable, Sendable {
     case conflict(current: ConfigurationVersion)
     /// Refused for this reason.
     case refused(String)
+}
+
+extension [ResourceName: [NodeID: FailureRecord]] {
+    /// The resource whose failure keeps a node in standby (on-fail=standby); nil where none does.
+    public func standbyCause(of node: NodeID) -> ResourceName? {
+        lazy.filter { $0.value[node]?.response == .standby }.map(\.key).min()
+    }
 }

@@ -1,3 +1,6 @@
+public import ClusterModel
+public import Primitives
+
 /// An entry of the replicated log: one change of `ClusterState`, the same on every node.
 public struct Command: Hashable, Codable, Sendable {
     /// The change.
@@ -120,5 +123,18 @@ public struct NewAssignment: Hashable, Codable, Sendable {
         self.resource = resource
         self.node = node
         self.incarnation = incarnation
+    }
+}
+
+extension Change {
+    /// The lowest level of a cluster in whose log this entry may stand.
+    public var level: UInt8 {
+        switch self {
+        case .addresses, .drain, .restart, .adopt: 3
+        case .historyGaveWay, .amend, .watchdog, .attributes: 2
+        case .configure(_, let configuration): configuration.level
+        case .failure(_, _, _, _, _, _, _?), .move(_, _, _?), .ban, .clear: 2
+        default: ProtocolLevel.first
+        }
     }
 }

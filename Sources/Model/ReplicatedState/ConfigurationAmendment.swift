@@ -1,3 +1,8 @@
+public import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
+import Primitives
+
 /// What is new in a configuration: so a change of one server is a small entry of the log, whatever else there is.
 public struct ConfigurationAmendment: Hashable, Codable, Sendable {
     /// All but the listeners; nil where none of it changed.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// What a node found when it last asked the fence devices that could power off others.
 public struct DeviceChecks: Hashable, Codable, Sendable {
     /// The other nodes each of which some device could power off, by a check that is not too old to count.

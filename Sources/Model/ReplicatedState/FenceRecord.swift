@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A fence of one incarnation of a node.
 public struct FenceRecord: Hashable, Codable, Sendable {
     /// The incarnation that was to be powered off.
@@ -77,6 +79,4 @@ public struct PastFence: Hashable, Codable, Sendable {
 public enum FencingLoop {
     /// Within what time fences are counted, in milliseconds.
     public static let window: Int64 = 1_800_000
-    /// `stonith-loop-limit` where nothing is said.
-    public static let defaultLimit = 3
 }

@@ -1,3 +1,6 @@
+public import ClusterModel
+public import Primitives
+
 /// What a leader wants of one node's resources now: the whole of it, not a difference, so that loss, repetition and
 /// reordering of sheets change nothing.
 public struct OrderSheet: Hashable, Codable, Sendable {

@@ -1,3 +1,7 @@
+public import ClusterModel
+import ConfigurationSchema
+public import Primitives
+
 /// What resource agents have written down: Pacemaker's transient attributes of nodes, the permanent ones that no operator
 /// set, and options of the cluster that agents made up.
 ///

@@ -1,3 +1,6 @@
+import ClusterModel
+public import Primitives
+
 /// What an operator ordered about a resource and a node for a while: `haven resource ban`, `haven resource move --for`.
 ///
 /// It is no part of the configuration, so nothing is left in there that nobody remembers; the status shows it while it holds.

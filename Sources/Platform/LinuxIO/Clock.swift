@@ -1,5 +1,5 @@
 internal import CLinux
-public import ClusterModel
+public import Primitives
 
 /// The clocks of this machine.
 public enum Clock {

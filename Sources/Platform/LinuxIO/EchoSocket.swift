@@ -1,5 +1,5 @@
 internal import CLinux
-public import ClusterModel
+public import Primitives
 
 /// A raw socket for one ICMP echo request and its answer; needs CAP_NET_RAW.
 ///

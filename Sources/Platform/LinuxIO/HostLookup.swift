@@ -1,5 +1,5 @@
 internal import CLinux
-public import ClusterModel
+public import Primitives
 
 /// What the system's resolver knows of a name: by `/etc/hosts`, DNS, or whatever else `nsswitch.conf` says.
 public enum HostLookup {

@@ -1,5 +1,5 @@
 internal import CLinux
-public import ClusterModel
+public import Primitives
 import Synchronization
 
 /// The node's lease as one word in a page that the agent writes and the data plane reads.

@@ -1,5 +1,5 @@
 public import CLinux
-internal import ClusterModel
+internal import Primitives
 
 /// Listening Unix sockets for clients of this machine: files with an owner and a mode.
 public enum LocalListener {

@@ -1,5 +1,5 @@
 internal import CLinux
-public import ClusterModel
+public import Primitives
 
 /// A bounded wait of a command that looks at something again and again; never for an event loop.
 public enum Pause {

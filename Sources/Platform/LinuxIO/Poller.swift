@@ -1,5 +1,5 @@
 internal import CLinux
-public import ClusterModel
+public import Primitives
 
 /// An epoll instance: says which descriptors are ready; its owner gives each a token of its own choice.
 ///

@@ -1,5 +1,5 @@
 public import CLinux
-public import ClusterModel
+public import Primitives
 
 /// A kernel socket address: IPv4, IPv6 or a Unix path.
 public struct SocketAddress: Sendable {

@@ -1,5 +1,5 @@
 public import CLinux
-public import ClusterModel
+public import Primitives
 
 /// A UDP socket.
 public struct DatagramSocket: ~Copyable, Sendable {

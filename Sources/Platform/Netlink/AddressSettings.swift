@@ -1,11 +1,11 @@
-public import ClusterModel
+public import Primitives
 
 /// How an address is added to its interface; see ip-address(8).
 public struct AddressSettings: Hashable, Sendable {
     /// The whole label of an IPv4 address, such as `eth0:web`.
     public var label: String?
     /// The broadcast address of an IPv4 address.
-    public var broadcast: VirtualIPOptions.Broadcast = .highest
+    public var broadcast: BroadcastAddress = .highest
     /// For how many seconds an IPv6 address may be chosen as a source address; nil for ever.
     public var preferredLifetime: UInt32?
     /// Whether the kernel adds a route to the subnet.

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Looking for others that answer for an address (RFC 5227).
 extension Announcement {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// The frames that tell a network who answers for an address now.
 public enum Announcement {

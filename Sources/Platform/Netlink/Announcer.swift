@@ -1,6 +1,6 @@
 internal import CLinux
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 
 /// Sends announcements of addresses; one packet socket, kept open, which receives nothing.
 public struct Announcer: ~Copyable, Sendable {

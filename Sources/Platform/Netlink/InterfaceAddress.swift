@@ -1,5 +1,5 @@
 internal import CLinux
-public import ClusterModel
+public import Primitives
 
 /// An address on an interface.
 public struct InterfaceAddress: Hashable, Sendable, CustomStringConvertible {
@@ -132,7 +132,7 @@ public struct InterfaceAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// The broadcast address of an IPv4 subnet; none is derived for point-to-point prefixes.
-    private func broadcast(_ choice: VirtualIPOptions.Broadcast) -> [UInt8]? {
+    private func broadcast(_ choice: BroadcastAddress) -> [UInt8]? {
         guard address.family == .v4 else { return nil }
         if case .address(let given) = choice { return given.bytes }
         guard prefix < 31 else { return nil }

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// Where a virtual IP goes on this machine.
 public enum InterfaceChoice {

@@ -1,6 +1,6 @@
 internal import CLinux
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 
 /// Asks a link which other hosts have an address: by ARP probes (RFC 5227 §2.1.1) or neighbour solicitations.
 ///

@@ -1,6 +1,6 @@
 internal import CLinux
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 
 /// Lists and resets the TCP sockets of a network namespace, whichever process owns them; see sock_diag(7).
 public struct TCPSockets: ~Copyable, Sendable {

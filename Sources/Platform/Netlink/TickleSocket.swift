@@ -1,6 +1,6 @@
 internal import CLinux
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 
 /// Sends tickle ACKs from a virtual IP.
 ///

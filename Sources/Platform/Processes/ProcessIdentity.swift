@@ -1,6 +1,6 @@
 internal import CLinux
-internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 
 /// A process that is not a child of this one, recognised for ever: its number and the moment when it was started.
 ///

@@ -1,6 +1,6 @@
 internal import CLinux
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 
 /// What a program that was waited for left behind.
 public struct RunResult: Sendable {

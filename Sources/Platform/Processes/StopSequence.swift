@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// How a process group is stopped, as data: signals, and how long each is given.
 public struct StopSequence: Hashable, Sendable {

@@ -1,5 +1,5 @@
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 public import Processes
 
 /// The loop of a worker thread: descriptors, timers and children, each with a handler.

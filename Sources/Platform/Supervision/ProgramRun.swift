@@ -1,5 +1,5 @@
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 public import Processes
 
 /// How a run of a program came out.

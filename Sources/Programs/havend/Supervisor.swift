@@ -1,9 +1,9 @@
 import ArgumentParser
 import ClusterAgent
-import ClusterModel
 import Foundation
 import LinuxIO
 import Logging
+import Primitives
 import Processes
 
 /// Starts the agent again when it crashes, as systemd does elsewhere.

@@ -1,6 +1,7 @@
 internal import CLinux
 public import ClusterModel
 public import LinuxIO
+public import Primitives
 public import Processes
 
 /// What must end with a node's lease, as the agent writes it down for the guard.

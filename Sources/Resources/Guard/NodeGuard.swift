@@ -2,7 +2,9 @@ internal import CLinux
 internal import ClusterModel
 public import LinuxIO
 internal import Netlink
+internal import Primitives
 internal import Processes
+internal import ReplicatedState
 
 /// Ends what a lease covered when the agent cannot: takes virtual IPs off the node and kills leased processes.
 ///

@@ -1,6 +1,7 @@
 internal import CLinux
-public import ClusterModel
 internal import LinuxIO
+internal import Primitives
+public import ReplicatedState
 
 /// The device that resets the machine unless it is fed in time.
 ///

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// Chooses which lines of resource agents are logged, so that a monitor that repeats itself cannot fill the log.
 public struct AgentLogFilter: Sendable {

@@ -1,4 +1,5 @@
 public import ClusterModel
+import Primitives
 
 /// A line that a resource agent wrote to standard error, safe for logs and status: masked, escaped and bounded.
 public struct AgentLogLine: Hashable, Sendable {

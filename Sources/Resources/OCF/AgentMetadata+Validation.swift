@@ -1,4 +1,5 @@
 public import ClusterModel
+import Primitives
 
 extension AgentMetadata {
     /// The parameters that ocf-shellfuncs reads for every agent, and that no agent declares.
@@ -30,23 +31,9 @@ extension AgentMetadata {
         return sentences
     }
 
-    /// Looks for everything that is wrong with a fence device.
-    ///
-    /// - Parameter device: A device of this agent.
-    /// - Returns: One sentence each, without secrets; empty when nothing is.
-    public func violations(of device: FenceDevice) -> [String] {
-        var given = device.parameters
-        for name in device.secrets.keys { given[name] = "" }
-        // What has to be there to power off and to prove it.
-        let missing = [FenceAction.off, .status].filter { action($0.rawValue) == nil }
-        return violations(of: given, supplied: FenceRequest.supplied)
-            + missing.map { "\(name) has no action \"\($0.rawValue)\", so it cannot fence" }
-    }
-
     private func unknown(_ name: String) -> String {
-        let near = parameters.filter { !$0.deprecated }.map { ($0.name, Self.distance(name, $0.name)) }
-            .min { $0.1 < $1.1 }
-        let hint = near.flatMap { $0.1 <= max(2, name.count / 3) ? "; did you mean \"\($0.0)\"?" : nil } ?? ""
+        let known: [String] = parameters.filter { !$0.deprecated }.map(\.name)
+        let hint: String = NearestName.among(known, to: name, tolerance: 2).map { "; did you mean \"\($0)\"?" } ?? ""
         return "\(self.name) has no parameter \"\(name)\"\(hint)"
     }
 
@@ -56,24 +43,6 @@ extension AgentMetadata {
         if let old = parameter.obsoletes { names.insert(old) }
         for other in parameters where other.obsoletes == parameter.name { names.insert(other.name) }
         return names
-    }
-
-    /// The number of letters to change, add or take away (Levenshtein), for "did you mean".
-    static func distance(_ left: String, _ right: String) -> Int {
-        let left = Array(left.utf8.prefix(NameRule.longest))
-        let right = Array(right.utf8.prefix(NameRule.longest))
-        var row = Array(0...right.count)
-        for (index, byte) in left.enumerated() {
-            var diagonal = row[0]
-            row[0] = index + 1
-            for column in right.indices {
-                let above = row[column + 1]
-                let changed = diagonal + (byte == right[column] ? 0 : 1)
-                row[column + 1] = min(changed, above + 1, row[column] + 1)
-                diagonal = above
-            }
-        }
-        return row[right.count]
     }
 
     /// The times that the agent advises, where it does; the API's own defaults elsewhere.

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 import XML
 
 /// What an agent, of either API, says of itself.

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import ReplicatedState
 
 extension OCFEnvironment {
     /// What the agent of a copy sees beside the rest, as Pacemaker sets it; `ocf_is_clone` of resource-agents looks at it.

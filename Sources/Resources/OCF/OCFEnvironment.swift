@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// The environment in which an OCF agent runs: what Pacemaker sets and agents rely on (OCF API 1.1, section 3.2, and
 /// Pacemaker's lib/services).

@@ -1,4 +1,5 @@
 public import ClusterModel
+import Primitives
 
 /// Makes an agent's words fit for logs and errors: secrets become `****`, and only the last lines are kept.
 public struct SecretMask: Sendable {

@@ -1,6 +1,7 @@
 internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
+internal import Primitives
 internal import Supervision
 
 /// Bursts of gratuitous ARP packets and unsolicited neighbour advertisements.

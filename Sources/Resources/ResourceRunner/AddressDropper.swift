@@ -1,6 +1,6 @@
-public import ClusterModel
 public import LinuxIO
 internal import Netlink
+public import Primitives
 import Synchronization
 
 /// Takes virtual IPs from this node's interfaces at once, from the thread that calls it, while the runner's own thread

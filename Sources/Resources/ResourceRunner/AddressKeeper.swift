@@ -1,7 +1,7 @@
 internal import CLinux
-public import ClusterModel
 public import LinuxIO
 internal import Netlink
+public import Primitives
 internal import Supervision
 import Synchronization
 

@@ -1,7 +1,7 @@
 internal import CLinux
-internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
+internal import Primitives
 
 /// This node's interfaces and addresses, through sockets that are opened when first needed and then kept.
 final class AddressNetwork {

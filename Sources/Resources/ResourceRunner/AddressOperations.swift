@@ -2,6 +2,7 @@ internal import CLinux
 internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
+internal import Primitives
 internal import Recovery
 internal import Supervision
 

@@ -1,6 +1,7 @@
 internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
+internal import Primitives
 internal import Supervision
 
 /// Follows netlink events: reports obstacles and the node's own addresses, and keeps held addresses in order.

@@ -1,6 +1,7 @@
-internal import AgentAPI
 internal import ClusterModel
 internal import LinuxIO
+internal import OCF
+internal import Primitives
 internal import Processes
 internal import Supervision
 

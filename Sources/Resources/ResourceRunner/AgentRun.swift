@@ -1,4 +1,4 @@
-internal import AgentAPI
+internal import OCF
 internal import Processes
 public import Recovery
 internal import Supervision

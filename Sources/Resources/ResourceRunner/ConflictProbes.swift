@@ -1,6 +1,6 @@
-internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
+internal import Primitives
 internal import Supervision
 
 /// Finds other hosts that answer for an address.

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// A TCP connection to a virtual IP.
 public struct TrackedConnection: Hashable, Sendable {

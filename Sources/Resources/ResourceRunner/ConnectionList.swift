@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 /// A node's bounded list of long-lived connections to its virtual IPs, and which parts its peers still need.
 ///

@@ -1,6 +1,6 @@
-internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
+internal import Primitives
 
 /// Resets the TCP connections of a virtual IP that stops, whichever program accepted them.
 struct ConnectionReset {

@@ -1,6 +1,6 @@
-internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
+internal import Primitives
 internal import Supervision
 
 /// Lists the long-lived connections of held virtual IPs for the peers, and tickles those of former holders.

@@ -1,5 +1,6 @@
 internal import ClusterModel
 internal import Netlink
+internal import Primitives
 internal import Recovery
 internal import Supervision
 

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// What a runner reports about this node's network and its virtual IPs.
 public enum NetworkEvent: Hashable, Sendable {

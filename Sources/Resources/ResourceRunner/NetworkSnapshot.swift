@@ -1,5 +1,7 @@
 internal import ClusterModel
+internal import ConfigurationSchema
 internal import Netlink
+internal import Primitives
 
 /// This node's interfaces and addresses at one moment, and what follows from them for virtual IPs.
 struct NetworkSnapshot {

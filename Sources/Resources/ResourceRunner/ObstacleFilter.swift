@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 /// Decides which obstacles are reported.
 ///

@@ -1,6 +1,6 @@
 internal import CLinux
-internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 
 /// The logs of supervised processes: `NAME.log`, and `NAME.log.1` with what came before.
 struct ProcessLogs {

@@ -1,6 +1,7 @@
-public import AgentAPI
 public import ClusterModel
 public import LinuxIO
+public import OCF
+public import Primitives
 internal import Processes
 public import Recovery
 internal import Supervision

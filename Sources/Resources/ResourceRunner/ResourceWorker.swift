@@ -1,7 +1,8 @@
-internal import AgentAPI
 internal import CLinux
 internal import ClusterModel
 internal import LinuxIO
+internal import OCF
+internal import Primitives
 internal import Recovery
 internal import Supervision
 

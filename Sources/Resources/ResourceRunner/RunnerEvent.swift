@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 public import Recovery
 
 /// What a runner tells its agent.

@@ -1,5 +1,5 @@
-public import AgentAPI
-public import ClusterModel
+public import OCF
+public import Primitives
 
 /// Where a runner keeps things, and whose node it works for.
 public struct RunnerSettings: Sendable {

@@ -1,5 +1,6 @@
 internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 internal import Supervision
 

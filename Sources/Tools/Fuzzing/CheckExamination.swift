@@ -1,5 +1,5 @@
 internal import Balancing
-internal import ClusterModel
+internal import LoadBalancerModel
 
 /// What servers answer to checks.
 enum CheckExamination {

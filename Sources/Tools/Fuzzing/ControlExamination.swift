@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 internal import ProxyControl
 
 /// Messages between agent and proxy.

@@ -1,5 +1,5 @@
-internal import AgentAPI
-internal import ClusterModel
+internal import FenceProtocol
+internal import Primitives
 internal import RMCPPlus
 
 /// What whoever answers at a controller's address says to the one who powers a machine off by it.

@@ -1,4 +1,4 @@
-import ClusterModel
+import LoadBalancerModel
 import ProxyProtocol
 
 /// Headers of the PROXY protocol.

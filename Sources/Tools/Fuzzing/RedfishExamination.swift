@@ -1,5 +1,5 @@
-internal import AgentAPI
-internal import ClusterModel
+internal import FenceProtocol
+internal import Primitives
 internal import Redfish
 
 /// What a Redfish service answers to whoever powers a machine off by it.

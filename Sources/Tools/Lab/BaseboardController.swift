@@ -1,4 +1,3 @@
-internal import ClusterModel
 internal import FoundationEssentials
 internal import LinuxIO
 internal import Processes
@@ -82,7 +81,7 @@ struct BaseboardController {
           [ "${20}" = "$start" ] && [ "$1" != Z ]
         } 2>/dev/null
         power() {
-          '\(specification.executable)' lab power \(paths.option.joined()) "$1" \(host) \\
+          '\(specification.labProgram)' power \(paths.option.joined()) "$1" \(host) \\
             </dev/null >/dev/null 2>>'\(directory)/log'
         }
         operation=$1

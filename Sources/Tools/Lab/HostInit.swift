@@ -1,5 +1,4 @@
 internal import CLinux
-internal import ClusterModel
 internal import FoundationEssentials
 internal import LinuxIO
 internal import Processes

@@ -1,5 +1,5 @@
-internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 
 /// The power switch of one machine of the lab.
@@ -59,7 +59,7 @@ struct HostPower {
             [
                 "--net=\(paths.namespacePath(machine))",
                 "unshare", "--mount", "--uts", "--ipc", "--pid", "--fork", "--kill-child",
-                specification.executable, "lab", "init",
+                specification.labProgram, "init",
             ] + paths.option + [machine]
         )
         call.environment = LabHost.environment(specification)

@@ -1,6 +1,6 @@
 internal import CLinux
-internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 
 /// systemd as PID 1 of a lab host.

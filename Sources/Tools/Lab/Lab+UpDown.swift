@@ -1,4 +1,3 @@
-internal import ClusterModel
 internal import FoundationEssentials
 internal import LinuxIO
 internal import Processes
@@ -109,7 +108,7 @@ extension Lab {
         try LabFiles.makeDirectory(paths.powerService)
         try LabFiles.write(PowerService.passwordFile(paths), password)
         let service = try LabDaemon.start(
-            [specification.executable, "lab", "pdu"] + paths.option,
+            [specification.labProgram, "pdu"] + paths.option,
             paths: paths,
             log: "\(paths.powerService)/log"
         )

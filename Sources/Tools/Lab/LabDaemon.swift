@@ -1,5 +1,5 @@
-internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 
 /// Programs that stand beside the hosts, on the management network.

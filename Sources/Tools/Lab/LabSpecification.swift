@@ -8,6 +8,8 @@ public struct LabSpecification: Codable, Hashable, Sendable {
     public let hosts: [String]
     /// The path of the `haven` program, which also runs as PID 1 of every host.
     public let executable: String
+    /// The path of `haven-lab`, which is in the same directory.
+    public var labProgram: String { executable + "-lab" }
     /// A directory with fence agents of ours that every host finds in /usr/sbin; nil for none.
     public let fenceAgents: String?
     /// The agent's unit file, if the hosts run systemd as PID 1; nil for hosts without systemd.

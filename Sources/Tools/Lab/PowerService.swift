@@ -1,5 +1,5 @@
-internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 
 /// The lab's switched power outlets: a service on the management network that hosts reach with `fence_lab_pdu`.
 ///

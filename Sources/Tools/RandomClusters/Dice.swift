@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Choices that are the same for the same seed, whatever version of Swift asks.
 struct Dice {

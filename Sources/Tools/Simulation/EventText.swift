@@ -1,5 +1,5 @@
-import ClusterModel
 import Consensus
+import Primitives
 
 /// News as lines of a transcript.
 enum EventText {

@@ -1,5 +1,5 @@
-public import ClusterModel
 import Consensus
+public import Primitives
 
 /// Faults at random for a while, then a time without, in which everything has to come back.
 public struct FaultPlan: Sendable {

@@ -1,5 +1,5 @@
-import ClusterModel
 import Consensus
+import Primitives
 
 extension Invariants {
     /// S3: what is committed for the first time is on the disks of a quorum of the voter set before and, if it is a voter

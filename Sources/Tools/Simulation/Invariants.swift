@@ -1,5 +1,5 @@
-import ClusterModel
 import Consensus
+import Primitives
 
 /// What must hold at every moment, kept by an observer that sees all nodes at once.
 struct Invariants: Sendable {

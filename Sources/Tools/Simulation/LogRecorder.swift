@@ -1,5 +1,5 @@
-public import ClusterModel
 import Consensus
+public import Primitives
 
 /// The smallest application: its state is a digest of everything applied, so that two logs that differ anywhere show.
 public struct LogRecorder: SimulatedApplication {

@@ -1,6 +1,6 @@
 import Bytes
-import ClusterModel
 import Consensus
+import Primitives
 
 /// Messages as lines of a transcript and as bytes.
 enum MessageText {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Which directions between some nodes are cut: a shape of a partition, complete, partial or one-way.
 public struct PartitionShape: Hashable, Sendable, CustomStringConvertible {

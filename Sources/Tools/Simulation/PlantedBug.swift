@@ -1,4 +1,3 @@
-import ClusterModel
 import Consensus
 import Recovery
 

@@ -1,5 +1,5 @@
-public import ClusterModel
 import Consensus
+public import Primitives
 
 /// Faults that make and break quorums, at random for a while; then a time without, in which everybody votes again.
 ///

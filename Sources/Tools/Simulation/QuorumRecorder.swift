@@ -1,5 +1,5 @@
-public import ClusterModel
 import Consensus
+public import Primitives
 
 /// A ``LogRecorder`` that powers machines off: for quorum when its core asks, and, while it leads, whoever is lost.
 public struct QuorumRecorder: SimulatedApplication {

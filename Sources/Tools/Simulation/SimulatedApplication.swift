@@ -1,5 +1,5 @@
-public import ClusterModel
 public import Consensus
+public import Primitives
 
 /// What runs above consensus on each simulated node.
 ///

@@ -1,5 +1,5 @@
-import ClusterModel
 import Consensus
+import Primitives
 
 /// One machine with its agent.
 struct SimulatedNode<App: SimulatedApplication> {

@@ -1,4 +1,3 @@
-import ClusterModel
 public import Consensus
 
 /// What a simulation is made of.

@@ -1,5 +1,5 @@
-public import ClusterModel
 public import Consensus
+public import Primitives
 
 extension Simulator {
     // MARK: Machines

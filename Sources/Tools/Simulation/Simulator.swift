@@ -1,5 +1,5 @@
-public import ClusterModel
 import Consensus
+public import Primitives
 
 /// A whole cluster in one thread and in virtual time: production cores over a network, disks and clocks that fail.
 ///

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// The newest lines of a run, for people.
 struct Transcript: Sendable {

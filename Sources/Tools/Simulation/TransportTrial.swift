@@ -1,5 +1,5 @@
 import Bytes
-import ClusterModel
+import Primitives
 import TransportCore
 
 /// Two agents talk over two links while one of them is started again and again, at times from a copy of an old disk: no two

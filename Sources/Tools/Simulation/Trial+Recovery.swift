@@ -1,6 +1,8 @@
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// Liveness: what has to work again once faults end, and for whom.
 extension Trial {

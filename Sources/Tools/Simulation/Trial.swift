@@ -1,5 +1,6 @@
 import ClusterModel
 import Consensus
+import Primitives
 import Recovery
 
 /// What a trial looks at.

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// True time of a simulation, in nanoseconds since its start.
 public typealias TrueTime = Int64

@@ -1,5 +1,5 @@
-import ClusterModel
 import Consensus
+import Primitives
 
 /// A disk that writes batches one after the other and loses those that were not done when the power went.
 struct VirtualDisk: Sendable {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// How well the virtual network works.
 public struct NetworkQuality: Sendable {

@@ -1,7 +1,7 @@
-internal import ClusterModel
 internal import FoundationEssentials
 internal import Lab
 internal import LinuxIO
+internal import Primitives
 
 /// Everything that watches the cluster from outside while the tour does something to it.
 final class Clients {
@@ -30,13 +30,13 @@ final class Clients {
         self.directory = directory
         func probe(_ name: String, _ port: UInt16, _ words: [String] = []) throws -> ProbeLog {
             let endpoint = "\(Stage.address):\(port)"
-            return try ProbeLog(name, stage.lab, ["haven", "lab", "probe", endpoint] + words, directory: directory)
+            return try ProbeLog(name, stage.lab, ["haven-lab", "probe", endpoint] + words, directory: directory)
         }
         web = try probe("web", Stage.webPort)
         stream = try probe("stream", Stage.streamPort)
         solo = try probe("solo", Stage.soloPort)
         sessions = try probe("sessions", Stage.webPort, ["--sessions", "\(Self.sessionCount)"])
-        questions = try ProbeLog("arp", stage.lab, ["haven", "lab", "owners", Stage.address], directory: directory)
+        questions = try ProbeLog("arp", stage.lab, ["haven-lab", "owners", Stage.address], directory: directory)
         services = try TourService.allCases.map { service in
             try ProbeLog(service.rawValue, stage.lab, ServiceClient.words(service), directory: directory)
         }

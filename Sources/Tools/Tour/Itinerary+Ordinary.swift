@@ -1,7 +1,7 @@
 internal import AdminAPI
-internal import ClusterModel
 internal import Lab
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 
 /// The steps about ordinary events, which clients should hardly notice.

@@ -2,6 +2,8 @@ internal import AdminAPI
 internal import ClusterModel
 internal import Lab
 internal import LinuxIO
+internal import Primitives
+internal import ReplicatedState
 
 /// Does to the cluster what the steps say, and waits until it has recovered from each.
 struct Itinerary {

@@ -1,7 +1,7 @@
 internal import AdminAPI
-internal import ClusterModel
 internal import Lab
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 
 /// What a proxy sent to a server around the moment at which the cluster gave up that server's node.

@@ -1,7 +1,7 @@
-internal import ClusterModel
 internal import Foundation
 internal import Lab
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 internal import Synchronization
 

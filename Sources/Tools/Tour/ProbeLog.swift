@@ -1,7 +1,7 @@
 internal import CLinux
-internal import ClusterModel
 internal import Lab
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 
 /// A prober on the client, and what it wrote so far.

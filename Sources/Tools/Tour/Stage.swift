@@ -1,8 +1,8 @@
 internal import AdminAPI
-internal import ClusterModel
 internal import FoundationEssentials
 internal import Lab
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 
 /// The lab on which a tour plays, and the operator who types commands on one of its hosts.

@@ -1,6 +1,8 @@
 import CLinux
 import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import Processes
 import ProxyControl
 

@@ -3,6 +3,8 @@ import CLinux
 import ClusterModel
 import ClusterSetup
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// How long a cluster takes to follow a change: from an operator's request until every loop of the last node's proxy does

@@ -1,5 +1,6 @@
-import ClusterModel
 import FoundationEssentials
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// The same listeners in the words of each system: HTTP, TCP and encrypted HTTP in front of two servers.

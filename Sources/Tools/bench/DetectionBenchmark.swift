@@ -3,6 +3,7 @@ import CLinux
 import ClusterModel
 import ClusterSetup
 import LinuxIO
+import Primitives
 import Processes
 
 /// How long a cluster of real agents takes to notice that one of them is dead.

@@ -1,7 +1,7 @@
 import CTLS
-import ClusterModel
 import Dispatch
 import LinuxIO
+import Primitives
 import Synchronization
 
 /// A load generator that makes a whole handshake of TLS for each request.

@@ -1,5 +1,5 @@
-import ClusterModel
 import LinuxIO
+import Primitives
 import Processes
 
 /// What a cluster of real agents costs when nothing happens: processor time of each agent, all threads.

@@ -1,6 +1,5 @@
 import CLinux
 import CTLS
-import ClusterModel
 import FoundationEssentials
 import LinuxIO
 import Processes

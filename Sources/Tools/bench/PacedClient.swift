@@ -1,6 +1,6 @@
 import CLinux
-import ClusterModel
 import LinuxIO
+import Primitives
 
 /// A load generator that sends at a fixed rate, whether answers come or not.
 ///

@@ -1,5 +1,4 @@
 import CLinux
-import ClusterModel
 import LinuxIO
 import Processes
 

@@ -1,7 +1,7 @@
 import CLinux
-import ClusterModel
 import FoundationEssentials
 import LinuxIO
+import Primitives
 import Processes
 
 /// The set-up: an nginx that serves files on two ports, and one proxy at a time in front of it.

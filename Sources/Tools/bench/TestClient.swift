@@ -1,7 +1,7 @@
 import CLinux
 import CTLS
-import ClusterModel
 import LinuxIO
+import Primitives
 
 /// One connection to a proxy, plain or encrypted, with one request at a time; calls wait for the answer.
 final class TestClient {

@@ -4,6 +4,7 @@ import ClusterModel
 import ClusterSetup
 import FoundationEssentials
 import LinuxIO
+import Primitives
 import Processes
 import ProxyControl
 import Store

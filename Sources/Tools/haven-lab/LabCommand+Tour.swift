@@ -4,6 +4,7 @@ internal import FoundationEssentials
 internal import Glibc
 internal import Lab
 internal import LinuxIO
+public import Primitives
 internal import Tour
 
 struct LabTour: ParsableCommand {

@@ -1,22 +1,20 @@
-public import ArgumentParser
+internal import ArgumentParser
+internal import BuildVersion
 internal import FoundationEssentials
 internal import Lab
 
 /// `haven lab`: hosts as network namespaces, with power switches, on this machine.
-public struct LabCommand: ParsableCommand {
-    /// How it is called.
-    public static let configuration = CommandConfiguration(
-        commandName: "lab",
+struct LabCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "haven-lab",
         abstract: "Run a test cluster in network namespaces on this host (needs root).",
+        version: BuildVersion.text(),
         subcommands: [
             LabUp.self, LabDown.self, LabShowStatus.self, LabExec.self, LabPower.self, LabLink.self,
             LabPartition.self, LabHeal.self, LabTour.self, LabSoak.self, LabInit.self, LabOutlets.self, LabProbe.self,
             LabOwners.self, LabBurn.self,
         ]
     )
-
-    /// Parsed by the argument parser.
-    public init() {}
 }
 
 struct LabOptions: ParsableArguments {
@@ -39,7 +37,8 @@ struct LabOptions: ParsableArguments {
         hosts: [String] = LabSpecification.defaultHosts,
         fenceAgents: String? = nil
     ) throws -> LabSpecification {
-        let executable = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
+        let own: String = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
+        let executable: String = URL(filePath: own).deletingLastPathComponent().appending(path: "haven").path
         return try LabSpecification(
             name: name,
             hosts: hosts,

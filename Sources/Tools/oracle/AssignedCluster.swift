@@ -1,4 +1,7 @@
 import ClusterModel
+import ConfigurationSchema
+import Primitives
+import ReplicatedState
 
 /// A cluster in which every resource is to be given to a node at once, as after a start of all machines.
 ///

@@ -1,8 +1,8 @@
 import ArgumentParser
-import ClusterModel
 import Foundation
 import PacemakerCIB
 import Placement
+import ReplicatedState
 
 /// Measures how long it takes to decide where everything runs.
 struct TimeCommand: ParsableCommand {

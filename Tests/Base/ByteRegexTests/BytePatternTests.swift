@@ -1,4 +1,5 @@
-import ClusterModel
+import ByteRegex
+import Primitives
 import Testing
 
 @Suite

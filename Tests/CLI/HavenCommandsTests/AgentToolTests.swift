@@ -1,5 +1,7 @@
 import AdminAPI
 import ClusterModel
+import Primitives
+import ReplicatedState
 import Testing
 
 /// Output and exit codes are those that Pacemaker 2.1.5 gave for the same.

@@ -2,6 +2,9 @@ import AdminAPI
 import ClusterConfig
 import ClusterModel
 import HavenCommands
+import LoadBalancerModel
+import Primitives
+import ReplicatedState
 
 /// A cluster in memory that answers as an agent does, and a terminal that remembers.
 final class CommandLineHarness {

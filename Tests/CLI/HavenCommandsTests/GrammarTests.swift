@@ -1,6 +1,8 @@
 import AdminAPI
 import ClusterModel
 import HavenCommands
+import LoadBalancerModel
+import Primitives
 import Testing
 
 private let notified: ResourceClone = {

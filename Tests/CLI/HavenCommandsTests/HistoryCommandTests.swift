@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import Placement
+import Primitives
 import Testing
 
 @testable import HavenCommands

@@ -1,5 +1,6 @@
 import ClusterConfig
 import ClusterModel
+import Primitives
 import Testing
 
 /// `haven import`, as an operator types it who leaves Pacemaker.

@@ -1,5 +1,7 @@
 import AdminAPI
 import ClusterModel
+import LoadBalancerModel
+import Primitives
 import Testing
 
 /// Listeners and servers that are changed in the place of being made anew.

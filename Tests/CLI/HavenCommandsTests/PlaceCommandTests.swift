@@ -1,5 +1,7 @@
 import AdminAPI
 import ClusterModel
+import Primitives
+import ReplicatedState
 import Testing
 
 @testable import HavenCommands

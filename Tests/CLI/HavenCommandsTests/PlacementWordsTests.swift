@@ -1,6 +1,8 @@
 import AdminAPI
 import ClusterConfig
 import ClusterModel
+import Primitives
+import ReplicatedState
 import Testing
 
 /// Commands about what runs where that pcs has too.

@@ -1,5 +1,7 @@
 import AdminAPI
 import ClusterModel
+import LoadBalancerModel
+import Primitives
 import Testing
 
 @testable import HavenCommands

@@ -1,5 +1,7 @@
 import AdminAPI
 import ClusterModel
+import LoadBalancerModel
+import Primitives
 import Testing
 
 /// What operators type in the lab that taught them Pacemaker and HAProxy, with `haven` in the place of `pcs`.

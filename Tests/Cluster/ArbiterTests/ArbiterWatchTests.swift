@@ -1,5 +1,5 @@
 import Arbiter
-import ClusterModel
+import Primitives
 import Testing
 
 /// When addresses are asked, and what counts as an answer.

@@ -1,5 +1,5 @@
-import ClusterModel
 import Consensus
+import Primitives
 import Testing
 
 /// A few cores with messages handed over by the test: nothing moves unless it says so.

@@ -1,5 +1,5 @@
-import ClusterModel
 import Consensus
+import Primitives
 import Testing
 
 @Suite

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 import Testing
 
 @testable import Consensus

@@ -1,5 +1,6 @@
 import Bytes
 import ClusterModel
+import Primitives
 import Testing
 
 @testable import Consensus

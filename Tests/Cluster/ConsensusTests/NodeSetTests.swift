@@ -1,6 +1,6 @@
 import Bytes
-import ClusterModel
 import Consensus
+import Primitives
 import Testing
 
 @Suite

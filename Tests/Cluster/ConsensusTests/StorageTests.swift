@@ -1,5 +1,5 @@
-import ClusterModel
 import Consensus
+import Primitives
 import Testing
 
 /// A disk that takes no writes, and takes them again.

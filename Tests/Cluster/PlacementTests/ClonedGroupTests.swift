@@ -1,5 +1,6 @@
 import ClusterModel
 import Placement
+import Primitives
 import Testing
 
 /// Where the members of a cloned group run: places are those of "fs", then of "db", on each node.

@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 import Testing
 
 /// Nodes that are worth more or less for their health; the scores are those of Pacemaker 2.1.5.

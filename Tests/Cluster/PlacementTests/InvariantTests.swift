@@ -1,5 +1,6 @@
 import ClusterModel
 import Placement
+import Primitives
 import Testing
 
 /// What must be true of every plan, checked on random situations by definitions that share nothing with the code.

@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 import Testing
 
 /// What became of resources, told from the plans of a leader.

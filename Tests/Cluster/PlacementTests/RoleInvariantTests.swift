@@ -1,5 +1,6 @@
 import ClusterModel
 import Placement
+import Primitives
 import Testing
 
 /// What must be true of plans with a promotable clone, and of what has to do with its roles.

@@ -1,5 +1,6 @@
 import ClusterModel
 import Placement
+import Primitives
 import Testing
 
 /// Room on nodes; what is expected here is what Pacemaker 2.1.5 does.

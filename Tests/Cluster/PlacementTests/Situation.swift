@@ -1,5 +1,7 @@
 import ClusterModel
 import Placement
+import Primitives
+import ReplicatedState
 
 /// A situation in few words: `Situation(nodes: 3, "a", "b").on("a", 1).location("a", 2, 50).plan`.
 struct Situation {

@@ -1,5 +1,6 @@
 import ClusterModel
 import Placement
+import Primitives
 import Testing
 
 /// Resources of which every two are to be apart.

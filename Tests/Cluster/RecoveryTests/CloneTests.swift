@@ -1,5 +1,8 @@
 import ClusterModel
+import ConfigurationSchema
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// Copies of a cloned resource on their nodes.

@@ -1,5 +1,6 @@
 import ClusterModel
 import Recovery
+import ReplicatedState
 import Testing
 
 /// Copies of a group on their nodes.

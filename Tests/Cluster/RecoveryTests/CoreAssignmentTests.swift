@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// When a leader gives a resource to a node, and when it takes it back (RULES 4.3-d, F6, F10).

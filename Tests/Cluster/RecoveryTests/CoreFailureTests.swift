@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// Counting failures, forgetting them, and the small duties of a leader.

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// Whom a leader fences, when, and how often (architecture S5, RULE F10).

@@ -1,6 +1,8 @@
 import ClusterModel
 import Placement
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// How a leader keeps orders between resources of different nodes.

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// One leader's core over three nodes, driven by hand: proposals are applied when the test says so.
 struct CoreScript {

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// Which orders a node obeys (RULE 4.3-d).

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// What runs on without a lease, because nobody starts it elsewhere before this node is verified off.

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// How a node takes care of what it was given.

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// One executor, driven by hand: operations end when the test says so.
 struct ExecutorScript {

@@ -1,5 +1,6 @@
 import ClusterModel
 import Recovery
+import ReplicatedState
 import Testing
 
 /// How a node keeps orders between what it runs itself.

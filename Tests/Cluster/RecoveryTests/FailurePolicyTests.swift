@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// What is done when a resource fails that runs (Pacemaker's on-fail), by its node and by the leader.

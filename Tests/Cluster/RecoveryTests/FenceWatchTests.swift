@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// Which fence device is asked when, and which answers count (RULE 4.2-d).

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// Resources that still run under the name that they had before they were cloned, or while they were.

@@ -1,6 +1,8 @@
 import ClusterModel
 import Foundation
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// Whole stories as text: what the leader decides and what the nodes do, in milliseconds.

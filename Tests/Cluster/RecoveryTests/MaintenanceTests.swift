@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// What is left to the operator is left alone (architecture S7).

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// What is done about a resource that is found running where nobody ordered it to (Pacemaker's multiple-active).

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// `on-fail` of operations other than monitor, and the monitor of the promoted role.

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// What follows a clone of which several copies are promoted, as a shared file system does its replicated disk.

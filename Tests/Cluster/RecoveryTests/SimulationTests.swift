@@ -1,6 +1,8 @@
 import ClusterModel
 import Foundation
+import Primitives
 import Recovery
+import ReplicatedState
 import Testing
 
 /// Random faults over the real cores: whatever happens, nothing runs twice; when the faults end, everything runs.

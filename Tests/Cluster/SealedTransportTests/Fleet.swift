@@ -1,5 +1,6 @@
 import ClusterModel
 import Cryptography
+import Primitives
 import SealedTransport
 import Testing
 import TransportCore

@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 import SealedTransport
 import Testing
 import TransportCore

@@ -1,5 +1,5 @@
-import ClusterModel
 import Cryptography
+import Primitives
 import SealedTransport
 import Testing
 import TransportCore

@@ -1,5 +1,5 @@
 import Bytes
-import ClusterModel
+import Primitives
 import Testing
 
 @testable import TransportCore

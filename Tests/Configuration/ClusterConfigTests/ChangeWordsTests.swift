@@ -1,5 +1,6 @@
 import ClusterConfig
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import Testing
 
 /// Words that change what is there.

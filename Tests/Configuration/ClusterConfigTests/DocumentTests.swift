@@ -1,5 +1,7 @@
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
+import Primitives
 import Testing
 
 @Suite

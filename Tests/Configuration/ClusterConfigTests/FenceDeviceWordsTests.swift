@@ -1,5 +1,6 @@
 import ClusterConfig
 import ClusterModel
+import Primitives
 import Testing
 
 @Suite

@@ -1,5 +1,8 @@
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
+import Primitives
 import Testing
 
 @Suite

@@ -1,5 +1,6 @@
 import ClusterConfig
 import ClusterModel
+import Primitives
 import Testing
 
 /// Damaged input is refused or read, and never ends the process.

@@ -1,5 +1,7 @@
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
+import Primitives
 import Testing
 
 /// IPaddr2's parameters, monitors by role and `on-fail` of all operations.

@@ -1,13 +1,15 @@
 import ClusterConfig
 import ClusterModel
 import Foundation
+import LoadBalancerModel
+import Primitives
+import TestSupport
 import Testing
 
 @Suite
 struct ShippedFilesTests {
     private func read(_ name: String) throws -> ClusterDocument {
-        let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent()
+        let root = URL(filePath: Checkout.root)
         let text = try String(contentsOf: root.appending(path: "cluster-configs/\(name)"), encoding: .utf8)
         do throws(Diagnostics) {
             return try ClusterDocument(yaml: text)

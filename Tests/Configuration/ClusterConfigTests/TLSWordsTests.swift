@@ -1,5 +1,6 @@
 import ClusterConfig
 import ClusterModel
+import LoadBalancerModel
 import Testing
 
 /// Words of encryption, of listeners and of servers.

@@ -1,5 +1,8 @@
 import ClusterConfig
 import ClusterModel
+import LoadBalancerModel
+import Primitives
+import ReplicatedState
 import Testing
 
 /// Words about what is spoken in front of, and beside, plain requests.

@@ -1,5 +1,7 @@
 import ClusterConfig
 import ClusterModel
+import LoadBalancerModel
+import Primitives
 import Testing
 
 @Suite

@@ -2,6 +2,7 @@ import ClusterConfig
 import ClusterModel
 import Foundation
 import PacemakerCIB
+import Primitives
 import Testing
 
 /// The CIBs of Pacemaker's own regression cases, where a developer has them (`SchedulerCasesTests`): nothing that is in

@@ -1,5 +1,6 @@
 import ClusterModel
 import PacemakerCIB
+import Primitives
 import Testing
 
 @Suite

@@ -1,4 +1,5 @@
 import ClusterModel
+import ConfigurationSchema
 import PacemakerCIB
 import Testing
 

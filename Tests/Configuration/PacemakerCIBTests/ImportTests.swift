@@ -2,6 +2,7 @@ import ClusterConfig
 import ClusterModel
 import PacemakerCIB
 import Placement
+import Primitives
 import Testing
 
 @Suite

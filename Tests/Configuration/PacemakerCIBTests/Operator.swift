@@ -1,5 +1,8 @@
 import ClusterModel
+import ConfigurationSchema
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Somebody who does what `haven why` suggests, and nothing else.
 struct Operator {

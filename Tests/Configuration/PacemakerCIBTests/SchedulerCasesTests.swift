@@ -1,6 +1,7 @@
 import Foundation
 import PacemakerCIB
 import Placement
+import TestSupport
 import Testing
 
 /// Pacemaker's own regression cases, where a developer has them: what it does with them is what its users know.
@@ -11,7 +12,7 @@ import Testing
 struct SchedulerCasesTests {
     static let folder =
         ProcessInfo.processInfo.environment["SCHEDULER_CASES"].map { URL(filePath: $0) }
-        ?? URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../shared/data/scheduler")
+        ?? URL(filePath: Checkout.shared + "/data/scheduler")
     static let exists = FileManager.default.fileExists(atPath: folder.appending(path: "index.json").path)
     static let condition: Comment = "needs ../shared/data/scheduler, or SCHEDULER_CASES set to a copy of it"
 

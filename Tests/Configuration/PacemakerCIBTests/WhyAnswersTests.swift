@@ -2,6 +2,7 @@ import ClusterModel
 import Foundation
 import PacemakerCIB
 import Placement
+import ReplicatedState
 import Testing
 
 /// What `haven why` says in Pacemaker's own regression cases, once they are imported.

@@ -1,6 +1,7 @@
 import ClusterModel
 import Dispatch
 import Glibc
+import Primitives
 import Testing
 
 @testable import AdminAPI

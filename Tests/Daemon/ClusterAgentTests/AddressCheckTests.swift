@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Primitives
 import Testing
 
 @testable import ClusterAgent

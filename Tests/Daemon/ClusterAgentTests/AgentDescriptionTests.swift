@@ -1,5 +1,6 @@
 import AdminAPI
-import AgentAPI
+import FenceProtocol
+import OCF
 import Testing
 
 @testable import ClusterAgent

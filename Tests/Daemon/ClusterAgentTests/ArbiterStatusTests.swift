@@ -3,6 +3,8 @@ import Arbiter
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
+import ReplicatedState
 import Testing
 
 @testable import ClusterAgent

@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 import Testing
 
 @testable import ClusterAgent

@@ -1,6 +1,7 @@
-import ClusterModel
 import Cryptography
 import Foundation
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Testing
 

@@ -1,7 +1,10 @@
 import AdminAPI
 import ClusterModel
 import Consensus
+import LoadBalancerModel
 import NodeCore
+import Primitives
+import ReplicatedState
 import Testing
 
 @testable import ClusterAgent

@@ -1,5 +1,4 @@
 import AdminAPI
-import ClusterModel
 import Testing
 
 @testable import ClusterAgent

@@ -4,6 +4,8 @@ import Consensus
 import Foundation
 import NodeCore
 import Placement
+import Primitives
+import ReplicatedState
 import Testing
 
 @testable import ClusterAgent

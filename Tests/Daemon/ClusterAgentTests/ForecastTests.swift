@@ -1,6 +1,8 @@
 import AdminAPI
 import ClusterModel
 import NodeCore
+import Primitives
+import ReplicatedState
 import Testing
 
 @testable import ClusterAgent

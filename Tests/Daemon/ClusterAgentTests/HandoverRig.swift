@@ -1,9 +1,10 @@
 import Balancing
 import CLinux
-import ClusterModel
 import Foundation
 import LinuxIO
+import LoadBalancerModel
 import Logging
+import Primitives
 import Processes
 import ProxyControl
 import Synchronization

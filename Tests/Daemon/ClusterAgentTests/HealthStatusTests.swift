@@ -2,6 +2,7 @@ import AdminAPI
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 import Testing
 
 @testable import ClusterAgent

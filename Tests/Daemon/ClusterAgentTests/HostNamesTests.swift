@@ -1,8 +1,9 @@
 import Balancing
-import ClusterModel
 import Dispatch
 import Foundation
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Synchronization
 import Testing

@@ -2,7 +2,10 @@ import AdminAPI
 import Bytes
 import ClusterModel
 import Consensus
+import LoadBalancerModel
 import NodeCore
+import Primitives
+import ReplicatedState
 import Testing
 import TransportCore
 

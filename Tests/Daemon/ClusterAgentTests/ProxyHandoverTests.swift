@@ -1,9 +1,9 @@
 import Balancing
 import CLinux
-import ClusterModel
 import Foundation
 import LinuxIO
 import Logging
+import Primitives
 import Processes
 import ProxyControl
 import Testing

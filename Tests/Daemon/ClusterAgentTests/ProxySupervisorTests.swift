@@ -4,23 +4,20 @@ import CLinux
 import ClusterModel
 import Foundation
 import LinuxIO
+import LoadBalancerModel
 import Logging
+import Primitives
 import Processes
 import ProxyControl
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ClusterAgent
 
 enum BuiltProxy {
     /// The `haven-proxy` that was built beside these tests.
-    static let program: String? = {
-        let test = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
-        var directory = test.split(separator: "/", omittingEmptySubsequences: false).dropLast()
-        while let last = directory.last, last.hasSuffix(".xctest") || last == "Contents" { directory.removeLast() }
-        let program = directory.joined(separator: "/") + "/haven-proxy"
-        return access(program, X_OK) == 0 ? program : nil
-    }()
+    static let program: String? = BuiltPrograms.find("haven-proxy")
 }
 
 /// The agent's watch over a real data plane.

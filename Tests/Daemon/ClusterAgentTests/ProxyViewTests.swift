@@ -1,5 +1,8 @@
 import ClusterModel
+import LoadBalancerModel
 import NodeCore
+import Primitives
+import ReplicatedState
 import Testing
 
 @testable import ClusterAgent

@@ -2,6 +2,8 @@ import AdminAPI
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
+import ReplicatedState
 import Synchronization
 import Testing
 

@@ -1,7 +1,10 @@
 import AdminAPI
 import Balancing
 import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
+import ReplicatedState
 import Testing
 
 @testable import ClusterAgent

@@ -1,8 +1,9 @@
 import Balancing
 import Bytes
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
 import NodeCore
+import Primitives
 import ProxyControl
 import Testing
 

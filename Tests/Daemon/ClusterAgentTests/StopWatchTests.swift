@@ -1,5 +1,5 @@
 import AdminAPI
-import ClusterModel
+import Primitives
 import Testing
 
 @testable import ClusterAgent

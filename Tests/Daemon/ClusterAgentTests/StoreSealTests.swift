@@ -1,4 +1,3 @@
-import ClusterModel
 import Cryptography
 import Foundation
 import Store

@@ -1,5 +1,5 @@
 import Bytes
-import ClusterModel
+import Primitives
 import ResourceRunner
 import Testing
 

@@ -1,4 +1,5 @@
-import AgentAPI
+import FenceProtocol
+import OCF
 import Testing
 
 @Suite

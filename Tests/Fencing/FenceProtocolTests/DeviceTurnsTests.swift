@@ -1,4 +1,4 @@
-import AgentAPI
+import FenceProtocol
 import Testing
 
 @Suite

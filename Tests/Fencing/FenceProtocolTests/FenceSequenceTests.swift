@@ -1,5 +1,5 @@
-import AgentAPI
-import ClusterModel
+import FenceProtocol
+import Primitives
 import Testing
 
 /// Plays a fence: each line is an input, followed by what it must lead to.

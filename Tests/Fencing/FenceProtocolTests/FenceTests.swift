@@ -1,5 +1,7 @@
-import AgentAPI
 import ClusterModel
+import FenceProtocol
+import OCF
+import Primitives
 import Testing
 
 private let ipmi = FenceDevice(

@@ -1,7 +1,8 @@
-import AgentAPI
 import CLinux
 import ClusterModel
+import FenceProtocol
 import LinuxIO
+import Primitives
 import SimulatedBMC
 import SimulatedRedfish
 import Testing

@@ -1,7 +1,6 @@
-import AgentAPI
 import CLinux
-import ClusterModel
 import LinuxIO
+import OCF
 import Processes
 import Testing
 

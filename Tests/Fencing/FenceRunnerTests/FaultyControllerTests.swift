@@ -1,7 +1,9 @@
 import CLinux
 import ClusterModel
 import LinuxIO
+import Primitives
 import Processes
+import TestSupport
 import Testing
 
 @testable import FenceRunner
@@ -10,8 +12,7 @@ import Testing
 private final class FaultyController {
     /// A program that takes `--port`, `--suites`, `--user NAME:PASSWORD:admin` and `--fault`.
     static let program = Invocation.currentEnvironment()["HAVEN_MINIBMC"] ?? (access(shared, F_OK) == 0 ? shared : nil)
-    private static let shared =
-        "/" + #filePath.split(separator: "/").dropLast(4).map { $0 + "/" }.joined() + "shared/data/ipmi/minibmc.py"
+    private static let shared = Checkout.shared + "/data/ipmi/minibmc.py"
 
     let port: UInt16
     private let process: ChildProcess

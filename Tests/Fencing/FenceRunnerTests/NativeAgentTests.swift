@@ -1,22 +1,19 @@
-import AgentAPI
 import CLinux
-import ClusterModel
+import FenceProtocol
 import Foundation
 import LinuxIO
+import OCF
+import Primitives
 import Processes
 import SimulatedBMC
+import TestSupport
 import Testing
 
 @testable import FenceRunner
 
 /// The programs of our fence agents as they were built beside these tests.
 enum AgentProgram {
-    static let directory: String = {
-        let test = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
-        var directory = test.split(separator: "/", omittingEmptySubsequences: false).dropLast()
-        while let last = directory.last, last.hasSuffix(".xctest") || last == "Contents" { directory.removeLast() }
-        return directory.joined(separator: "/")
-    }()
+    static let directory: String = BuiltPrograms.directory
 
     static let areBuilt = NativeAgent.allCases.allSatisfy { access("\(directory)/\($0.rawValue)", X_OK) == 0 }
     static let condition: Comment = "needs fence_haven_ipmi and fence_haven_redfish beside the tests"

@@ -1,6 +1,7 @@
-import AgentAPI
 import ClusterModel
+import FenceProtocol
 import LinuxIO
+import Primitives
 import RMCPPlus
 import SimulatedBMC
 import Testing

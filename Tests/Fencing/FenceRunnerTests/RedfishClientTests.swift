@@ -1,7 +1,7 @@
-import AgentAPI
 import CLinux
-import ClusterModel
+import FenceProtocol
 import LinuxIO
+import Primitives
 import Processes
 import Redfish
 import SimulatedRedfish

@@ -1,6 +1,8 @@
-import AgentAPI
 import CLinux
 import ClusterModel
+import FenceProtocol
+import OCF
+import Primitives
 import Testing
 
 @testable import FenceRunner

@@ -1,6 +1,5 @@
-import AgentAPI
 import Bytes
-import ClusterModel
+import Primitives
 import Testing
 
 @testable import RMCPPlus

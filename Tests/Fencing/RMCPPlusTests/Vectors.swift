@@ -1,7 +1,7 @@
 import Bytes
-import ClusterModel
 import Cryptography
 import Foundation
+import Primitives
 import Testing
 
 @testable import RMCPPlus

@@ -1,6 +1,6 @@
-import AgentAPI
-import ClusterModel
+import FenceProtocol
 import Foundation
+import Primitives
 import SimulatedRedfish
 import Testing
 

@@ -1,5 +1,5 @@
-import AgentAPI
-import ClusterModel
+import FenceProtocol
+import Primitives
 import SimulatedRedfish
 import Testing
 

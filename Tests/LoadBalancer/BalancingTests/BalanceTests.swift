@@ -1,5 +1,5 @@
 import Balancing
-import ClusterModel
+import LoadBalancerModel
 import Testing
 
 @Suite

@@ -1,5 +1,6 @@
 import Bytes
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyProtocol
 import Testing
 

@@ -1,5 +1,5 @@
 import CLinux
-import ClusterModel
+import Primitives
 import Synchronization
 
 /// Servers that break every rule that they can, reproducibly.

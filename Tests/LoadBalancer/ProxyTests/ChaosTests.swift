@@ -1,8 +1,9 @@
 import Balancing
 import CLinux
-import ClusterModel
 import FoundationEssentials
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import Processes
 import ProxyControl
 import Testing

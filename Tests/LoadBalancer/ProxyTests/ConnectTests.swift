@@ -1,4 +1,5 @@
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Testing
 

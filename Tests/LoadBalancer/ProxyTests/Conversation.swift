@@ -1,5 +1,5 @@
-import ClusterModel
 import HTTP1
+import Primitives
 
 /// What one client and the servers say to each other, made up from a seed; sizes lie where buffers of the proxy end.
 struct Conversation {

@@ -1,5 +1,4 @@
 import CLinux
-import ClusterModel
 import LinuxIO
 
 /// What is wrong with what one end of a conversation got.

@@ -1,7 +1,8 @@
 import CLinux
-import ClusterModel
 import HTTP1
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import Processes
 import ProxyControl
 import Testing

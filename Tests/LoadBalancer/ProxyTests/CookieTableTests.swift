@@ -1,7 +1,8 @@
 import Balancing
-import ClusterModel
 import Foundation
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Testing
 
@@ -68,7 +69,7 @@ struct CookieTableTests {
 
     @Test
     func `Cookies are worth and do what HAProxy was measured to do`() throws {
-        let table = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../Measured/cookie-table.txt")
+        let table = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Measured/cookie-table.txt")
         let lines = try String(contentsOf: table, encoding: .utf8).split(separator: "\n")
         let rows = lines.compactMap(Row.init).filter { !Self.refused.contains($0.listener) }
         #expect(rows.count >= 169)

@@ -1,6 +1,7 @@
 import CLinux
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Testing
 

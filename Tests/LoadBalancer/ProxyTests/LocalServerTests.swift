@@ -1,6 +1,7 @@
 import Balancing
 import CLinux
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Testing
 

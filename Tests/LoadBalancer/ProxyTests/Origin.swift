@@ -1,7 +1,8 @@
 import CLinux
-import ClusterModel
 import HTTP1
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import Synchronization
 
 /// A small HTTP server that does what the path says; a thread per connection.

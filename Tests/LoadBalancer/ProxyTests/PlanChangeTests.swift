@@ -1,5 +1,6 @@
 import Balancing
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Testing
 

@@ -1,7 +1,8 @@
 import Balancing
 import CLinux
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Testing
 

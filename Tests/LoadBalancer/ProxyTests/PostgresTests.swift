@@ -1,8 +1,9 @@
 import Balancing
 import CLinux
-import ClusterModel
 import Foundation
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import Processes
 import ProxyControl
 import Testing

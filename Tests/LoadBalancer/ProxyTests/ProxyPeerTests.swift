@@ -1,7 +1,8 @@
 import CLinux
-import ClusterModel
 import Foundation
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import Processes
 import ProxyControl
 import Testing

@@ -1,5 +1,6 @@
 import CTLS
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Testing
 

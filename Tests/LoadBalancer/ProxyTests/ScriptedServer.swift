@@ -1,6 +1,6 @@
 import CLinux
-import ClusterModel
 import LinuxIO
+import Primitives
 import Synchronization
 
 /// A TCP server that does on each connection what the test says; a thread serves one connection after the other.

@@ -1,6 +1,6 @@
 import CLinux
-import ClusterModel
 import LinuxIO
+import Primitives
 import Synchronization
 import Testing
 

@@ -1,7 +1,9 @@
-import ClusterModel
 import Foundation
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
+import TestSupport
 import Testing
 
 /// Raw requests with what a strict server answers, run through a whole proxy.
@@ -135,8 +137,7 @@ struct StrictnessTests {
         }
     }
 
-    private static let collection =
-        "/" + #filePath.split(separator: "/").dropLast(4).map { $0 + "/" }.joined() + "shared/data/http/requests.json"
+    private static let collection = Checkout.shared + "/data/http/requests.json"
 
     private static func replace(_ bytes: [UInt8], _ mark: String, _ text: String) -> [UInt8] {
         let mark = Array(mark.utf8)

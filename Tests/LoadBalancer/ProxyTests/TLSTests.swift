@@ -1,7 +1,8 @@
 import CLinux
 import CTLS
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Testing
 

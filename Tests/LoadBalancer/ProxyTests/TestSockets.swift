@@ -1,7 +1,7 @@
 import CLinux
 import CTLS
-import ClusterModel
 import LinuxIO
+import Primitives
 import Synchronization
 import Testing
 

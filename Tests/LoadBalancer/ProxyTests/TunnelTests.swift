@@ -1,5 +1,6 @@
 import CLinux
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Testing
 

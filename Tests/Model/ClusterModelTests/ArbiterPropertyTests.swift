@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import Primitives
 import Testing
 
 /// The property `arbiter`.

@@ -1,4 +1,4 @@
-import ClusterModel
+import LoadBalancerModel
 import Testing
 
 @Suite

@@ -1,4 +1,7 @@
 import ClusterModel
+import ConfigurationSchema
+import Primitives
+import ReplicatedState
 import Testing
 
 /// Resources that run on many nodes at once.

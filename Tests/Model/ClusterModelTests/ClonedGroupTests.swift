@@ -1,4 +1,7 @@
 import ClusterModel
+import ConfigurationSchema
+import Primitives
+import ReplicatedState
 import Testing
 
 /// Groups of which copies run on many nodes at once.

@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import Primitives
 import Testing
 
 /// Conditions on the time, compared with Foundation's calendar.

@@ -1,4 +1,7 @@
 import ClusterModel
+import LoadBalancerModel
+import Primitives
+import ReplicatedState
 import Testing
 
 @Suite

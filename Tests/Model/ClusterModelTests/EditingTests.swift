@@ -1,5 +1,8 @@
 import ClusterModel
 import Foundation
+import LoadBalancerModel
+import Primitives
+import ReplicatedState
 import Testing
 
 @Suite

@@ -1,4 +1,5 @@
 import ClusterModel
+import LoadBalancerModel
 import Testing
 
 /// Settings of encryption that come by no words, such as those of a program at the admin socket.

@@ -1,4 +1,6 @@
 import ClusterModel
+import LoadBalancerModel
+import Primitives
 
 /// Two controllers with a virtual IP, a process beside it, one fence device and one listener; nothing wrong with it.
 func exampleConfiguration() -> ClusterConfiguration {

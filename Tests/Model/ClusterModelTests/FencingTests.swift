@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 import Testing
 
 /// By what nodes are powered off, and what is remembered of it.

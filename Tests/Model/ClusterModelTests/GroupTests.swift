@@ -1,4 +1,5 @@
 import ClusterModel
+import ConfigurationSchema
 import Testing
 
 /// Resources that run together in order.

@@ -1,5 +1,8 @@
 import ClusterModel
+import ConfigurationSchema
 import Foundation
+import LoadBalancerModel
+import Primitives
 import Testing
 
 /// Cookies, retries and slow starts in the configuration.

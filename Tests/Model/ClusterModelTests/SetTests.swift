@@ -1,5 +1,7 @@
 import ClusterModel
 import Foundation
+import Primitives
+import ReplicatedState
 import Testing
 
 /// Constraints about more than two resources.

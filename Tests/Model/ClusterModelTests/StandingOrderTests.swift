@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 import Testing
 
 /// Bans, and moves that hold for a while, as the log changes them.

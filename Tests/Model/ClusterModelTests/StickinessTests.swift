@@ -1,4 +1,8 @@
 import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
+import Primitives
+import ReplicatedState
 import Testing
 
 /// Listeners that remember who goes where.

@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 import Testing
 
 struct UnitNameTests {

@@ -1,4 +1,7 @@
 import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
+import Primitives
 import Testing
 
 @Suite

@@ -1,7 +1,7 @@
 import Bytes
 import CLinux
-import ClusterModel
 import LinuxIO
+import Primitives
 import Testing
 
 @testable import Netlink

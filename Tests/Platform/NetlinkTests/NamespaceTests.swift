@@ -1,7 +1,7 @@
 import CLinux
-import ClusterModel
 import Foundation
 import LinuxIO
+import Primitives
 import Testing
 
 @testable import Netlink

@@ -1,5 +1,6 @@
 import Foundation
 import Store
+import TestSupport
 import Testing
 
 /// The test program starts itself again as the process that dies or fills its disk.
@@ -7,7 +8,7 @@ private enum Child {
     static let variable = "HAVEN_STORE_CHILD"
 
     static func command(_ role: String, _ path: String) -> [String] {
-        let program = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
+        let program = BuiltPrograms.tests
         let environment = "\(variable)=\(role):\(path)"
         return ["/usr/bin/env", environment, program, "--testing-library", "swift-testing", "--filter", "StoreChild"]
     }

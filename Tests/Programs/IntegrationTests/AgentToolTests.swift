@@ -1,7 +1,7 @@
 import AdminAPI
-import ClusterModel
 import Glibc
 import Lab
+import Primitives
 import Processes
 import Testing
 

@@ -1,5 +1,4 @@
 import AdminAPI
-import ClusterModel
 import Lab
 import Processes
 import Testing

@@ -3,6 +3,7 @@ import ClusterModel
 import Foundation
 import Lab
 import LinuxIO
+import Primitives
 import Processes
 import Synchronization
 import Testing

@@ -1,7 +1,7 @@
 import AdminAPI
-import ClusterModel
 import Lab
 import LinuxIO
+import Primitives
 import Processes
 import Testing
 

@@ -1,5 +1,4 @@
 import AdminAPI
-import ClusterModel
 import Foundation
 import Lab
 import Processes

@@ -1,8 +1,8 @@
-import ClusterModel
 import FoundationEssentials
 import Lab
 import LinuxIO
 import Processes
+import TestSupport
 import Testing
 
 /// Everything here runs the product's programs on hosts of a lab; `make test` gives each suite its own process.
@@ -39,13 +39,7 @@ struct LabScope: SuiteTrait, TestScoping {
     }
 
     /// The `haven` that was built beside these tests.
-    static let haven: String = {
-        let test = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
-        var directory = test.split(separator: "/", omittingEmptySubsequences: false).dropLast()
-        // A test bundle may be a directory or a file.
-        while let last = directory.last, last.hasSuffix(".xctest") || last == "Contents" { directory.removeLast() }
-        return directory.joined(separator: "/") + "/haven"
-    }()
+    static let haven: String = BuiltPrograms.path("haven")
 
     static let condition: Comment =
         "needs root, namespaces, openipmi, sshd, nginx, and haven, havend and haven-proxy beside the tests"

@@ -1,7 +1,7 @@
 import AdminAPI
-import ClusterModel
 import Lab
 import Processes
+import ReplicatedState
 import Testing
 
 extension IntegrationTests {

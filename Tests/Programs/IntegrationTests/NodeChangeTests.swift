@@ -1,7 +1,9 @@
 import AdminAPI
 import ClusterModel
 import Lab
+import Primitives
 import Processes
+import ReplicatedState
 import Testing
 
 extension IntegrationTests {

@@ -1,8 +1,10 @@
 import AdminAPI
-import ClusterModel
 import Foundation
 import Lab
+import Primitives
 import Processes
+import ReplicatedState
+import TestSupport
 import Testing
 
 extension IntegrationTests {
@@ -10,8 +12,7 @@ extension IntegrationTests {
     @Suite(.serialized, .timeLimit(.minutes(5)))
     struct ReadmeTests {
         private static let lab = "itreadme"
-        private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent()
+        private static let root = URL(filePath: Checkout.root)
 
         /// The indented lines of a section, as they would be copied.
         private static func commands(of section: String) throws -> [String] {

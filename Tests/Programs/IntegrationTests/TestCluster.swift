@@ -1,9 +1,10 @@
 import AdminAPI
-import ClusterModel
 import Foundation
 import Lab
 import LinuxIO
+import Primitives
 import Processes
+import ReplicatedState
 import Testing
 
 /// The cluster on a lab's hosts, as an operator and a client see it.

@@ -1,15 +1,9 @@
 import FoundationEssentials
 import Processes
+import TestSupport
 
-/// This repository, and the programs that were built beside these tests.
-enum Checkout {
-    static let root = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
-
-    static let programs: String = {
-        let test = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
-        return "/" + test.split(separator: "/").dropLast().joined(separator: "/")
-    }()
-
+/// What the tests of the packaging scripts need.
+extension Checkout {
     static let shipped = [
         "haven", "havend", "haven-guard", "haven-proxy", "fence_haven_ipmi", "fence_haven_redfish",
     ]
@@ -21,7 +15,9 @@ enum Checkout {
         defer { try? FileManager.default.removeItem(atPath: directory) }
         var call = Invocation("/bin/sh", ["-euc", script])
         call.directory = directory
-        call.environment = ["PATH": Invocation.searchPath, "LC_ALL": "C", "root": root, "programs": programs]
+        call.environment = [
+            "PATH": Invocation.searchPath, "LC_ALL": "C", "root": root, "programs": BuiltPrograms.directory,
+        ]
         return try ChildProcess.run(call, timeout: .seconds(300))
     }
 }

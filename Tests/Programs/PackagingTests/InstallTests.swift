@@ -1,4 +1,5 @@
 import Processes
+import TestSupport
 import Testing
 
 /// Installs the debug programs, because a release build takes too long for a test.

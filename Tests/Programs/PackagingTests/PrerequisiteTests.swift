@@ -1,4 +1,5 @@
 import Prerequisites
+import TestSupport
 import Testing
 
 @Suite

@@ -1,5 +1,6 @@
 import Prerequisites
 import Processes
+import TestSupport
 import Testing
 
 @Suite

@@ -3,8 +3,10 @@ import ClusterModel
 import Foundation
 import LinuxIO
 import Netlink
+import Primitives
 import Processes
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Guard
@@ -246,11 +248,5 @@ struct GuardTests {
     }
 
     /// The program that was built beside these tests.
-    private static let program: String? = {
-        let test = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
-        var directory = test.split(separator: "/", omittingEmptySubsequences: false).dropLast()
-        while let last = directory.last, last.hasSuffix(".xctest") || last == "Contents" { directory.removeLast() }
-        let path = directory.joined(separator: "/") + "/haven-guard"
-        return FileManager.default.isExecutableFile(atPath: path) ? path : nil
-    }()
+    private static let program: String? = BuiltPrograms.find("haven-guard")
 }

@@ -2,7 +2,9 @@ import CLinux
 import ClusterModel
 import Foundation
 import LinuxIO
+import Primitives
 import Processes
+import ReplicatedState
 import Synchronization
 import Testing
 

@@ -1,5 +1,6 @@
-import AgentAPI
 import ClusterModel
+import OCF
+import Primitives
 import Testing
 
 @Suite

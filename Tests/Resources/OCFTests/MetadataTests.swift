@@ -1,5 +1,7 @@
-import AgentAPI
 import ClusterModel
+import OCF
+import Primitives
+import ReplicatedState
 import Testing
 
 private let sample = """

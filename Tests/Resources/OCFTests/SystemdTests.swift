@@ -1,4 +1,4 @@
-import AgentAPI
+import OCF
 import Testing
 
 @Suite

@@ -1,6 +1,7 @@
 import CLinux
 import ClusterModel
 import LinuxIO
+import Primitives
 import Recovery
 import Testing
 

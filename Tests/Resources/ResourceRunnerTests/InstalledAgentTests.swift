@@ -1,6 +1,8 @@
-import AgentAPI
 import CLinux
 import ClusterModel
+import ConfigurationSchema
+import OCF
+import Primitives
 import Processes
 import Recovery
 import Synchronization

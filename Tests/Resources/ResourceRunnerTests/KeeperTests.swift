@@ -2,6 +2,7 @@ import CLinux
 import ClusterModel
 import LinuxIO
 import Netlink
+import Primitives
 import Recovery
 import Synchronization
 import Testing

@@ -1,5 +1,5 @@
-import ClusterModel
 import Netlink
+import Primitives
 import Testing
 
 @testable import ResourceRunner

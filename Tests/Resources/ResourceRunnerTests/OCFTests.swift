@@ -1,9 +1,11 @@
-import AgentAPI
 import CLinux
 import ClusterModel
 import LinuxIO
+import OCF
+import Primitives
 import Processes
 import Recovery
+import ReplicatedState
 import Testing
 
 @testable import ResourceRunner

@@ -1,4 +1,3 @@
-import ClusterModel
 import Testing
 
 @testable import ResourceRunner

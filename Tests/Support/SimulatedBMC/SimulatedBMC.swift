@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// A management controller that speaks IPMI 2.0 with cipher suites 3 and 17, and has faults to choose.
 ///

@@ -1,5 +1,5 @@
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 internal import Supervision
 internal import Synchronization
 

@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 extension SimulatedBMC {
     /// Opens, carries out and answers a command of a session.

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// A Redfish service with machines behind it, and faults to choose.
 ///

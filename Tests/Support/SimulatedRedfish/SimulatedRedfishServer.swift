@@ -1,7 +1,7 @@
 internal import CLinux
 internal import CTLS
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 internal import Supervision
 internal import Synchronization
 

@@ -1,21 +1,19 @@
 import Foundation
 
 /// The files that release aee1648 wrote; see Tests/Fixtures/README.md.
-enum Fixture {
-    static let directory: String = {
-        var url = URL(filePath: #filePath)
-        while url.lastPathComponent != "Tests" { url.deleteLastPathComponent() }
-        return url.path + "/Fixtures/aee1648"
-    }()
+package enum Fixture {
+    package static let directory: String = Checkout.root + "/Tests/Fixtures/aee1648"
 
-    static func text(_ name: String) throws -> String {
+    package static func text(_ name: String) throws -> String {
         try String(contentsOfFile: "\(directory)/\(name)", encoding: .utf8)
     }
 
-    static func lines(_ name: String) throws -> [String] { try text(name).split(separator: "\n").map(String.init) }
+    package static func lines(_ name: String) throws -> [String] {
+        try text(name).split(separator: "\n").map(String.init)
+    }
 
     /// Unpacks the files of a node, `var/lib/haven` and `run/haven`, below a directory.
-    static func unpack(into target: String, _ arguments: [String] = []) throws {
+    package static func unpack(into target: String, _ arguments: [String] = []) throws {
         try FileManager.default.createDirectory(atPath: target, withIntermediateDirectories: true)
         let words = ["tar", "--no-same-owner", "-C", target, "-xzf", directory + "/node.tar.gz"] + arguments
         let tar = try Process.run(URL(filePath: "/usr/bin/env"), arguments: words)
@@ -24,7 +22,7 @@ enum Fixture {
     }
 
     /// Writes the fixture of a new release, if `RECORD_FIXTURES` names its directory; never replaces a file.
-    static func record(_ name: String, _ lines: () throws -> [String]) throws {
+    package static func record(_ name: String, _ lines: () throws -> [String]) throws {
         guard let target = ProcessInfo.processInfo.environment["RECORD_FIXTURES"] else { return }
         let url = URL(filePath: "\(target)/\(name)")
         try FileManager.default.createDirectory(at: url.deletingLastPathComponent(), withIntermediateDirectories: true)

@@ -1,7 +1,7 @@
 import Foundation
 
 /// Any JSON document, to compare what two versions write.
-enum JSONValue: Decodable, Equatable {
+package enum JSONValue: Decodable, Equatable {
     case null
     case bool(Bool)
     case number(Double)
@@ -9,9 +9,9 @@ enum JSONValue: Decodable, Equatable {
     case array([JSONValue])
     case object([String: JSONValue])
 
-    init(_ text: String) throws { self = try JSONDecoder().decode(Self.self, from: Data(text.utf8)) }
+    package init(_ text: String) throws { self = try JSONDecoder().decode(Self.self, from: Data(text.utf8)) }
 
-    init(from decoder: any Decoder) throws {
+    package init(from decoder: any Decoder) throws {
         let value = try decoder.singleValueContainer()
         if value.decodeNil() {
             self = .null
@@ -29,7 +29,7 @@ enum JSONValue: Decodable, Equatable {
     }
 
     /// The paths at which `newer` lacks a value of this document or has another one; added keys are allowed.
-    func losses(in newer: JSONValue?, path: String = "") -> [String] {
+    package func losses(in newer: JSONValue?, path: String = "") -> [String] {
         switch (self, newer) {
         case (.object(let old), .object(let new)):
             old.flatMap { $0.value.losses(in: new[$0.key], path: "\(path).\($0.key)") }.sorted()
@@ -40,7 +40,7 @@ enum JSONValue: Decodable, Equatable {
     }
 
     /// Every key path with the type of its value, such as `.nodes[].name: string`.
-    func shape(path: String = "") -> Set<String> {
+    package func shape(path: String = "") -> Set<String> {
         switch self {
         case .null: ["\(path): null"]
         case .bool: ["\(path): bool"]

@@ -1,8 +1,8 @@
-import ClusterModel
 import FoundationEssentials
 import Lab
 import LinuxIO
 import Processes
+import TestSupport
 import Testing
 
 /// What the tests of the lab share.
@@ -11,13 +11,7 @@ enum LabFixture {
     static let patience = Duration.seconds(30)
 
     /// The `haven` that was built beside these tests.
-    static let haven: String = {
-        let test = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
-        var directory = test.split(separator: "/", omittingEmptySubsequences: false).dropLast()
-        // A test bundle may be a directory or a file.
-        while let last = directory.last, last.hasSuffix(".xctest") || last == "Contents" { directory.removeLast() }
-        return directory.joined(separator: "/") + "/haven"
-    }()
+    static let haven: String = BuiltPrograms.path("haven")
 
     /// Root, with namespaces, and with `haven` at hand.
     static let isPossible: Bool = {

@@ -1,7 +1,7 @@
-import ClusterModel
 import FoundationEssentials
 import Lab
 import LinuxIO
+import Primitives
 import Processes
 import Testing
 

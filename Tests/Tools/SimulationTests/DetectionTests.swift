@@ -1,5 +1,6 @@
 import ClusterModel
 import Consensus
+import Primitives
 import Simulation
 import Testing
 

@@ -1,16 +1,16 @@
-import ClusterModel
 import Consensus
 import Foundation
+import Primitives
 import Simulation
 import Testing
 
-/// Stories as text: commands in `Tests/Golden/consensus/NAME.txt`, and what happens after each in `NAME.expected`.
+/// Stories as text: commands in `Golden/consensus/NAME.txt`, and what happens after each in `NAME.expected`.
 ///
 /// `RECORD_GOLDEN=1` writes what happens now over what is expected; read the difference before committing it.
 @Suite
 struct GoldenScenarioTests {
     private static let folder = URL(fileURLWithPath: #filePath)
-        .deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("Golden/consensus")
+        .deletingLastPathComponent().appendingPathComponent("Golden/consensus")
 
     @Test(arguments: ["leader-power-off", "partition-and-heal", "chain", "hand-over"])
     func `A story happens as written`(name: String) throws {

@@ -1,4 +1,5 @@
-import ClusterModel
+import Primitives
+import ReplicatedState
 import Simulation
 import Testing
 

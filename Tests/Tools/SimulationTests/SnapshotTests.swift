@@ -1,6 +1,7 @@
-import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
+import ReplicatedState
 import Simulation
 import Testing
 

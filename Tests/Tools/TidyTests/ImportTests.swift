@@ -6,19 +6,27 @@ struct ImportTests {
     func `Dependencies point down`() throws {
         let targets = try PackageManifest(Repository.text("Package.swift")).targets.filter { $0.kind != .test }
         #expect(targets.count >= 6)
-        let names = Set(targets.map(\.name))
-        for target in targets {
-            guard let layer = Layer.all[target.name] else {
-                Issue.record("\(target.name) stands in no layer: add it to Tests/TidyTests/Layers.swift")
-                continue
-            }
-            for dependency in target.dependencies where names.contains(dependency) {
-                guard let below = Layer.all[dependency] else { continue }
-                let allowed = below.rawValue < layer.rawValue || Layer.withinLayer[target.name]?[dependency] != nil
-                #expect(
-                    allowed,
-                    "\(target.name) (\(layer)) depends on \(dependency) (\(below)): move what it needs one layer down"
+        for (index, target) in targets.enumerated() {
+            for later in targets[index...] where target.dependencies.contains(later.name) {
+                Issue.record(
+                    "\(target.name) depends on \(later.name), which is declared later: move what it needs down"
                 )
+            }
+        }
+    }
+
+    @Test
+    func `Targets that are kept apart do not reach each other`() throws {
+        let targets = try PackageManifest(Repository.text("Package.swift")).targets
+        var reached: [String: Set<String>] = [:]
+        for target in targets {
+            reached[target.name] = Set(target.dependencies + target.dependencies.flatMap { reached[$0] ?? [] })
+        }
+        for rule in Layer.keptApart {
+            #expect(rule.from.allSatisfy { reached[$0] != nil }, "\(rule.from) names an unknown target")
+            for name in rule.targets {
+                let wrong = try #require(reached[name]).intersection(rule.from)
+                #expect(wrong.isEmpty, "\(name) depends on \(wrong.sorted()), but \(rule.reason)")
             }
         }
     }
@@ -45,7 +53,7 @@ struct ImportTests {
         let byName = Dictionary(targets.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
         let files = try Repository.sources.get()
         for stray in Set(files.map(\.target)).subtracting(byName.keys) {
-            Issue.record("Sources/\(stray) is no target of Package.swift")
+            Issue.record("\(stray) is no target of Package.swift")
         }
         for file in files {
             guard let target = byName[file.target] else { continue }
@@ -66,17 +74,19 @@ struct ImportTests {
             """
             func pure(_ name: String) -> Target {}
             let parser: Target.Dependency = .product(name: "Parser", package: "swift-parser")
-            let package = Package(
-                dependencies: [.package(url: "https://example.com/x", from: "1.0.0")],
-                targets: [
+            var targets: [Target] = []
+            targets += group(
+                "Base",
+                [
                     .target(name: "C"),
                     .systemLibrary(name: "Lib", pkgConfig: "lib", providers: [.apt(["lib-dev"])]),
                     pure("A"),  // tests("B")
                     shell("S", ["A", .product(name: "P", package: "p"), parser]),
-                    .executableTarget(name: "x", dependencies: ["S"], swiftSettings: shared),
+                    program("x", ["S"]),
                     tests("STests", ["S"]),
                 ]
             )
+            let package = Package(dependencies: [.package(url: "https://example.com/x", from: "1.0.0")])
             """
         )
         #expect(

@@ -18,7 +18,7 @@ struct PackageManifest {
         }
         let bare = lines.joined(separator: "\n")
         let products = Self.namedProducts(bare)
-        let body = bare.firstRange(of: "targets: [").map { bare[$0.upperBound...] } ?? ""
+        let body = bare.firstRange(of: "var targets: [").map { bare[$0.upperBound...] } ?? ""
         var targets: [Target] = []
         var rest = body[...]
         while let (kind, call, after) = Self.nextCall(rest) {
@@ -43,7 +43,7 @@ struct PackageManifest {
     }
 
     private static let calls: [(String, Kind)] = [
-        ("pure(", .pure), ("shell(", .shell), (".executableTarget(", .executable), (".systemLibrary(", .c),
+        ("pure(", .pure), ("shell(", .shell), ("program(", .executable), (".systemLibrary(", .c),
         (".target(", .c), ("tests(", .test),
     ]
 

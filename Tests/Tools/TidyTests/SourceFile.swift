@@ -1,4 +1,5 @@
 import FoundationEssentials
+import TestSupport
 
 /// A Swift file of the repository, as text and as bare code.
 struct SourceFile {
@@ -14,8 +15,8 @@ struct SourceFile {
         code = blanked(text).split(separator: "\n", omittingEmptySubsequences: false)
     }
 
-    /// The target's name: the directory below Sources or Tests.
-    var target: String { path.split(separator: "/").dropFirst().first.map(String.init) ?? "" }
+    /// The target's name: the directory below its group in Sources or Tests.
+    var target: String { path.split(separator: "/").dropFirst(2).first.map(String.init) ?? "" }
     /// The file's name without its extension, and without what follows a plus sign.
     var name: String {
         let file = path.split(separator: "/").last ?? ""
@@ -25,11 +26,7 @@ struct SourceFile {
 
 /// The repository that these tests are part of.
 enum Repository {
-    static let root: String = {
-        var parts = #filePath.split(separator: "/", omittingEmptySubsequences: false)
-        parts.removeLast(3)
-        return parts.joined(separator: "/")
-    }()
+    static let root: String = Checkout.root
 
     static func text(_ path: String) throws -> String {
         try String(contentsOfFile: "\(root)/\(path)", encoding: .utf8)

@@ -1,6 +1,6 @@
 import AdminAPI
-import ClusterModel
 import LinuxIO
+import Primitives
 
 /// The tools as they are run; exit codes and output are Pacemaker's 2.1, and what is not supported fails and names the form.
 extension AgentTool {

@@ -1,5 +1,5 @@
 import AdminAPI
-import ClusterModel
+import Primitives
 
 /// The output of `cibadmin --query`: a CIB with the cluster options, the nodes and their attributes, but no resources.
 ///

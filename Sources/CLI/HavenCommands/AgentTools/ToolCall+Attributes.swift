@@ -1,6 +1,8 @@
 import AdminAPI
 import ClusterModel
 import PacemakerCIB
+import Primitives
+import ReplicatedState
 
 /// `crm_attribute`, `crm_master` and `attrd_updater`.
 extension ToolCall {

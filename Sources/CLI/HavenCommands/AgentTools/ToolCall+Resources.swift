@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Primitives
 
 /// What `crm_resource` changes.
 extension ToolCall {

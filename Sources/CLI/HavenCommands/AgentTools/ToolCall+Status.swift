@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import LinuxIO
+import Primitives
 
 /// `crm_node`, `crm_resource` and `crm_mon`.
 extension ToolCall {

@@ -2,6 +2,7 @@ import AdminAPI
 import ArgumentParser
 import ClusterModel
 import ClusterSetup
+import Primitives
 
 /// `cluster`.
 struct ClusterCommand: ParsableCommand {

@@ -1,5 +1,8 @@
 import ArgumentParser
 import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
+import Primitives
 
 /// `lb drain`.
 struct DrainCommand: AgentCommand {

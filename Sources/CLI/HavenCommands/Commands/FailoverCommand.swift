@@ -1,5 +1,5 @@
 import ArgumentParser
-import ClusterModel
+import Primitives
 
 /// `failover`.
 struct FailoverCommand: ParsableCommand {

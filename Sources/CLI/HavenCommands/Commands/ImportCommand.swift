@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterConfig
 import ClusterModel
 import PacemakerCIB
+import Primitives
 
 /// `import`.
 struct ImportCommand: AgentCommand {

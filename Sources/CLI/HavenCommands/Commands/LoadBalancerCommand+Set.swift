@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import LoadBalancerModel
 
 extension ListenerCommand {
     /// `lb listener set`.

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterModel
 import ClusterSetup
+import Primitives
 
 extension NodeCommand {
     /// `node address`.

@@ -1,6 +1,7 @@
 import AdminAPI
 public import ArgumentParser
 public import ClusterModel
+import Primitives
 
 extension NodeRole: ExpressibleByArgument {}
 

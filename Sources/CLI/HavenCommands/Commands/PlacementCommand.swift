@@ -1,6 +1,5 @@
 import AdminAPI
 import ArgumentParser
-import ClusterModel
 
 /// `why`.
 struct PlacementCommand: AgentCommand {

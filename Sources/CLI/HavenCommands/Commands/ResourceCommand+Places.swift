@@ -1,6 +1,9 @@
 import AdminAPI
 import ArgumentParser
 import ClusterModel
+import ConfigurationSchema
+import Primitives
+import ReplicatedState
 
 extension ResourceCommand {
     /// `resource move`.

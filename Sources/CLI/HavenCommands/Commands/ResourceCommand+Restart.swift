@@ -1,7 +1,9 @@
 import AdminAPI
 import ArgumentParser
 import ClusterModel
+import ConfigurationSchema
 import LinuxIO
+import Primitives
 
 extension ResourceCommand {
     /// `resource restart`.

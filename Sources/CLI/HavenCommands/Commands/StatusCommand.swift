@@ -1,6 +1,6 @@
 import AdminAPI
 import ArgumentParser
-import ClusterModel
+import Primitives
 
 /// `status`.
 struct StatusCommand: AgentCommand {

@@ -1,6 +1,6 @@
 import AdminAPI
 import ArgumentParser
-import ClusterModel
+import Primitives
 
 /// `lb stick`.
 struct StickCommand: AgentCommand {

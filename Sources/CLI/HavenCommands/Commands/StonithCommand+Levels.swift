@@ -1,6 +1,7 @@
 import AdminAPI
 import ArgumentParser
 import ClusterModel
+import Primitives
 
 extension StonithCommand {
     /// `stonith level`.

@@ -2,6 +2,8 @@ import AdminAPI
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 extension NodeCommand {
     /// `node utilization`.

@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import ClusterSetup
+import Primitives
 
 /// Starts, stops, enables and disables the agents of some nodes, and reports on each.
 ///

@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import ClusterSetup
+import Primitives
 
 /// What `haven cluster` does on machines: set-up, joining, forgetting.
 enum ClusterMembership {

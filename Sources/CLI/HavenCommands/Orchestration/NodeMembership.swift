@@ -2,6 +2,7 @@ import AdminAPI
 import ClusterModel
 import ClusterSetup
 import LinuxIO
+import Primitives
 
 /// Machines that become nodes of a running cluster, and nodes that cease to be.
 struct NodeMembership {

@@ -1,5 +1,5 @@
 import AdminAPI
-import ClusterModel
+import Primitives
 
 /// Tells from successive statuses whether a restart is complete.
 struct RestartProgress {

@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Primitives
 
 /// What agents say of themselves, as text.
 enum AgentText {

@@ -1,5 +1,5 @@
 import AdminAPI
-import ClusterModel
+import Primitives
 
 /// Clones in `haven status`, as `pcs status` shows them.
 enum CloneText {

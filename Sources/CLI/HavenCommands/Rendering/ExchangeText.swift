@@ -1,5 +1,5 @@
 import AdminAPI
-import ClusterModel
+import Primitives
 
 /// What a proxy did and why, as text.
 enum ExchangeText {

@@ -1,5 +1,7 @@
 import AdminAPI
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// Fence devices, their agents and what they did, as text.
 enum FencingText {

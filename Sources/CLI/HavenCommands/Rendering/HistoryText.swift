@@ -1,6 +1,6 @@
 import AdminAPI
-import ClusterModel
 import Placement
+import Primitives
 
 /// What leaders decided, as text.
 enum HistoryText {

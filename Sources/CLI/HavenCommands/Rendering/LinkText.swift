@@ -1,5 +1,4 @@
 import AdminAPI
-import ClusterModel
 
 /// Links as text.
 enum LinkText {

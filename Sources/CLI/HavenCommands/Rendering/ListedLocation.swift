@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 
 /// A preference for nodes as JSON: by name, or by a rule in words.
 struct ListedLocation: Encodable {

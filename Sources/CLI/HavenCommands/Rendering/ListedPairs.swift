@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 
 /// What starts before what, as JSON: two resources, or sets.
 struct ListedOrder: Encodable {

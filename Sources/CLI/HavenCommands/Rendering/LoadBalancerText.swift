@@ -1,5 +1,6 @@
 import AdminAPI
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 
 /// Listeners and servers as text.
 enum LoadBalancerText {

@@ -1,5 +1,4 @@
 import AdminAPI
-import ClusterModel
 
 /// Votes and leader as text.
 enum QuorumText {

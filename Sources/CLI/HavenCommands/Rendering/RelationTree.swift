@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 
 /// What a resource has to do with others, and these with more, as a tree in the form of `pcs resource relations`.
 struct RelationTree {

@@ -1,5 +1,7 @@
 import AdminAPI
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// `haven status` as text: the facts of `pcs status`, and those of the load balancer.
 enum StatusText {

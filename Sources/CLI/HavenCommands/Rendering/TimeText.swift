@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Times for people.
 enum TimeText {
@@ -21,18 +21,9 @@ enum TimeText {
     static func date(_ milliseconds: Int64) -> String {
         let seconds = milliseconds.quotientAndRemainder(dividingBy: 1000).quotient
         let (days, second) = (floorDivide(seconds, 86_400), seconds - floorDivide(seconds, 86_400) * 86_400)
-        // Days are counted from 1 March of year 0, so that the leap day is the last of its year.
-        let shifted = days + 719_468
-        let era = floorDivide(shifted, 146_097)
-        let dayOfEra = shifted - era * 146_097
-        let yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-        let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-        let monthFromMarch = (5 * dayOfYear + 2) / 153
-        let day = dayOfYear - (153 * monthFromMarch + 2) / 5 + 1
-        let month = monthFromMarch < 10 ? monthFromMarch + 3 : monthFromMarch - 9
-        let year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0)
+        let date: CivilDate = CivilDate(daysSince1970: Int(days))
         let time = [second / 3600, second / 60 % 60, second % 60].map(twoDigits).joined(separator: ":")
-        return "\(year)-\(twoDigits(month))-\(twoDigits(day)) \(time) UTC"
+        return "\(date.year)-\(twoDigits(Int64(date.month)))-\(twoDigits(Int64(date.day))) \(time) UTC"
     }
 
     private static func twoDigits(_ number: Int64) -> String { number < 10 ? "0\(number)" : "\(number)" }

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Answers of the addresses that may veto going on alone, as one: each may speak for all.
 struct ArbiterAnswers: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// Going on alone, and what follows when the others are met again (RULE 4.2-e).
 ///

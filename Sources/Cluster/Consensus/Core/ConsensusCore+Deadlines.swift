@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 extension ConsensusCore {
     /// Finds out anew when the next `.tick` is due.

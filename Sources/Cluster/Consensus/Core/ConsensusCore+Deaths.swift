@@ -1,5 +1,3 @@
-import ClusterModel
-
 /// Facts of death: taken from the shell and from peers, kept for ever, acted on at once.
 extension ConsensusCore {
     mutating func learn(_ facts: DeathFacts) {

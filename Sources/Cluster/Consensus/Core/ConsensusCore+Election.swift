@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// What a node remembers between and during elections.
 struct ElectionState: Sendable {

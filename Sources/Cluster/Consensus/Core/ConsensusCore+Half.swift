@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// What a node keeps while it holds half of the voters.
 struct HoldingState: Sendable {

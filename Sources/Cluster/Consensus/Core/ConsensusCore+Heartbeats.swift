@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 extension ConsensusCore {
     /// Tells every peer how this node is; renews what the peers know and, from a leader, asks for its lease.

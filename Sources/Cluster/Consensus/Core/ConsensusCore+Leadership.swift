@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// What only a leader keeps.
 struct LeadershipState: Sendable {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// This node's own lease.
 struct LeaseState: Sendable {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// The clean end of an incarnation (RULE 4.2-c): hand over, stop voting, acknowledging and running, write down that this
 /// incarnation is over, and only then say so, again and again until it has been heard.

@@ -1,4 +1,4 @@
-package import ClusterModel
+package import Primitives
 
 /// What the simulation asks of a core after every event.
 ///

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// What one input has brought about so far.
 struct Outbox: Sendable {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 extension ConsensusCore {
     // MARK: Leader

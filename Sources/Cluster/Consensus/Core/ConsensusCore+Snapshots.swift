@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// The limits that decide when a snapshot is needed and in how many parts it travels.
 package struct CompactionBounds: Sendable {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Leases that were granted under times which hold no more.
 struct FormerLeases: Hashable, Sendable {

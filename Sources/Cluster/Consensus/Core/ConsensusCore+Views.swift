@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 extension ConsensusCore {
     /// What this node is to the others.

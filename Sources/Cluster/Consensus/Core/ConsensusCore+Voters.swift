@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Who votes: keeping track of configuration entries, and the leader's decisions to append one.
 extension ConsensusCore {

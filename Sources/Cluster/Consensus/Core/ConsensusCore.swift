@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// One voter: failure detector, quorum, election, leases and replicated log.
 ///

@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// Entries of the leader's log, or none when only the commit index is news (Raft §5.3).
 public struct Append: Hashable, Sendable {

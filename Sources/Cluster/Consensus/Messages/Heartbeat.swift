@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// What a node says of itself to every other node, each heartbeat interval.
 public struct Heartbeat: Hashable, Sendable {

@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// A part of the leader's snapshot, for a follower whose next entry the leader's log does not hold any more (Raft §7).
 public struct SnapshotPart: Hashable, Sendable {

@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// Asks for a vote, or whether one would be given.
 public struct VoteRequest: Hashable, Sendable {

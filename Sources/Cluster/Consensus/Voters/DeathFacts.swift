@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// How it is known that a start of an agent can never act again.
 public enum ProofOfDeath: UInt8, Hashable, Sendable, CaseIterable {

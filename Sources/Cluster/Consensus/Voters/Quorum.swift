@@ -1,5 +1,3 @@
-import ClusterModel
-
 /// Who decides and who renews: the one place that says what a quorum is.
 ///
 /// * More than half of a voter set decides. So does exactly half, if every voter of the other half is proven dead and

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// The voter sets of a log, from the one that its snapshot stands for to the newest entry.
 struct VoterHistory: Sendable {

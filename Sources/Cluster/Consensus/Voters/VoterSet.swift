@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// A node that votes, in the start of its agent that is on record.
 public struct Voter: Hashable, Sendable {

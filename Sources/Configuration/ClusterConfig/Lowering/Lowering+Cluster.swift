@@ -1,4 +1,6 @@
 import ClusterModel
+import ConfigurationSchema
+import Primitives
 
 extension Lowering {
     mutating func node(_ item: SyntaxNode, _ index: Int) -> Node {

@@ -1,4 +1,6 @@
 import ClusterModel
+import ConfigurationSchema
+import Primitives
 
 extension Lowering {
     mutating func fenceDevice(_ item: SyntaxNode, _ index: Int) -> FenceDevice {

@@ -1,4 +1,6 @@
 import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
 
 extension Lowering {
     mutating func resource(_ item: SyntaxNode, _ index: Int) -> Resource? {

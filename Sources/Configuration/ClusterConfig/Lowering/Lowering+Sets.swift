@@ -1,4 +1,5 @@
 import ClusterModel
+import ConfigurationSchema
 
 /// Constraints about more than two resources.
 extension Lowering {

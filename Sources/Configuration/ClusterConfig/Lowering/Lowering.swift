@@ -1,4 +1,5 @@
 import ClusterModel
+import ConfigurationSchema
 
 /// Turns a tree of texts into a configuration, and keeps everything that is wrong on the way.
 struct Lowering {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Takes the keys of one mapping out by name, and tells at the end which nobody took.
 struct MappingReader {

@@ -1,4 +1,6 @@
 public import ClusterModel
+import LoadBalancerModel
+import Primitives
 
 /// A configuration as a cluster file, which `ClusterDocument` reads back; secrets are never in it.
 public enum ClusterYAML {

@@ -1,4 +1,6 @@
 public import ClusterModel
+import LoadBalancerModel
+import Primitives
 
 /// One thing that differs between two configurations.
 public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertible {

@@ -1,4 +1,6 @@
 public import ClusterModel
+import ConfigurationSchema
+public import Primitives
 
 /// How a resource is cloned, in the words of pcs: `[NAME] clone-max=2`.
 public enum CloneWords {

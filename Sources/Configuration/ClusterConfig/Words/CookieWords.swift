@@ -1,4 +1,6 @@
-import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
+import Primitives
 
 /// The words of a haproxy.cfg `cookie` line after `cookie`.
 enum CookieWords {

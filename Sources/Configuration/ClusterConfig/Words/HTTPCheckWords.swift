@@ -1,4 +1,4 @@
-import ClusterModel
+import LoadBalancerModel
 
 /// `httpchk` and `http-check`: HAProxy's rules for HTTP checks.
 enum HTTPCheckWords {

@@ -1,4 +1,5 @@
-import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
 
 /// The options of a listener that encrypts: the words of a haproxy.cfg `bind` line after `ssl`.
 enum ListenerTLSWords {

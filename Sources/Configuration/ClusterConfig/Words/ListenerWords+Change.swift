@@ -1,4 +1,5 @@
-public import ClusterModel
+public import LoadBalancerModel
+import Primitives
 
 extension ListenerWords {
     /// What says more about an option, and means nothing without it.

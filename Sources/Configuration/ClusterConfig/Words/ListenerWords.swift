@@ -1,4 +1,6 @@
-public import ClusterModel
+import ConfigurationSchema
+public import LoadBalancerModel
+import Primitives
 
 /// The options of a listener as `name=value`: HAProxy's keywords with `-` for the space between them.
 public enum ListenerWords {

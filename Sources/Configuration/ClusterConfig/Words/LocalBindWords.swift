@@ -1,4 +1,4 @@
-import ClusterModel
+import LoadBalancerModel
 
 /// `unix@PATH mode 660 user NAME group NAME`, as in a haproxy.cfg `bind` line.
 enum LocalBindWords {

@@ -1,4 +1,5 @@
 public import ClusterModel
+import Primitives
 
 /// `op NAME name=value …`.
 extension ResourceWords {

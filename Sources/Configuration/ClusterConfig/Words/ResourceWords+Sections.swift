@@ -1,4 +1,5 @@
 public import ClusterModel
+import Primitives
 
 extension ResourceWords {
     /// Words cut at `op` and `meta`.

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 extension ResourceWords {
     /// Changes a resource by the words of `create`; what they do not name stays.

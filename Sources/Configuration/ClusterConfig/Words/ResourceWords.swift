@@ -1,4 +1,5 @@
 public import ClusterModel
+import Primitives
 
 /// The words of `resource create NAME AGENT …`, as pcs has them: parameters, then `op …` and `meta …`.
 public enum ResourceWords {

@@ -1,5 +1,5 @@
 import Bytes
-import ClusterModel
+import Primitives
 
 /// Rules of checks as text: words with HAProxy's quotes and escapes, one rule per line or between `;`.
 enum RuleWords {

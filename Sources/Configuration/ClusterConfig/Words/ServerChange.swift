@@ -1,4 +1,5 @@
-public import ClusterModel
+public import LoadBalancerModel
+import Primitives
 
 /// What an operator wants to be different about a server, in the words of a haproxy.cfg `server` line.
 ///

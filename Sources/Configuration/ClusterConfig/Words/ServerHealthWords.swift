@@ -1,4 +1,6 @@
-import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
+import Primitives
 
 /// The words of a server line about its health, beside `check` and its counts.
 struct ServerHealthWords {

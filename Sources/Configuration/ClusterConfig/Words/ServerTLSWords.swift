@@ -1,4 +1,5 @@
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 
 /// The words of a server line about encryption: of clients' connections, and of checks.
 struct ServerTLSWords {

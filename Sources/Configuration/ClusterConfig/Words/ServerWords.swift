@@ -1,4 +1,6 @@
-public import ClusterModel
+import ConfigurationSchema
+public import LoadBalancerModel
+import Primitives
 
 /// The words of a haproxy.cfg `server` line after `server NAME`.
 public enum ServerWords {

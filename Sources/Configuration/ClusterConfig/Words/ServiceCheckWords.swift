@@ -1,5 +1,6 @@
 import Bytes
-import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
 
 /// Listener options for checks in a service's own protocol, and for how often there are checks.
 enum ServiceCheckWords {

@@ -1,4 +1,6 @@
-import ClusterModel
+import ConfigurationSchema
+import LoadBalancerModel
+import Primitives
 
 /// The words of haproxy.cfg lines `stick on …` and `stick-table …`.
 enum StickWords {

@@ -1,4 +1,6 @@
 import ClusterModel
+import ConfigurationSchema
+import Primitives
 
 /// What a time without a unit means.
 enum BareTime {

@@ -1,4 +1,4 @@
-import ClusterModel
+import LoadBalancerModel
 
 /// One thing that is wrong with words of an operator.
 public struct WordProblem: Error, Hashable, Sendable, CustomStringConvertible {

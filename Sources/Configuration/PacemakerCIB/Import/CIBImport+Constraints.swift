@@ -1,5 +1,7 @@
 import ClusterModel
+import ConfigurationSchema
 import Placement
+import Primitives
 import XML
 
 extension CIBImport {

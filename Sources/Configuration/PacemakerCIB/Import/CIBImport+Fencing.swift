@@ -1,4 +1,7 @@
+import ByteRegex
 import ClusterModel
+import ConfigurationSchema
+import Primitives
 import XML
 
 extension CIBImport {

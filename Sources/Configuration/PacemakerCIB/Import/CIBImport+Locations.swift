@@ -1,5 +1,8 @@
+import ByteRegex
 import ClusterModel
+import ConfigurationSchema
 import Placement
+import Primitives
 import XML
 
 extension CIBImport {

@@ -1,4 +1,6 @@
 import ClusterModel
+import ConfigurationSchema
+import Primitives
 import XML
 
 extension CIBImport {

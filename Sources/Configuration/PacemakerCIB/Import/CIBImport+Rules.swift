@@ -1,5 +1,7 @@
 import ClusterModel
+import ConfigurationSchema
 import Placement
+import Primitives
 import XML
 
 /// Rules of location constraints that ask for more than the names of nodes.

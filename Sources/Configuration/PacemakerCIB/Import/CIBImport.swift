@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 import XML
 
 /// Turns the configuration of a CIB into ours, and lists what it leaves out.

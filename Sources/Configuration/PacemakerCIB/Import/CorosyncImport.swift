@@ -1,4 +1,6 @@
 import ClusterModel
+import ConfigurationSchema
+import Primitives
 
 /// A node as corosync.conf has it.
 struct CorosyncMember: Hashable {

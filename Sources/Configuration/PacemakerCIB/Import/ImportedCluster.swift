@@ -1,4 +1,5 @@
 public import ClusterModel
+import ConfigurationSchema
 import XML
 
 /// What a Pacemaker/Corosync cluster's own files say, as a configuration of this product, with a list of what they say

@@ -1,4 +1,5 @@
-package import ClusterModel
+import ClusterModel
+package import Primitives
 
 extension Score {
     /// Reads a score as Pacemaker does: INFINITY in any case, whole numbers of any length, and of decimal ones what

@@ -1,5 +1,5 @@
-import ClusterModel
 public import FoundationEssentials
+import Primitives
 
 /// Requests and responses as JSON.
 public enum AdminCodec {

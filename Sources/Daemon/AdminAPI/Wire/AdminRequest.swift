@@ -1,4 +1,6 @@
 public import ClusterModel
+public import Primitives
+public import ReplicatedState
 
 /// What an operator's command asks of the agent of its own node, which forwards to the leader what the leader decides.
 public enum AdminRequest: Hashable, Codable, Sendable {

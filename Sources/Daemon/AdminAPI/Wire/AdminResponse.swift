@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// What the agent answers.
 public enum AdminResponse: Hashable, Codable, Sendable {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// One node's agent since it started: what tells a busy machine from a broken network when peers were lost.
 public struct AgentView: Hashable, Codable, Sendable {

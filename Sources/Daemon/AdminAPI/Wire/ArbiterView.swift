@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// The addresses that may veto that a node goes on alone, as the answering node reaches them.
 public struct ArbiterView: Hashable, Codable, Sendable {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// What resource agents ask about the cluster, as one node knows it by itself: no leader is needed for the answer.
 public struct ClusterFacts: Hashable, Codable, Sendable {

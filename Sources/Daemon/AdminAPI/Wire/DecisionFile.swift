@@ -1,6 +1,6 @@
-public import ClusterModel
 import FoundationEssentials
 public import Placement
+public import Primitives
 
 /// A decision with all that the leader looked at, as nodes keep it and operators store it.
 ///

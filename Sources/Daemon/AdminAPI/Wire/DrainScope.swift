@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// What an operator's `--now` applies to.
 public enum DrainScope: Hashable, Codable, Sendable {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// What one node's proxy did lately, and why.
 public struct ExchangesView: Hashable, Codable, Sendable {

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// What is asked about fence devices and agents; the agent of this node answers by what it finds here.
 public enum FencingQuestion: Hashable, Codable, Sendable {

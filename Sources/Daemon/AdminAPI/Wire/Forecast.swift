@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// What an operator supposes, to see what would follow from it.
 public struct Supposition: Hashable, Codable, Sendable {

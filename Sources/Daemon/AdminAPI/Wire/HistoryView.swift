@@ -1,5 +1,5 @@
-public import ClusterModel
 public import Placement
+public import Primitives
 
 /// Which decision: the term of its leader, and its place among that one's decisions, as in `7.3`.
 ///

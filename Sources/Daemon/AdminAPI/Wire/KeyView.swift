@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// The generations of the cluster's secret.
 public struct KeyView: Hashable, Codable, Sendable {

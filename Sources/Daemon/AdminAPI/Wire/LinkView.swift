@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// A network path from the answering node to another.
 public struct LinkView: Hashable, Codable, Sendable {

@@ -1,4 +1,5 @@
-public import ClusterModel
+public import LoadBalancerModel
+public import Primitives
 
 /// What the proxies that were asked say.
 public struct LoadBalancerReport: Hashable, Codable, Sendable {

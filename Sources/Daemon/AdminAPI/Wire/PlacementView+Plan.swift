@@ -1,5 +1,5 @@
-public import ClusterModel
 public import Placement
+public import Primitives
 
 extension PlacementView {
     /// What a plan says of a unit; nil for one that it does not know.

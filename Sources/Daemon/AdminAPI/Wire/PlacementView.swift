@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// Where a resource should run, and why.
 public struct PlacementView: Hashable, Codable, Sendable {

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// What is asked about resource agents; the agent of this node answers by what it finds here.
 public enum ResourceAgentQuestion: Hashable, Codable, Sendable {

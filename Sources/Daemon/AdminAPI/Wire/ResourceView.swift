@@ -1,4 +1,6 @@
 public import ClusterModel
+public import Primitives
+public import ReplicatedState
 
 /// A resource and how it is.
 public struct ResourceView: Hashable, Codable, Sendable {

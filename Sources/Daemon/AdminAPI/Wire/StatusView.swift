@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// Everything about a cluster at one moment, as one node sees it.
 public struct StatusView: Hashable, Codable, Sendable {

@@ -1,4 +1,5 @@
-public import ClusterModel
+public import LoadBalancerModel
+public import Primitives
 
 /// Which clients of a listener stay with which server.
 public struct StickTableView: Hashable, Codable, Sendable {

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// The times of membership, all derived from the profile.
 public struct TimingView: Hashable, Codable, Sendable {

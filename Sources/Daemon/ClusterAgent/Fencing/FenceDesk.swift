@@ -2,6 +2,7 @@ import ClusterModel
 import FenceRunner
 import LinuxIO
 import NodeCore
+import Primitives
 import Recovery
 import Synchronization
 

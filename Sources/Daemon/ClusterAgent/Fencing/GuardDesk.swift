@@ -3,8 +3,10 @@ import ClusterModel
 import Guard
 import LinuxIO
 import Logging
+import Primitives
 import Processes
 import Recovery
+import ReplicatedState
 
 /// The core thread's way to the guard: keeps its list true and sees that it runs.
 final class GuardDesk {

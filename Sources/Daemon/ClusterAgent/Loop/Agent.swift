@@ -1,10 +1,10 @@
 import AdminAPI
-import ClusterModel
 public import ClusterSetup
 import Foundation
 import LinuxIO
 public import Logging
 import NodeCore
+import Primitives
 
 /// How an agent shall run.
 public struct AgentOptions: Sendable {

@@ -5,6 +5,7 @@ import Consensus
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
 
 extension AgentLoop {
     /// Asks whom the applied configuration names, as often as the profile says; nobody where an arbiter has no say.

@@ -5,6 +5,8 @@ import Consensus
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// What a resource agent has said, and how it is answered.
 struct UnwrittenWords {

@@ -5,6 +5,8 @@ import Cryptography
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// `haven stonith confirm` where half of the voters lacks a quorum because its fence of the other half fails.
 extension AgentLoop {

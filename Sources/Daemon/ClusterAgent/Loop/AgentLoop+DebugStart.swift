@@ -3,6 +3,8 @@ import ClusterModel
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
+import ReplicatedState
 import ResourceRunner
 
 extension AgentLoop {

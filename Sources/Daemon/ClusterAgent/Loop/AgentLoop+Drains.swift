@@ -3,7 +3,9 @@ import ClusterModel
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// Draining before planned stops.
 extension AgentLoop {

@@ -7,7 +7,9 @@ import FenceRunner
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 extension AgentLoop {
     /// Carries out what the core decided, in its order.

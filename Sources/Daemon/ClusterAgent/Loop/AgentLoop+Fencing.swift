@@ -1,10 +1,12 @@
 import AdminAPI
-import AgentAPI
 import ClusterModel
+import FenceProtocol
 import FenceRunner
 import LinuxIO
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 import Synchronization
 
 /// Questions of operators about fence devices and agents.

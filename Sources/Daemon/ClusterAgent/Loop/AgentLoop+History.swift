@@ -3,6 +3,8 @@ import ClusterModel
 import Consensus
 import LinuxIO
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// Who asked what this node decided when it led.
 enum HistoryAsker: Sendable {

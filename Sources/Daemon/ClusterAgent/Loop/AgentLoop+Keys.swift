@@ -6,6 +6,8 @@ import Consensus
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// Rotation of the cluster's secret (the log hands it out; this decides when a step may follow).
 extension AgentLoop {

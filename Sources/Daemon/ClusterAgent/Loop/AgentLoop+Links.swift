@@ -5,6 +5,7 @@ import Consensus
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
 import TransportCore
 
 extension AgentLoop {

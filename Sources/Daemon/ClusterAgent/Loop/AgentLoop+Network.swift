@@ -2,6 +2,8 @@ import ClusterModel
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
+import ReplicatedState
 import ResourceRunner
 
 /// Connects the runner's view of the network with the core and the peers.

@@ -3,9 +3,12 @@ import ClusterModel
 import ClusterSetup
 import Consensus
 import LinuxIO
+import LoadBalancerModel
 import Logging
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 extension AgentLoop {
     /// Answers an operator of this node, now or when the leader has.

@@ -4,6 +4,8 @@ import ClusterSetup
 import Consensus
 import LinuxIO
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// A round with what is done at its end.
 struct OpenRound {

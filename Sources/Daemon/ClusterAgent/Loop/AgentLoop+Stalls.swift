@@ -3,6 +3,8 @@ import Consensus
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// A time in which a node's agent did not run, as the operator is told.
 struct StallNote {

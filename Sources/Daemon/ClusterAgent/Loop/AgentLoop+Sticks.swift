@@ -2,7 +2,10 @@ import AdminAPI
 import Balancing
 import ClusterModel
 import LinuxIO
+import LoadBalancerModel
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// Stick tables between nodes, and for operators.
 extension AgentLoop {

@@ -1,12 +1,13 @@
 import AdminAPI
-import ClusterModel
 import ClusterSetup
 import Consensus
 import Foundation
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
 import Processes
+import ReplicatedState
 import TransportCore
 
 /// A stop of other nodes with the operator who waits for it.

@@ -2,12 +2,15 @@ import AdminAPI
 import Arbiter
 import ClusterModel
 import ClusterSetup
+import ConfigurationSchema
 import FenceRunner
 import Foundation
 import LinuxIO
 import Logging
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 import ResourceRunner
 import Store
 

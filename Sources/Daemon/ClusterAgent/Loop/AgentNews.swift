@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Primitives
 import Recovery
 import ResourceRunner
 

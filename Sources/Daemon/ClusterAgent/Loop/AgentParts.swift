@@ -1,5 +1,4 @@
 import AdminAPI
-import AgentAPI
 import Bytes
 import ClusterModel
 import ClusterSetup
@@ -9,7 +8,10 @@ import Foundation
 import LinuxIO
 import Logging
 import NodeCore
+import OCF
+import Primitives
 import Processes
+import ReplicatedState
 import ResourceRunner
 import Store
 

@@ -1,6 +1,6 @@
-import ClusterModel
 import Foundation
 import LinuxIO
+import Primitives
 
 /// A program file as it was when it was looked at.
 struct ProgramFile: Equatable {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Notices that the loop was itself not run, so that silence of that time is not held against peers.
 ///

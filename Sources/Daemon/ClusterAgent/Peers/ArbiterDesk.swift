@@ -1,6 +1,8 @@
 import Arbiter
 import ClusterModel
+import ConfigurationSchema
 import LinuxIO
+import Primitives
 
 /// Sends the questions of `ArbiterWatch` and takes what comes back: one socket for each open question.
 final class ArbiterDesk {

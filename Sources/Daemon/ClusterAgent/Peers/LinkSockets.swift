@@ -1,6 +1,7 @@
 import ClusterModel
 import LinuxIO
 import Logging
+import Primitives
 import TransportCore
 
 /// The connected sockets to all peers: one for each path of each link.

@@ -1,5 +1,5 @@
 import Bytes
-import ClusterModel
+import Primitives
 import ResourceRunner
 
 /// What the holder of a virtual IP sends to its peers.

@@ -5,6 +5,8 @@ import ClusterModel
 import ClusterSetup
 import Consensus
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// What travels between agents inside the sealed transport: one byte says which kind, the rest is the kind's own.
 enum PeerEnvelope {

@@ -4,6 +4,8 @@ import ClusterSetup
 import Cryptography
 import LinuxIO
 import Logging
+import Primitives
+import ReplicatedState
 import SealedTransport
 import TransportCore
 

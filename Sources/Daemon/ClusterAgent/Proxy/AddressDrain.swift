@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 import ProxyControl
 
 /// Decides when virtual IPs may stop without losing a request.

@@ -1,6 +1,7 @@
-import ClusterModel
 import Foundation
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// The certificates and keys that listeners and servers name, as they are on this node now.

@@ -1,5 +1,6 @@
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Synchronization
 

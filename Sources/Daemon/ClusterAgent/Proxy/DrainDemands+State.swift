@@ -1,6 +1,9 @@
 import Balancing
 import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
+import ReplicatedState
 
 extension DrainDemands {
     /// An assignment that is about to stop.

@@ -1,7 +1,8 @@
-import ClusterModel
 import Dispatch
 import Foundation
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Synchronization
 

@@ -1,6 +1,6 @@
-import ClusterModel
 import ClusterSetup
 import Cryptography
+import LoadBalancerModel
 import Synchronization
 
 /// Digests of listeners, kept until these change: a change of one server is no reason to write thousands of others anew.

@@ -1,6 +1,7 @@
 import Balancing
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// What names of servers mean on this node: the last good answer counts until there is another one.

@@ -1,4 +1,6 @@
 import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Recovery
 

@@ -1,8 +1,8 @@
 import Balancing
-import ClusterModel
 import Foundation
 import LinuxIO
 import Logging
+import Primitives
 import Processes
 import ProxyControl
 

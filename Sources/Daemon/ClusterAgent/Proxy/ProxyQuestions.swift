@@ -3,7 +3,9 @@ import Balancing
 import ClusterModel
 import LinuxIO
 import NodeCore
+import Primitives
 import ProxyControl
+import ReplicatedState
 
 /// What an operator wants to know of the proxy's latest work.
 struct ExchangeQuestion: Sendable {

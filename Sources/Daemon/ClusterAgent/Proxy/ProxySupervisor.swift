@@ -5,7 +5,9 @@ import Cryptography
 import Dispatch
 import Foundation
 import LinuxIO
+import LoadBalancerModel
 import Logging
+import Primitives
 import Processes
 import ProxyControl
 import Synchronization

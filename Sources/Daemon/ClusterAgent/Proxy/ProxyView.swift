@@ -1,8 +1,11 @@
 import Balancing
 import ClusterModel
 import Consensus
+import LoadBalancerModel
 import NodeCore
+import Primitives
 import ProxyControl
+import ReplicatedState
 
 /// Where the resources are to run that are services of servers.
 struct ClusterServices {

@@ -1,6 +1,7 @@
 import Balancing
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 import Synchronization
 

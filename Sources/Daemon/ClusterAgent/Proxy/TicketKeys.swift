@@ -1,6 +1,6 @@
 import Bytes
-import ClusterModel
 import Cryptography
+import Primitives
 import ProxyControl
 
 /// Keys that seal TLS session tickets (RFC 5077, RFC 8446 §4.6.1): the same on every node, so that a session goes on where a

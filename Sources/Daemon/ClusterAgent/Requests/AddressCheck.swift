@@ -1,5 +1,8 @@
 import ClusterModel
+import ConfigurationSchema
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// The leader's check of new virtual IPs and heartbeat addresses against the addresses that the nodes really have.
 struct AddressCheck {

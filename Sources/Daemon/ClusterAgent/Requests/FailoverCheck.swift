@@ -3,6 +3,8 @@ import ClusterModel
 import Consensus
 import NodeCore
 import Placement
+import Primitives
+import ReplicatedState
 
 /// What a planned failover would move, and what speaks against doing it now.
 struct FailoverCheck {

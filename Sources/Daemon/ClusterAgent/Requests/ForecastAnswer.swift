@@ -3,7 +3,9 @@ import ClusterModel
 import Consensus
 import NodeCore
 import Placement
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// What would run where if something were otherwise.
 struct ForecastAnswer {

@@ -1,5 +1,5 @@
 import AdminAPI
-import ClusterModel
+import Primitives
 
 /// One request put to several nodes, again and again until each has answered or the time is over.
 ///

@@ -2,7 +2,9 @@ import AdminAPI
 import ClusterModel
 import NodeCore
 import Placement
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// Why a resource runs where it does, or nowhere.
 struct PlacementAnswer {

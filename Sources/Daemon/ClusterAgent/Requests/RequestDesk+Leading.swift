@@ -2,7 +2,9 @@ import AdminAPI
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 extension RequestDesk {
     /// Begins to carry a request out on the leader.

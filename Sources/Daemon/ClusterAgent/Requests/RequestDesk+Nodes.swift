@@ -2,7 +2,10 @@ import AdminAPI
 import ClusterModel
 import Consensus
 import LinuxIO
+import LoadBalancerModel
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// Machines that come and go.
 extension RequestDesk {

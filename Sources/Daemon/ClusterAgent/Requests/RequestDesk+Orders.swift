@@ -1,7 +1,10 @@
 import AdminAPI
 import ClusterModel
+import ConfigurationSchema
 import NodeCore
 import Placement
+import Primitives
+import ReplicatedState
 
 /// Bans, and their end.
 extension RequestDesk {

@@ -1,7 +1,9 @@
 import AdminAPI
 import ClusterModel
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// Restarts, and stops without a drain.
 extension RequestDesk {

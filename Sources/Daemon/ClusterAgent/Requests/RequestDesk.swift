@@ -2,7 +2,9 @@ import AdminAPI
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// Operators' requests from their arrival to their answer: carried out here while this node leads, sent to the leader
 /// otherwise, again and again until it answers or the time is over.

@@ -1,5 +1,5 @@
 import AdminAPI
-import ClusterModel
+import Primitives
 
 /// Follows nodes that were asked to stop until each agent has ended.
 ///

@@ -1,4 +1,6 @@
 import ClusterModel
+import ConfigurationSchema
+import Primitives
 import ResourceRunner
 
 /// The virtual IPs for which another host answers.

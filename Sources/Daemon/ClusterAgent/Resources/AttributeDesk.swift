@@ -1,4 +1,5 @@
-import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// What resource agents on this node have said of nodes and has not got into the log yet.
 ///

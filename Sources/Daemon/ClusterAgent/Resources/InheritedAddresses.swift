@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// The virtual IPs that an earlier agent of this boot may have left on the node's interfaces.
 ///

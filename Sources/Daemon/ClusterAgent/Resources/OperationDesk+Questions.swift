@@ -1,6 +1,6 @@
 import AdminAPI
-import AgentAPI
 import ClusterModel
+import OCF
 import ResourceRunner
 
 /// Questions of operators about resource agents.

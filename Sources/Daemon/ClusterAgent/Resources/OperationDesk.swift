@@ -1,7 +1,9 @@
 import ClusterModel
 import LinuxIO
 import Logging
+import Primitives
 import Recovery
+import ReplicatedState
 import ResourceRunner
 
 /// The core thread's way to the runner: operations go to its thread, addresses are dropped without it.

@@ -1,7 +1,8 @@
 import AdminAPI
-import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// Counts what happened to this agent since it started, for the status.
 struct AgentCounters {

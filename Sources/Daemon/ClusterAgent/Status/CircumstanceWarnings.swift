@@ -1,5 +1,6 @@
 import ClusterModel
 import NodeCore
+import ReplicatedState
 
 /// Status warnings from what the nodes report about themselves.
 enum CircumstanceWarnings {

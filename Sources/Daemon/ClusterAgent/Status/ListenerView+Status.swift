@@ -1,5 +1,6 @@
 import AdminAPI
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 extension ListenerView {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 import Recovery
 
 /// Sentences for what the leader's core reports.

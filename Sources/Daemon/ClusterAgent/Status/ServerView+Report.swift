@@ -1,6 +1,7 @@
 import AdminAPI
 import Balancing
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 extension ServerView {

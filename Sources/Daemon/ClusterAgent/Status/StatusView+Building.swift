@@ -3,7 +3,9 @@ import Arbiter
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// Builds what operators see from what one node's core knows.
 struct StatusBuilder {

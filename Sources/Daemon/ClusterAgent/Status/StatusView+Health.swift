@@ -1,5 +1,6 @@
 import ClusterModel
 import NodeCore
+import ReplicatedState
 
 extension StatusBuilder {
     /// Nodes whose health speaks against them.

@@ -1,4 +1,6 @@
 import ClusterModel
+import LoadBalancerModel
+import ReplicatedState
 
 extension ClusterState {
     /// Names servers that belong to no node although others of their listener do: they are neither drained for a

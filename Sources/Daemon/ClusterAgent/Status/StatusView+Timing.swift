@@ -2,6 +2,8 @@ import AdminAPI
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
+import ReplicatedState
 
 extension StatusBuilder {
     /// The times in force on this node.

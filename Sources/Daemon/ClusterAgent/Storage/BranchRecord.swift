@@ -1,10 +1,10 @@
 import Bytes
-import ClusterModel
 import ClusterSetup
 import Consensus
 import Foundation
 import LinuxIO
 import Logging
+import Primitives
 import Store
 
 /// How a node goes over to another history of the cluster: what must be known is written down before the agent ends, and

@@ -1,7 +1,8 @@
 import AdminAPI
-import ClusterModel
 import Dispatch
 import Placement
+import Primitives
+import ReplicatedState
 import Synchronization
 
 /// The core thread's way to what this node decided when it led: plans go there as they are made, and whatever takes time,

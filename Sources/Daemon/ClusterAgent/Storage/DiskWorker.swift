@@ -1,7 +1,7 @@
 import Bytes
-import ClusterModel
 import Consensus
 import Foundation
+import Primitives
 import Store
 import Synchronization
 

@@ -3,6 +3,7 @@ import ClusterSetup
 import Dispatch
 import LinuxIO
 import Logging
+import Primitives
 
 /// Keeps the list of nodes in the identity file current, for commands that run while no agent does, and for the next
 /// start: before the log is heard again, an agent knows its peers from it.

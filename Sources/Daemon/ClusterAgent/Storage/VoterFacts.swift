@@ -1,6 +1,6 @@
 import Bytes
-import ClusterModel
 import Consensus
+import Primitives
 
 /// What consensus keeps beside vote, log and snapshot, as named facts of the store.
 ///

@@ -2,6 +2,7 @@ import ClusterModel
 import ClusterSetup
 import Cryptography
 import NodeCore
+import ReplicatedState
 
 /// Log entries and snapshots as JSON with sorted keys: readable in a store, tolerant of fields that a later version adds.
 enum WireCodec {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import LoadBalancerModel
 
 /// What the program beside a server says of it: one line of HAProxy's words.
 public struct AgentReply: Hashable, Sendable {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import LoadBalancerModel
 
 /// All that a server's agent has said so far: what a line does not mention stays as it was.
 public struct AgentOpinion: Hashable, Codable, Sendable {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// What is due when, the soonest first: thousands of checks, of which each turn of the control thread meets a few.
 ///

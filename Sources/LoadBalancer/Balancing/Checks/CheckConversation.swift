@@ -1,4 +1,4 @@
-public import ClusterModel
+public import LoadBalancerModel
 
 /// What is asked of a server.
 public enum CheckRecipe: Hashable, Sendable {

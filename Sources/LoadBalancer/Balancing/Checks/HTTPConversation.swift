@@ -1,4 +1,5 @@
-import ClusterModel
+import ByteRegex
+import LoadBalancerModel
 
 /// An HTTP check: one request, and the answer to it.
 struct HTTPConversation {

@@ -1,4 +1,5 @@
-import ClusterModel
+import ByteRegex
+import LoadBalancerModel
 
 /// A scripted check: `tcp-check connect`, `send` and `expect`, one after the other.
 struct ScriptConversation {

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// One listener's stick table as its node's agent keeps it: what proxies and other nodes said, and who has heard which part.
 ///

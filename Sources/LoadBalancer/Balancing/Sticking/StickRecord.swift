@@ -1,5 +1,5 @@
 public import Bytes
-public import ClusterModel
+public import Primitives
 
 /// Whose way to a server a listener remembers.
 public struct StickKey: Hashable, Sendable {

@@ -1,5 +1,6 @@
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyProtocol
 
 /// What a check says before all else to a server that expects the PROXY protocol.

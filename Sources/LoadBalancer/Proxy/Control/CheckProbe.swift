@@ -1,7 +1,8 @@
 import Balancing
 import CLinux
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// One check under way: its connection, and what is said over it.

@@ -1,6 +1,7 @@
 import Balancing
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// Runs all health checks, each at its own interval; the control thread drives it.

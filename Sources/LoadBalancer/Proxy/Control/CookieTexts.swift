@@ -1,6 +1,7 @@
 import Balancing
-import ClusterModel
 import HTTP1
+import LoadBalancerModel
+import Primitives
 
 extension CookieRule {
     /// What a configuration says.

@@ -1,8 +1,9 @@
 import Balancing
 import CLinux
-import ClusterModel
 import HTTP1
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// What the loops are told of one listener; places in it count from its own beginning.

@@ -1,6 +1,7 @@
 import Balancing
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// A server of the current plan with its number, health and last check.

@@ -1,6 +1,7 @@
 import Balancing
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// The stick tables of all listeners, as the control thread keeps them.

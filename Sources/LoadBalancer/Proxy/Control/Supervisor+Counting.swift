@@ -1,5 +1,5 @@
 import Balancing
-import ClusterModel
+import LoadBalancerModel
 import ProxyControl
 
 /// Counters that go on from one process to the next.

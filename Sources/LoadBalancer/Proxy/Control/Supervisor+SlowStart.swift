@@ -1,6 +1,7 @@
 import Balancing
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 
 extension LiveServer {
     /// Starts to grow its share when it has come up again; a server that was never seen otherwise has all of it.

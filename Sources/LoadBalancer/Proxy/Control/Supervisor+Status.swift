@@ -1,7 +1,7 @@
 import Balancing
 import CLinux
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
 import ProxyControl
 
 extension Supervisor {

@@ -1,4 +1,4 @@
-import ClusterModel
+import LoadBalancerModel
 import ProxyControl
 
 /// Certificates and keys of the plan, built once and kept until they change.

@@ -1,7 +1,8 @@
 import Balancing
 import CLinux
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// What the control thread knows and decides: the plan, health, numbers, and which table the loops shall use.

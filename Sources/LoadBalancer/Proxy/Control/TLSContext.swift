@@ -1,6 +1,7 @@
 import Bytes
 import CTLS
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// What is wrong with a listener's or a server's encryption, in the operator's words.

@@ -1,8 +1,9 @@
 import Balancing
 import CLinux
 import CTLS
-import ClusterModel
 import LinuxIO
+import LoadBalancerModel
+import Primitives
 import ProxyControl
 
 /// Builds a `RouteTable` from what the control thread knows.

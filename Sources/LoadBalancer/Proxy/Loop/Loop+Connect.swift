@@ -1,6 +1,5 @@
 import Balancing
 import CLinux
-import ClusterModel
 import HTTP1
 import ProxyControl
 

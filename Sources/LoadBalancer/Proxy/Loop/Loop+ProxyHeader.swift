@@ -1,5 +1,5 @@
 import CLinux
-import ClusterModel
+import LoadBalancerModel
 import ProxyProtocol
 
 /// The PROXY protocol: hearing who a client of another proxy is, and telling servers.

@@ -1,7 +1,7 @@
 import Balancing
 import CLinux
-import ClusterModel
 import HTTP1
+import LoadBalancerModel
 
 /// After what a request is sent again; `RetryWord` as bits.
 struct RetryCauses: OptionSet {

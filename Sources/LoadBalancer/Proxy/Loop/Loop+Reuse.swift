@@ -1,5 +1,5 @@
 import CLinux
-import ClusterModel
+import LoadBalancerModel
 
 /// Which open connections a request may be sent on; `ReuseMode` as a plain byte.
 enum ConnectionReuse: UInt8 {

@@ -1,8 +1,8 @@
 import Balancing
 import CLinux
-import ClusterModel
 import HTTP1
 import LinuxIO
+import Primitives
 import ProxyControl
 import Synchronization
 

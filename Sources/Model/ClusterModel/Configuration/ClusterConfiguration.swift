@@ -1,3 +1,6 @@
+public import LoadBalancerModel
+public import Primitives
+
 /// Everything an operator decides about a cluster; the whole of it is replicated, versioned and changed by compare-and-swap.
 public struct ClusterConfiguration: Hashable, Codable, Sendable {
     /// The cluster's name, shown in `status`; a name by `NameRule`.
@@ -202,6 +205,8 @@ public struct ClusterProperties: Hashable, Codable, Sendable {
     public static let defaultFailureTimeout: Milliseconds = 600_000
     /// See `watchdogTimeout`.
     public static let defaultWatchdogTimeout: Milliseconds = 5000
+    /// The default of `stonith-loop-limit`.
+    public static let defaultFencingLoopLimit: Int = 3
     /// See `checkInterval`.
     public static let defaultCheckInterval: Milliseconds = 60_000
 

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// How much a resource wants to be where another is (`score` > 0) or where it is not (`score` < 0).
 public struct ColocationConstraint: Hashable, Codable, Sendable {
     /// Its unique name.

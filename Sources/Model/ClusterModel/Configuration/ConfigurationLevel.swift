@@ -1,3 +1,5 @@
+import LoadBalancerModel
+
 /// The protocol level that settings belong to (docs/guide/upgrades.md): a node below it would read a configuration
 /// without them, and serve something else than its neighbours.
 extension ClusterConfiguration {

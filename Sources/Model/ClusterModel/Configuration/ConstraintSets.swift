@@ -1,3 +1,6 @@
+import ConfigurationSchema
+public import Primitives
+
 /// Resources that stand together in a constraint: pcs's `set`.
 public struct ResourceSet: Hashable, Codable, Sendable {
     /// The resources, in the order in which an operator wrote them.

@@ -1,3 +1,5 @@
+import Primitives
+
 /// Conditions on the time as operators write them, in the words of pcs.
 extension DateRule: CustomStringConvertible {
     /// `date gt 2026-12-24`, `date in_range 2026-12-24 to 2026-12-27T12:00`, `date-spec hours=9-16 weekdays=1-5`.

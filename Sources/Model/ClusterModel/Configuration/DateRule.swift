@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A condition on the time, as in Pacemaker's rules.
 public enum DateRule: Hashable, Codable, Sendable {
     /// It is later.

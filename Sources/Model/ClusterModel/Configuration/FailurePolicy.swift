@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Pacemaker's on-fail: what is done when the monitor of a resource fails, or its process ends by itself.
 public enum OnFail: String, Codable, Sendable, CaseIterable {
     /// It is stopped and started again, and goes elsewhere after `migration-threshold` failures.
@@ -109,13 +111,6 @@ extension ClusterConfiguration {
 
     /// What is done when a resource fails that runs.
     public func onFail(of resource: Resource) -> OnFail { resource.operations.onFail ?? properties.onFail ?? .restart }
-}
-
-extension [ResourceName: [NodeID: FailureRecord]] {
-    /// The resource whose failure keeps a node in standby (on-fail=standby); nil where none does.
-    public func standbyCause(of node: NodeID) -> ResourceName? {
-        lazy.filter { $0.value[node]?.response == .standby }.map(\.key).min()
-    }
 }
 
 extension Int {

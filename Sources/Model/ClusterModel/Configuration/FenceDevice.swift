@@ -1,3 +1,5 @@
+public import Primitives
+
 /// How nodes are powered off: a fence agent of the ClusterLabs FenceAgentAPI with its parameters.
 public struct FenceDevice: Hashable, Codable, Sendable {
     /// Its unique name.

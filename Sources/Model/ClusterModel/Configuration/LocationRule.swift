@@ -1,3 +1,5 @@
+public import Primitives
+
 /// How much a resource wants, or must or must not have, the nodes whose attributes match a rule.
 public struct LocationRule: Hashable, Codable, Sendable {
     /// Its unique name.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// What the cluster leaves to the operator.
 extension ClusterConfiguration {
     /// Whether the cluster may act on a resource that is, or would be, on a node.

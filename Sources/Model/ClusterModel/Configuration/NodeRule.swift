@@ -1,3 +1,5 @@
+public import Primitives
+
 /// A condition on a node's attributes.
 public indirect enum NodeRule: Hashable, Codable, Sendable {
     /// All of them.
@@ -78,7 +80,7 @@ public indirect enum NodeRule: Hashable, Codable, Sendable {
 
 extension NodeRule {
     /// Adds the names of the attributes that it looks at.
-    func addNames(to names: inout Set<String>) {
+    package func addNames(to names: inout Set<String>) {
         switch self {
         case .all(let rules), .any(let rules): for rule in rules { rule.addNames(to: &names) }
         case .defined(let name), .undefined(let name), .compares(let name, _, .text, _): names.insert(name)

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// The monitor of a clone instance while it is promoted.
 ///
 /// A nil setting is that of the ordinary monitor.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Which of two resources starts first, and stops last, wherever both run; or which other action comes first.
 public struct OrderConstraint: Hashable, Codable, Sendable {
     /// Its unique name.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// What comes before what.
 public enum Precedence {
     /// Puts positions in an order.

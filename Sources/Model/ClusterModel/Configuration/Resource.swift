@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Something the cluster starts, stops and monitors on one node at a time.
 public struct Resource: Hashable, Codable, Sendable {
     /// Its name; unique.

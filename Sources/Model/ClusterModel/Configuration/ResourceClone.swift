@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Copies of a resource or of a group, at most one on each node that runs resources unless copies differ.
 public struct ResourceClone: Hashable, Codable, Sendable {
     /// Its name; unique among clones, groups and resources.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Pacemaker's resource-discovery: on which nodes it is not looked for a resource that nobody started there.
 ///
 /// A node that is not asked counts as one that does not run the resource, so it can also not be given it.

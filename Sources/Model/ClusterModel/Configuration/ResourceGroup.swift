@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Resources that run together, in order: each starts after the one before it and stops before it, and without one those
 /// after it do not run.
 public struct ResourceGroup: Hashable, Codable, Sendable {

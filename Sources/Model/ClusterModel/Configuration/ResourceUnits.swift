@@ -1,3 +1,5 @@
+public import Primitives
+
 /// What the cluster starts and stops one by one: its units.
 ///
 /// They are the resources, and in the place of a cloned one a copy of it for each node that runs resources. A copy is a
@@ -55,7 +57,7 @@ extension ClusterConfiguration {
     }
 
     /// Those of some names that are units of enabled resources.
-    func enabledUnits(among names: Set<ResourceName>) -> Set<ResourceName> {
+    package func enabledUnits(among names: Set<ResourceName>) -> Set<ResourceName> {
         let meant = Set(names.map { UnitName.resource(ofCopy: $0) ?? $0 })
         let enabled = resources.indices.filter { resources[$0].enabled && meant.contains(resources[$0].name) }
         return names.intersection(enabled.flatMap { unitNames(of: resources[$0].name) })

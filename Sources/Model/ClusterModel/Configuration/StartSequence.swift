@@ -1,3 +1,5 @@
+public import Primitives
+
 /// What starts after what: by orders, and because it must run with it (`ClusterConfiguration.allColocations`).
 ///
 /// Orders that close a circle are left out: what must run together has its own order, and of orders the earlier one holds.

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// An order with a stop or a demotion in it, as it is about the start or the stop of one unit: what has to be over before.
 ///
 /// Unlike a `UnitOrder` it says when something is done, and nothing about what may run beside what.

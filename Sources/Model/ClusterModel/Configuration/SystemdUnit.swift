@@ -1,3 +1,5 @@
+import Primitives
+
 /// A unit of systemd that the cluster starts and stops (systemd.unit(5)).
 public struct SystemdUnit: Hashable, Codable, Sendable, CustomStringConvertible {
     /// Its whole name, such as `haproxy.service` or `worker@2.service`.

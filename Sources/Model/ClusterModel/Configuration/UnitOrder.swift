@@ -1,3 +1,5 @@
+public import Primitives
+
 /// An order between resources as it is about one unit: what has to run before that starts.
 ///
 /// Of a clone that comes first one copy that runs is enough, wherever it is, or as many as its `clone-min` says, and so is one

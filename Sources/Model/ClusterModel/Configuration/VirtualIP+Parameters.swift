@@ -1,3 +1,6 @@
+import ConfigurationSchema
+public import Primitives
+
 /// A value that an IPaddr2 parameter cannot have.
 public struct VirtualIPParameterError: Error, Hashable, Sendable {
     /// What the parameter takes, such as "true or false".
@@ -67,7 +70,7 @@ extension VirtualIP {
         throw VirtualIPParameterError(expected: "true or false")
     }
 
-    private static func broadcast(_ text: String) throws(VirtualIPParameterError) -> VirtualIPOptions.Broadcast {
+    private static func broadcast(_ text: String) throws(VirtualIPParameterError) -> BroadcastAddress {
         if text == "+" { return .highest }
         if text == "-" { return .lowest }
         if let address: IPAddress = IPAddress(text), address.family == .v4 { return .address(address) }

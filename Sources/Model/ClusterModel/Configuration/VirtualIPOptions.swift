@@ -1,17 +1,9 @@
+public import Primitives
+
 /// The optional IPaddr2 parameters of a virtual IP (protocol level 3).
 ///
 /// Nil always means the default.
 public struct VirtualIPOptions: Hashable, Codable, Sendable {
-    /// The broadcast address of an IPv4 virtual IP.
-    public enum Broadcast: Hashable, Codable, Sendable {
-        /// `+`: all host bits set.
-        case highest
-        /// `-`: all host bits cleared.
-        case lowest
-        /// A given address.
-        case address(IPAddress)
-    }
-
     /// The `preferredLifetime` that means `forever`.
     public static let forever: UInt32 = .max
 
@@ -20,7 +12,7 @@ public struct VirtualIPOptions: Hashable, Codable, Sendable {
     /// `iflabel`: what follows the interface name and a colon in the label of an IPv4 address.
     public var label: String?
     /// `broadcast`.
-    public var broadcast: Broadcast?
+    public var broadcast: BroadcastAddress?
     /// `preferred_lft` of an IPv6 address, in seconds.
     public var preferredLifetime: UInt32?
     /// `noprefixroute`.

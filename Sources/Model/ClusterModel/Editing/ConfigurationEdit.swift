@@ -1,3 +1,6 @@
+public import LoadBalancerModel
+public import Primitives
+
 /// One change of the configuration by an operator; the whole change is made or none of it.
 public enum ConfigurationEdit: Hashable, Codable, Sendable {
     /// Sets a cluster-wide setting.
@@ -347,7 +350,7 @@ extension ClusterProperties {
             ("stonith-action", (fencedNodes ?? .reboot).rawValue, fencedNodes == nil),
             ("stonith-check-interval", "\(stonithCheckInterval)", checkInterval == nil),
             ("stonith-enabled", "\(stonithEnabled)", stonithEnabled == defaults.stonithEnabled),
-            ("stonith-loop-limit", "\(fencingLoopLimit ?? FencingLoop.defaultLimit)", fencingLoopLimit == nil),
+            ("stonith-loop-limit", "\(fencingLoopLimit ?? Self.defaultFencingLoopLimit)", fencingLoopLimit == nil),
             ("stonith-timeout", "\(stonithTimeout)", stonithTimeout == defaults.stonithTimeout),
             (
                 "stonith-watchdog-timeout", "\(watchdogTimeout ?? Self.defaultWatchdogTimeout)",

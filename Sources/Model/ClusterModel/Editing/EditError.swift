@@ -1,3 +1,6 @@
+public import ConfigurationSchema
+public import Primitives
+
 /// Why a change of the configuration was refused.
 public enum EditError: Error, Hashable, Sendable {
     /// There is nothing of that name.

@@ -1,3 +1,5 @@
+import Primitives
+
 extension ClusterConfiguration {
     mutating func setAttributes(of name: NodeName, _ values: [String: String]) throws(EditError) {
         let at = try position(of: name, in: nodes)

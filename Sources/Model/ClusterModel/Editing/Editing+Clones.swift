@@ -1,3 +1,5 @@
+import Primitives
+
 extension ClusterConfiguration {
     /// Clones a resource or a group, or changes how it is cloned.
     ///

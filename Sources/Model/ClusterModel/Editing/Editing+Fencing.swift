@@ -1,3 +1,5 @@
+import Primitives
+
 extension ClusterConfiguration {
     /// A device that was found to lie counts again once an operator enables it.
     mutating func setFenceDevices(_ names: [String], _ enabled: Bool) throws(EditError) {

@@ -1,3 +1,5 @@
+public import Primitives
+
 /// Where in a group new members are put.
 public enum GroupPlace: Hashable, Codable, Sendable {
     /// After all others.

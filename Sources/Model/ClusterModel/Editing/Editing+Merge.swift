@@ -1,3 +1,6 @@
+public import LoadBalancerModel
+import Primitives
+
 /// A part of the configuration that is found by its name.
 protocol NamedElement {
     var name: String { get }

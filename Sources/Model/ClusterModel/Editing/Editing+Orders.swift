@@ -1,3 +1,5 @@
+import Primitives
+
 extension ClusterConfiguration {
     /// Of a group its last member comes first, and its first member after others: so all of it does.
     ///

@@ -1,3 +1,6 @@
+import LoadBalancerModel
+import Primitives
+
 /// Load-balanced servers, one by one, and one machine's behind all listeners at once.
 extension ClusterConfiguration {
     /// Begins drains; a server in maintenance stays there, since a drain would let its old clients come back.

@@ -1,3 +1,5 @@
+import Primitives
+
 extension ClusterConfiguration {
     /// Adds an order of sets, in which a group stands for its members.
     mutating func addOrderSet(_ wanted: OrderSet) throws(EditError) {

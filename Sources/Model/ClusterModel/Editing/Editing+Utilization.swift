@@ -1,3 +1,5 @@
+import Primitives
+
 extension ClusterConfiguration {
     mutating func setUtilization(ofNode name: NodeName, _ values: [String: Int]) throws(EditError) {
         let at = try position(of: name, in: nodes)

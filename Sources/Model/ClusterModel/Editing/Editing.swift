@@ -1,3 +1,6 @@
+import LoadBalancerModel
+import Primitives
+
 extension ClusterConfiguration {
     /// This configuration with one change made; nothing is changed when it cannot be.
     ///

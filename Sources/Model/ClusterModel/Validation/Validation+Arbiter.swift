@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 /// The property `arbiter`: addresses that answer a node only while the node reaches something outside of the cluster.
 extension ClusterConfiguration {
     func validateArbiter(_ findings: inout Findings, _ place: ConfigurationPlace) {

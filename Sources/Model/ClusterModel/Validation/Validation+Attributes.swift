@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 extension ClusterConfiguration {
     func validateAttributes(_ node: Node, _ place: ConfigurationPlace, _ findings: inout Findings) {
         guard let attributes = node.attributes else { return }

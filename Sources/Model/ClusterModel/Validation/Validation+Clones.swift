@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 extension ClusterConfiguration {
     func validateClones(_ findings: inout Findings) {
         guard let clones else { return }

@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 extension ClusterConfiguration {
     func validateColocations(
         _ resourceNames: Set<ResourceName>,

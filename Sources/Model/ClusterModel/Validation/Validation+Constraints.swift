@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 extension ClusterConfiguration {
     func validateConstraints(_ findings: inout Findings) {
         let whole = ConfigurationPlace(.locations, label: "constraints")

@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 /// How nodes are powered off.
 extension ClusterConfiguration {
     func validateFenceDevices(_ findings: inout Findings) {

@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 extension ClusterConfiguration {
     func validateGroups(_ findings: inout Findings) {
         guard let groups else { return }

@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 extension ClusterConfiguration {
     func validateOrders(_ resourceNames: Set<ResourceName>, _ ids: inout Set<String>, _ findings: inout Findings) {
         var pairs = Set<[ResourceName]>()

@@ -1,3 +1,6 @@
+public import ConfigurationSchema
+public import Primitives
+
 extension ActionFailurePolicies {
     /// The values of `on-fail` that an operation accepts.
     public static func choices(for operation: String) -> [OnFail] {

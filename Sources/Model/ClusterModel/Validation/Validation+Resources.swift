@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 extension ClusterConfiguration {
     func validateResources(_ findings: inout Findings) {
         let whole = ConfigurationPlace(.resources, label: "resources")

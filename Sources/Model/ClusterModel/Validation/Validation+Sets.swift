@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 extension ClusterConfiguration {
     func validateSets(_ resourceNames: Set<ResourceName>, _ ids: inout Set<String>, _ findings: inout Findings) {
         let whole = ConfigurationPlace(.orderSets, label: "set constraints")

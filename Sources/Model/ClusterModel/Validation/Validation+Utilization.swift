@@ -1,3 +1,5 @@
+import ConfigurationSchema
+
 extension Findings {
     /// How much room a node has, or a resource needs.
     mutating func checkUtilization(_ utilization: [String: Int]?, _ place: ConfigurationPlace) {

@@ -1,3 +1,6 @@
+public import ConfigurationSchema
+import Primitives
+
 extension ClusterConfiguration {
     /// Everything that is wrong with this configuration, in the order of its parts; empty when it can be used.
     public func validate() -> [ConfigurationProblem] { validate(sparing: []) }

@@ -1,3 +1,7 @@
+import ByteRegex
+import ConfigurationSchema
+import Primitives
+
 extension Findings {
     /// The parts of an HTTP check beyond method, target, Host and status.
     mutating func checkRequest(_ check: HTTPCheck, _ place: ConfigurationPlace) {
@@ -158,49 +162,6 @@ extension Findings {
         }
         if let limit = observe.errorLimit {
             checkRange(limit, ConfigurationLimits.errorLimit, "error-limit", place.at("error-limit"))
-        }
-    }
-}
-
-extension ClusterConfiguration {
-    /// Servers that take their health from others, or whose service is a resource.
-    func validateLinks(_ findings: inout Findings) {
-        var places: [String: Int] = [:]
-        if listeners.contains(where: { $0.servers.contains { $0.track != nil } }) {
-            places = Dictionary(listeners.enumerated().map { ($1.name, $0) }, uniquingKeysWith: { first, _ in first })
-        }
-        for (index, listener) in listeners.enumerated() {
-            for (position, server) in listener.servers.enumerated()
-            where server.track != nil || server.resource != nil || server.node != nil {
-                let label = "listener \"\(listener.name)\", server \"\(server.name)\""
-                var place = ConfigurationPlace(.listeners, index: index, label: label)
-                place.server = position
-                if let resource = server.resource, self.resource(named: resource) == nil {
-                    let text = "its service is resource \(resource), which there is not"
-                    let remedy = "give resource NAME of one that haven status shows"
-                    findings.add(place.at("resource"), text, remedy: remedy)
-                }
-                if server.node != nil, server.path != nil {
-                    let text: String = "a server at a Unix socket runs on every node"
-                    findings.add(place.at("node"), text, remedy: "leave node out")
-                } else if let name = server.node, node(named: name) == nil {
-                    let remedy: String = "give one of \(nodes.map(\.name).joined(separator: ", "))"
-                    findings.add(place.at("node"), "there is no node \"\(name)\"", remedy: remedy)
-                }
-                guard let track = server.track else { continue }
-                let other = places[track.listener].flatMap { tracked in
-                    listeners[tracked].servers.first { $0.name == track.server }
-                }
-                guard let other else {
-                    let text = "it tracks \(track.listener)/\(track.server), which there is not"
-                    findings.add(place.at("track"), text, remedy: "give track LISTENER/SERVER")
-                    continue
-                }
-                if other.check == nil {
-                    let text = "it tracks \(track.listener)/\(track.server), which is not checked itself"
-                    findings.add(place.at("track"), text, remedy: "track a server that has the word check")
-                }
-            }
         }
     }
 }

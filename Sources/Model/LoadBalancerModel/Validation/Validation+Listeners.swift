@@ -1,44 +1,20 @@
-extension ClusterConfiguration {
-    func validateListeners(_ findings: inout Findings, sparing alike: Set<Int>) {
-        let whole = ConfigurationPlace(.listeners, label: "listeners")
-        findings.checkCount(listeners.count, ConfigurationLimits.listeners, whole)
-        findings.checkCount(
-            listeners.reduce(0) { $0 + $1.servers.count },
-            ConfigurationLimits.servers,
-            ConfigurationPlace(.listeners, label: "servers of all listeners")
-        )
-        var names = Set<String>()
-        var binds: [ListeningPlace: String] = [:]
-        for (index, listener) in listeners.enumerated() {
-            let place = ConfigurationPlace(.listeners, index: index, label: "listener \"\(listener.name)\"")
-            findings.checkName(listener.name, place.at("name"))
-            findings.checkUnique(listener.name, &names, place.at("name"))
-            if listener.places.isEmpty {
-                findings.add(place.at("bind"), "it listens nowhere", remedy: "give bind=ADDRESS:PORT")
-            }
-            findings.checkCount(listener.places.count, ConfigurationLimits.bindsPerListener, place.at("bind"))
-            for bind in listener.places {
-                if let other = binds.updateValue(listener.name, forKey: bind) {
-                    let whose = other == listener.name ? "given twice" : "that of listener \"\(other)\" too"
-                    findings.add(place.at("bind"), "bind \(bind) is \(whose)")
-                }
-            }
-            if alike.contains(index) { continue }
-            for bind in listener.localBinds ?? [] { findings.check(bind, of: listener, place.at("bind")) }
-            findings.checkHTTP(listener, place)
-            findings.checkNumbers(listener, place)
-            if let check = listener.httpCheck { findings.check(check, place) }
-            findings.checkService(listener, place)
-            findings.checkStickiness(listener, place)
-            if let tls = listener.tls { findings.check(tls, place) }
-            findings.checkCount(listener.servers.count, ConfigurationLimits.serversPerListener, place.at("servers"))
-            findings.checkServers(listener, place)
-        }
-        validateLinks(&findings)
-    }
-}
+package import ConfigurationSchema
+import Primitives
 
 extension Findings {
+    /// Checks everything about a listener that does not depend on the rest of the configuration.
+    package mutating func check(_ listener: Listener, _ place: ConfigurationPlace) {
+        for bind in listener.localBinds ?? [] { self.check(bind, of: listener, place.at("bind")) }
+        checkHTTP(listener, place)
+        checkNumbers(listener, place)
+        if let check = listener.httpCheck { self.check(check, place) }
+        checkService(listener, place)
+        checkStickiness(listener, place)
+        if let tls = listener.tls { self.check(tls, place) }
+        checkCount(listener.servers.count, ConfigurationLimits.serversPerListener, place.at("servers"))
+        checkServers(listener, place)
+    }
+
     fileprivate mutating func checkHTTP(_ listener: Listener, _ place: ConfigurationPlace) {
         if let cookie = listener.cookie {
             if listener.mode != .http {

@@ -1,3 +1,5 @@
+import ConfigurationSchema
+
 /// Listeners and servers at Unix sockets.
 extension Findings {
     mutating func check(_ bind: LocalBind, of listener: Listener, _ place: ConfigurationPlace) {

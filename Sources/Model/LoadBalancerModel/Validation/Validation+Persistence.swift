@@ -1,3 +1,5 @@
+import ConfigurationSchema
+
 /// What does not fit together about cookies and retries.
 extension Findings {
     mutating func check(_ cookie: CookiePersistence, _ place: ConfigurationPlace) {

@@ -1,3 +1,6 @@
+import ConfigurationSchema
+import Primitives
+
 /// What does not fit together about listeners that remember who goes where.
 extension Findings {
     mutating func checkStickiness(_ listener: Listener, _ place: ConfigurationPlace) {

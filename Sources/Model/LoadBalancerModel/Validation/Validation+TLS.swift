@@ -1,3 +1,5 @@
+import ConfigurationSchema
+
 /// Encryption of listeners and servers.
 extension Findings {
     mutating func check(_ tls: ListenerTLS, _ place: ConfigurationPlace) {

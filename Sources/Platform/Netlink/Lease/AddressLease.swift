@@ -1,6 +1,6 @@
 internal import CLinux
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 
 /// The virtual IPs for which the kernel lets this node answer, each only until a time that the kernel itself watches.
 ///

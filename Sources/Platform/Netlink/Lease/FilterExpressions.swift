@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 /// The expressions of one rule, in the numbers of `linux/netfilter/nf_tables.h`.
 ///

@@ -1,6 +1,6 @@
 internal import CLinux
-internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 
 /// Keeps Haven's tables in the kernel as the agent wrote them, whatever else loads or flushes rules.
 ///

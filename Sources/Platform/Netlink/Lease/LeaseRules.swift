@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 /// The chains and rules of one table, in the order in which they are created.
 ///

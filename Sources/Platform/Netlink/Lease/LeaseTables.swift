@@ -1,4 +1,4 @@
-internal import ClusterModel
+internal import Primitives
 
 /// The tables `inet haven` and `arp haven`, which make a virtual IP silent on a node without a lease, as messages.
 ///

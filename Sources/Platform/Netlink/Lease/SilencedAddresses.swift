@@ -1,5 +1,5 @@
-public import ClusterModel
 public import LinuxIO
+public import Primitives
 
 /// Reads which virtual IPs Haven's tables silence at present, for a process that did not write them.
 public struct SilencedAddresses: ~Copyable, Sendable {

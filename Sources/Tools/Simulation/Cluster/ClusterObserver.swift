@@ -1,7 +1,9 @@
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// Sees all machines at once, and in true time, and knows what must hold.
 ///

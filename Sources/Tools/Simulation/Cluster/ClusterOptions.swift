@@ -1,5 +1,6 @@
 public import ClusterModel
 import Consensus
+public import Primitives
 package import Recovery
 
 /// What the simulation of a whole cluster is made of.

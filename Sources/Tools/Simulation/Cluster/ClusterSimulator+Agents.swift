@@ -1,7 +1,9 @@
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// Agents: their cores, timers and messages.
 extension ClusterSimulator {

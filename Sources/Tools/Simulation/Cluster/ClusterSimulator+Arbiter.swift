@@ -1,6 +1,7 @@
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 
 /// An address that is no node's, and who reaches it: it may veto that a node goes on alone.
 extension ClusterSimulator {

@@ -1,6 +1,7 @@
-import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// Disks: what is on them when, and the deaths that happen around a write.
 extension ClusterSimulator {

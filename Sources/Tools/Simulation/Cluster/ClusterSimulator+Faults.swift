@@ -1,7 +1,9 @@
 public import ClusterModel
 import Consensus
 import NodeCore
+public import Primitives
 import Recovery
+public import ReplicatedState
 
 /// What a test or a plan does to a cluster, and what it sees of it.
 extension ClusterSimulator {

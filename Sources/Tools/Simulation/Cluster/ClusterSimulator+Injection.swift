@@ -1,5 +1,6 @@
 import ClusterModel
 import NodeCore
+import Primitives
 
 /// Faults of a schedule, as they come.
 extension ClusterSimulator {

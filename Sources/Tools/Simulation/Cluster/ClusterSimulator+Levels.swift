@@ -1,7 +1,9 @@
 import Bytes
-public import ClusterModel
+import ClusterModel
 import Consensus
 import NodeCore
+public import Primitives
+import ReplicatedState
 
 /// Machines with neighbouring versions of Haven, which operators upgrade one after the other, or take back.
 extension ClusterSimulator {

@@ -1,5 +1,6 @@
 import ClusterModel
 import NodeCore
+import Primitives
 import Recovery
 
 /// What runs on machines.

@@ -1,7 +1,9 @@
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// Nodes that are added, removed and replaced, and histories that part and meet (RULE 4.2-e): what programs of operators do
 /// over some time, and what agents do when they are told to begin anew.

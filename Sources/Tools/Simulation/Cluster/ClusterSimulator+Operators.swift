@@ -1,5 +1,7 @@
 import ClusterModel
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// What operators do, in the middle of everything.
 extension ClusterSimulator {

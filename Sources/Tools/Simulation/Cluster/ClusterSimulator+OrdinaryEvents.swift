@@ -1,7 +1,10 @@
-public import ClusterModel
+import ClusterModel
 import Consensus
+import LoadBalancerModel
 import NodeCore
+public import Primitives
 import Recovery
+public import ReplicatedState
 
 /// Ordinary events on a host: a lost carrier, a disk that stays full, a proxy that drains.
 extension ClusterSimulator {

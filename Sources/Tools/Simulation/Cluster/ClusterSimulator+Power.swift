@@ -1,5 +1,5 @@
-import ClusterModel
 import NodeCore
+import Primitives
 
 /// Power controllers, sound and otherwise.
 extension ClusterSimulator {

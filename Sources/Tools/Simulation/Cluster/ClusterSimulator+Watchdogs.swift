@@ -1,5 +1,7 @@
 import ClusterModel
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// Watchdogs of machines: fed while there is a lease, by a guard that needs no agent for it.
 extension ClusterSimulator {

@@ -1,7 +1,9 @@
-public import ClusterModel
+import ClusterModel
 import Consensus
 import NodeCore
+public import Primitives
 import Recovery
+import ReplicatedState
 
 /// A cluster of complete nodes in one thread and in virtual time: the cores that production runs, over machines whose
 /// networks, disks, clocks, runners and power controllers are imagined.

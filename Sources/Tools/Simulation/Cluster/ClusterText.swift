@@ -1,7 +1,9 @@
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// News of a whole cluster as lines of a transcript.
 enum ClusterText {

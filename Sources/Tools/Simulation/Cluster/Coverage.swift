@@ -1,6 +1,6 @@
-import ClusterModel
 import Consensus
 import NodeCore
+import ReplicatedState
 
 /// Which states of a node were ever seen, so that one can tell whether more runs reach anything new.
 ///

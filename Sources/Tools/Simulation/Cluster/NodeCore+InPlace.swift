@@ -1,6 +1,7 @@
-import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// What the simulation asks of a core after every event. Mutating although nothing is changed: so the core is looked at
 /// where it stands, and not copied out of its object first, which would cost more than all that it does.

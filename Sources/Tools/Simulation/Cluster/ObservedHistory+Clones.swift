@@ -1,6 +1,7 @@
 import ClusterModel
 import NodeCore
 import Recovery
+import ReplicatedState
 
 extension ObservedHistory {
     /// How long a node must have held its lease for the leader to count it in: longer than a sheet can be under way.

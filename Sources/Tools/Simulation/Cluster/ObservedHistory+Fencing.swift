@@ -1,6 +1,7 @@
-import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
+import ReplicatedState
 
 /// S5: who is powered off, by whom and why.
 extension ObservedHistory {

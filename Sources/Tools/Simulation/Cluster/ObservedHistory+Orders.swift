@@ -1,4 +1,6 @@
 import ClusterModel
+import Primitives
+import ReplicatedState
 
 /// When units were last seen running.
 struct Sightings: Sendable {

@@ -1,7 +1,9 @@
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// One history of a cluster, as somebody knows it who sees all machines at once and in true time, and what must hold in
 /// it.

@@ -1,7 +1,9 @@
 import ClusterModel
 import Consensus
 import NodeCore
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// One machine of a simulated cluster: its agent, and what really runs on it whether the agent knows it or not.
 ///

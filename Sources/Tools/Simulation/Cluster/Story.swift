@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// What happened, in words, if anybody wants to read it: sentences are not even made otherwise.
 final class Story {

@@ -1,5 +1,5 @@
-import ClusterModel
 import NodeCore
+import ReplicatedState
 import Synchronization
 
 /// A codec that keeps values in a table and writes their places: the simulation needs no text format.

@@ -1,4 +1,4 @@
-public import ClusterModel
+public import Primitives
 
 /// One fault as a value: the same list of them and the same seed give the same run, and a list can be printed, shortened
 /// and read again.

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// What happens to a cluster, and when.
 public struct FaultSchedule: Hashable, Sendable {

@@ -1,6 +1,6 @@
 internal import CLinux
-internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 
 /// Tests whether a host's kernel drops what is sent from one of its addresses, as it does for a suspended virtual IP.
 enum AddressSilence {

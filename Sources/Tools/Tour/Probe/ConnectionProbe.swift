@@ -1,6 +1,6 @@
 internal import CLinux
-public import ClusterModel
 internal import LinuxIO
+public import Primitives
 
 /// Asks a service again and again, and writes down what became of each attempt: the client's view of an outage.
 ///

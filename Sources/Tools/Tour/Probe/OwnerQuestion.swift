@@ -1,6 +1,6 @@
 internal import CLinux
-public import ClusterModel
 internal import LinuxIO
+public import Primitives
 
 /// Asks a network by ARP, again and again, who has an address, and writes down who answers.
 ///

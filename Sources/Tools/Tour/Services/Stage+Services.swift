@@ -1,5 +1,4 @@
 internal import AdminAPI
-internal import ClusterModel
 internal import Lab
 internal import Processes
 

@@ -1,6 +1,6 @@
 internal import CLinux
-internal import ClusterModel
 internal import LinuxIO
+internal import Primitives
 internal import Processes
 
 /// Processes of this machine that keep every processor busy, as many as there are processors.
@@ -12,13 +12,13 @@ final class Burners {
     /// Starts them.
     ///
     /// - Parameters:
-    ///   - executable: The `haven` program.
+    ///   - executable: The `haven-lab` program.
     ///   - count: How many.
     ///   - seconds: After this they end by themselves.
     /// - Throws: why one could not be started.
     init(executable: String, count: Int, seconds: Int) throws {
         children = try (0..<count).map { _ in
-            try ChildProcess(Invocation(executable, ["lab", "burn", "--seconds", "\(seconds)"]))
+            try ChildProcess(Invocation(executable, ["burn", "--seconds", "\(seconds)"]))
         }
     }
 

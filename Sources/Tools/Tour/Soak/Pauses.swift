@@ -1,8 +1,8 @@
 internal import CLinux
-internal import ClusterModel
 internal import Foundation
 internal import Lab
 internal import LinuxIO
+internal import Primitives
 internal import Synchronization
 
 /// Stops the agent of every host at random (SIGSTOP), each for itself, for less than the time after which a node is lost.

@@ -1,8 +1,8 @@
 internal import AdminAPI
-internal import ClusterModel
 internal import FoundationEssentials
 public import Lab
 internal import LinuxIO
+internal import Primitives
 
 /// A cluster in a lab on a machine whose processors are all busy: nobody may be given up who lives.
 public struct Soak {
@@ -118,7 +118,7 @@ public struct Soak {
         let processors = ProcessInfo.processInfo.activeProcessorCount
         // Their own time-out is for a soak that was killed.
         let burners = try Burners(
-            executable: settings.specification.executable,
+            executable: settings.specification.labProgram,
             count: processors,
             seconds: Int(settings.minutes * 60) + 60
         )

@@ -1,5 +1,5 @@
 public import AdminAPI
-internal import ClusterModel
+internal import Primitives
 
 /// Whether the agents of a soak run before all others.
 public enum SoakPriority: String, Hashable, CaseIterable, Sendable {

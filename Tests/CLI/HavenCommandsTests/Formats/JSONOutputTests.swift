@@ -2,6 +2,7 @@ import AdminAPI
 import ArgumentParser
 import Foundation
 import Lab
+import TestSupport
 import Testing
 
 @testable import HavenCommands

@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// What goes wrong in a simulation.
 enum Chaos {

@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 
 /// Small clusters for tests.
 enum Clusters {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Things that will happen, in the order of their times and, at one time, of their making.
 struct EventQueue {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 import Recovery
 
 /// A machine: its agent's executor and what really runs on it.

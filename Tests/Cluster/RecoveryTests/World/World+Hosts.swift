@@ -1,6 +1,8 @@
 import ClusterModel
 import Placement
+import Primitives
 import Recovery
+import ReplicatedState
 
 extension World {
     /// Starts a host's agent, after powering the host on if it was off.

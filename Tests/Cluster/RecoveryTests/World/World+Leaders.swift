@@ -1,5 +1,7 @@
 import ClusterModel
+import Primitives
 import Recovery
+import ReplicatedState
 
 extension World {
     /// Makes a host lead.

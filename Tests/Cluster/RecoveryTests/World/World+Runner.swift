@@ -1,6 +1,8 @@
 import ClusterModel
 import Placement
+import Primitives
 import Recovery
+import ReplicatedState
 
 extension World {
     /// Pretends to run an operation, and checks on the way in what must hold whenever anything starts.

@@ -1,6 +1,8 @@
 import ClusterModel
 import Placement
+import Primitives
 import Recovery
+import ReplicatedState
 
 /// A cluster in one thread with an invented clock: one replicated state, leases by the rules, leaders that come and go,
 /// and hosts with real executors whose runners only pretend.

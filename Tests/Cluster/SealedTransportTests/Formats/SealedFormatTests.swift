@@ -1,6 +1,8 @@
 import Bytes
 import ClusterModel
 import Cryptography
+import Primitives
+import TestSupport
 import Testing
 import TransportCore
 

@@ -5,8 +5,10 @@ import ClusterModel
 import ClusterSetup
 import Guard
 import NodeCore
+import Primitives
 import Processes
 import ProxyControl
+import TestSupport
 import Testing
 
 @testable import ClusterAgent

@@ -1,9 +1,11 @@
 import AdminAPI
-import ClusterModel
 import ClusterSetup
 import Foundation
+import LoadBalancerModel
 import NodeCore
 import ProxyControl
+import ReplicatedState
+import TestSupport
 import Testing
 
 @testable import ClusterAgent

@@ -1,5 +1,6 @@
 import AdminAPI
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 
 /// Makes values of a `Decodable` type that together use every property and every enum case reachable from it.
 ///

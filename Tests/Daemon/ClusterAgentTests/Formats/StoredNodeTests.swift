@@ -5,9 +5,13 @@ import Consensus
 import Foundation
 import Guard
 import LinuxIO
+import LoadBalancerModel
 import Logging
 import NodeCore
+import Primitives
+import ReplicatedState
 import Store
+import TestSupport
 import Testing
 
 @testable import ClusterAgent

@@ -1,5 +1,4 @@
 import Balancing
-import ClusterModel
 
 /// A check's conversation with a server that says what the test says.
 struct Dialogue {

@@ -1,5 +1,6 @@
 import Balancing
-import ClusterModel
+import LoadBalancerModel
+import Primitives
 import Testing
 
 /// Answers of services as they come over the wire.

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 import Testing
 
 /// The judges of the tests with real faults, shown histories that are right and histories that are not.

@@ -1,6 +1,6 @@
-import ClusterModel
 import Lab
 import LinuxIO
+import Primitives
 import Processes
 import Testing
 

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// Something that is done to the hosts of a lab.
 enum Fault: Hashable, Sendable {

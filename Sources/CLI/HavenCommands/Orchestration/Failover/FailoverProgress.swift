@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Primitives
 
 /// Decides from the status what a phase of the failover test still waits for.
 struct FailoverProgress {

@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import LinuxIO
+import Primitives
 
 /// `haven failover test`: takes a node out and brings it back while requests go through every listener.
 struct FailoverTest {

@@ -1,8 +1,8 @@
 import CLinux
 import CTLS
-import ClusterModel
 import Foundation
 import LinuxIO
+import Primitives
 import Synchronization
 
 /// Sends requests to targets at a steady rate on a thread of its own, and counts what becomes of them.

@@ -1,7 +1,7 @@
 import CLinux
 import CTLS
-import ClusterModel
 import LinuxIO
+import Primitives
 
 /// The socket of one request of the failover test, with TLS where the listener has it.
 final class ProbeConnection {

@@ -1,5 +1,5 @@
 import Balancing
-import ClusterModel
+import LoadBalancerModel
 
 /// The protocol side of one request of the failover test, without its socket.
 struct ProbeExchange {

@@ -1,5 +1,7 @@
 import Balancing
 import ClusterModel
+import LoadBalancerModel
+import Primitives
 
 /// One socket that the failover test sends requests to, and the kind of request.
 struct ProbeTarget: Hashable, Sendable {

@@ -1,4 +1,4 @@
-import ClusterModel
+import Primitives
 
 /// What became of the requests to one target since a given moment.
 struct RequestTally: Sendable {

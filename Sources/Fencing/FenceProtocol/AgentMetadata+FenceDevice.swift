@@ -1,0 +1,17 @@
+public import ClusterModel
+public import OCF
+
+extension AgentMetadata {
+    /// Validates a fence device against the metadata of its agent.
+    ///
+    /// - Parameter device: A device of this agent.
+    /// - Returns: One sentence for each problem, without secrets.
+    public func violations(of device: FenceDevice) -> [String] {
+        var given: [String: String] = device.parameters
+        for name in device.secrets.keys { given[name] = "" }
+        // A fence needs both: the power-off and its verification.
+        let missing: [FenceAction] = [.off, .status].filter { action($0.rawValue) == nil }
+        return violations(of: given, supplied: FenceRequest.supplied)
+            + missing.map { "\(name) has no action \"\($0.rawValue)\", so it cannot fence" }
+    }
+}

@@ -1,0 +1,76 @@
+import ConfigurationSchema
+import LoadBalancerModel
+import Primitives
+
+extension ClusterConfiguration {
+    func validateListeners(_ findings: inout Findings, sparing alike: Set<Int>) {
+        let whole: ConfigurationPlace = ConfigurationPlace(.listeners, label: "listeners")
+        findings.checkCount(listeners.count, ConfigurationLimits.listeners, whole)
+        findings.checkCount(
+            listeners.reduce(0) { $0 + $1.servers.count },
+            ConfigurationLimits.servers,
+            ConfigurationPlace(.listeners, label: "servers of all listeners")
+        )
+        var names: Set<String> = []
+        var binds: [ListeningPlace: String] = [:]
+        for (index, listener) in listeners.enumerated() {
+            let place: ConfigurationPlace = .init(.listeners, index: index, label: "listener \"\(listener.name)\"")
+            findings.checkName(listener.name, place.at("name"))
+            findings.checkUnique(listener.name, &names, place.at("name"))
+            if listener.places.isEmpty {
+                findings.add(place.at("bind"), "it listens nowhere", remedy: "give bind=ADDRESS:PORT")
+            }
+            findings.checkCount(listener.places.count, ConfigurationLimits.bindsPerListener, place.at("bind"))
+            for bind in listener.places {
+                if let other = binds.updateValue(listener.name, forKey: bind) {
+                    let whose: String = other == listener.name ? "given twice" : "that of listener \"\(other)\" too"
+                    findings.add(place.at("bind"), "bind \(bind) is \(whose)")
+                }
+            }
+            if alike.contains(index) { continue }
+            findings.check(listener, place)
+        }
+        validateLinks(&findings)
+    }
+
+    /// Checks what servers refer to: a tracked server, a resource or a node.
+    private func validateLinks(_ findings: inout Findings) {
+        var places: [String: Int] = [:]
+        if listeners.contains(where: { $0.servers.contains { $0.track != nil } }) {
+            places = Dictionary(listeners.enumerated().map { ($1.name, $0) }, uniquingKeysWith: { first, _ in first })
+        }
+        for (index, listener) in listeners.enumerated() {
+            for (position, server) in listener.servers.enumerated()
+            where server.track != nil || server.resource != nil || server.node != nil {
+                let label: String = "listener \"\(listener.name)\", server \"\(server.name)\""
+                var place: ConfigurationPlace = ConfigurationPlace(.listeners, index: index, label: label)
+                place.server = position
+                if let resource = server.resource, self.resource(named: resource) == nil {
+                    let text: String = "its service is resource \(resource), which there is not"
+                    let remedy: String = "give resource NAME of one that haven status shows"
+                    findings.add(place.at("resource"), text, remedy: remedy)
+                }
+                if server.node != nil, server.path != nil {
+                    let text: String = "a server at a Unix socket runs on every node"
+                    findings.add(place.at("node"), text, remedy: "leave node out")
+                } else if let name = server.node, node(named: name) == nil {
+                    let remedy: String = "give one of \(nodes.map(\.name).joined(separator: ", "))"
+                    findings.add(place.at("node"), "there is no node \"\(name)\"", remedy: remedy)
+                }
+                guard let track = server.track else { continue }
+                let other: Server? = places[track.listener].flatMap { tracked in
+                    listeners[tracked].servers.first { $0.name == track.server }
+                }
+                guard let other else {
+                    let text: String = "it tracks \(track.listener)/\(track.server), which there is not"
+                    findings.add(place.at("track"), text, remedy: "give track LISTENER/SERVER")
+                    continue
+                }
+                if other.check == nil {
+                    let text: String = "it tracks \(track.listener)/\(track.server), which is not checked itself"
+                    findings.add(place.at("track"), text, remedy: "track a server that has the word check")
+                }
+            }
+        }
+    }
+}

@@ -1,1 +1,0 @@
-../../../Daemon/ClusterAgentTests/Formats/Fixture.swift
