@@ -69,8 +69,12 @@ public struct RequestHead: Sendable {
     /// Whether the server may answer with 101.
     public var wantsUpgrade: Bool { !upgradeRange.isEmpty }
 
+    private let requiresHost: Bool
+
     /// Nothing read yet.
-    public init() {}
+    ///
+    /// - Parameter requiresHost: False accepts a missing or invalid Host, which means nothing on a Unix socket.
+    public init(requiresHost: Bool = true) { self.requiresHost = requiresHost }
 
     /// Reads a head from the start of `bytes`.
     public mutating func read(_ bytes: Span<UInt8>, within bounds: HeadBounds = HeadBounds()) -> HeadProgress {
@@ -214,8 +218,8 @@ public struct RequestHead: Sendable {
         let mayUpgrade = minorVersion == 1 && options.upgrade && framing == .none && method != .connect
         upgradeRange = mayUpgrade ? upgrade.target(bytes) ?? 0..<0 : 0..<0
         if let host {
-            guard HostText.isValid(bytes, host) else { throw .host }
-        } else if minorVersion == 1 {
+            guard HostText.isValid(bytes, host) || !requiresHost else { throw .host }
+        } else if minorVersion == 1, requiresHost {
             throw .hostCount
         }
         guard method == .connect else { return try normaliseTarget(bytes, host: host) }

@@ -42,7 +42,7 @@ public struct AdminClient: Sendable {
         do {
             return try AdminCodec.decodeResponse(message.body)
         } catch {
-            throw .malformed("\(message.startLine): \(error)")
+            throw .malformed("HTTP \(message.summary): \(error)")
         }
     }
 
@@ -73,7 +73,7 @@ public struct AdminClient: Sendable {
     }
 
     private func read(_ descriptor: Int32) throws(AdminClientError) -> HTTPMessage {
-        var reader = HTTPMessage.Reader()
+        var reader: MessageReader = MessageReader(.response)
         var buffer = [UInt8](repeating: 0, count: 65_536)
         while true {
             let count = UnixSocket.receive(into: &buffer, from: descriptor)

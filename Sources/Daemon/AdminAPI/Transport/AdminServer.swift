@@ -6,7 +6,7 @@ import Synchronization
 /// The agent's end of the socket: reads requests, awaits their handler, writes responses.
 ///
 /// FlyingFox's own HTTP server shows no peer credentials to handlers and bounds neither heads nor idle connections, so
-/// only its socket layer is used; the protocol is the few lines of `HTTPMessage`.
+/// only its socket layer is used; `HTTP1` parses the messages.
 public final class AdminServer: Sendable {
     /// Carries out a request of the user with that number.
     public typealias Handler = @Sendable (AdminRequest, _ uid: UInt32) async -> AdminResponse
@@ -127,7 +127,7 @@ public final class AdminServer: Sendable {
             unanswered.withLock { $0 += 1 }
             isCounted = true
             response = await answer(message, uid)
-        } catch let malformation as HTTPMessage.Malformation {
+        } catch let malformation as MessageReader.Malformation {
             response = .failed(AdminFailure(.malformed, "\(malformation)"))
         } catch {
             return
@@ -139,7 +139,7 @@ public final class AdminServer: Sendable {
     }
 
     private static func read(_ connection: AsyncSocket) async throws -> HTTPMessage {
-        var reader = HTTPMessage.Reader()
+        var reader: MessageReader = MessageReader(.request)
         while true {
             if let message = try reader.append(try await connection.read(atMost: 4096)) { return message }
             if reader.expectsContinue { try await connection.write(Data("HTTP/1.1 100 Continue\r\n\r\n".utf8)) }
@@ -147,15 +147,11 @@ public final class AdminServer: Sendable {
     }
 
     private func answer(_ message: HTTPMessage, _ uid: UInt32) async -> AdminResponse {
-        let words = message.startLine.split(separator: " ")
-        guard words.count == 3, words[2].hasPrefix("HTTP/1.") else {
-            return .failed(AdminFailure(.malformed, "\"\(message.startLine)\" is no HTTP/1.1 request line"))
-        }
         let request: AdminRequest
-        switch (words[0], words[1]) {
-        case ("GET", "/v1/status"): request = .status
-        case ("GET", "/v1/configuration"): request = .configuration
-        case ("POST", "/v1/request"):
+        switch message.summary {
+        case "GET /v1/status": request = .status
+        case "GET /v1/configuration": request = .configuration
+        case "POST /v1/request":
             do {
                 request = try AdminCodec.decodeRequest(message.body)
             } catch {
@@ -163,7 +159,7 @@ public final class AdminServer: Sendable {
             }
         default:
             let remedy = "there are GET /v1/status, GET /v1/configuration and POST /v1/request"
-            return .failed(AdminFailure(.malformed, "\(words[0]) \(words[1]) is not served", remedy: remedy))
+            return .failed(AdminFailure(.malformed, "\(message.summary) is not served", remedy: remedy))
         }
         let handler = handler
         let result = try? await within(AdminLimits.handling) { await handler(request, uid) }
