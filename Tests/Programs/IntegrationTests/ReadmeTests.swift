@@ -44,7 +44,7 @@ extension IntegrationTests {
         func `The tour works as it is printed`() throws {
             try Lab.down(Self.lab)
             defer { try? Lab.down(Self.lab) }
-            let commands = try Self.commands(of: "Ten minutes with it")
+            let commands = try Self.commands(of: "A ten-minute tour")
             // The first line builds and sets the path; then follow those outside, the shell, and what is typed in it.
             #expect(commands.first == "make build && export PATH=$PWD/.build/release:$PATH")
             let shell = try #require(commands.firstIndex { $0.hasPrefix("haven lab exec ctl1 -- bash") })
@@ -95,7 +95,7 @@ extension IntegrationTests {
         func `The other commands of the README name what is there`() throws {
             let text = try String(contentsOf: Self.root.appending(path: "README.md"), encoding: .utf8)
             let makefile = try String(contentsOf: Self.root.appending(path: "Makefile"), encoding: .utf8)
-            for line in try Self.commands(of: "Two commands") {
+            for line in try Self.commands(of: "Try it and test it") {
                 let words = line.split(separator: " ")
                 #expect(words.first == "make" && makefile.contains("\n\(words[1]):"), "\(line)")
             }
