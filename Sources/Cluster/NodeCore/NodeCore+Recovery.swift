@@ -109,7 +109,7 @@ extension NodeCore {
     }
 
     /// A node that is heard, holds no lease and does not hear this leader can be told nothing and tells nothing: what
-    /// it was given counts as if the node were lost (reference on leases, F5 (i)).
+    /// it was given counts as if the node were lost (F5 (i) in docs/internals/quorum-and-leases.md).
     ///
     /// One that has nothing is left alone, so that a machine that boots behind such a link is not powered off
     /// again and again.

@@ -3,7 +3,7 @@ import Recovery
 
 /// A mistake that is built into the cores, with the number of runs within which the simulation must notice it.
 public struct PlantedBug: Sendable {
-    /// What is wrong; with the number of the counterexample in the reference that it is, where it is one.
+    /// What is wrong, with its label from docs/internals/quorum-and-leases.md if it has one.
     public let name: String
     /// Within how many seeds it must be noticed.
     public let seeds: Int

@@ -8,8 +8,7 @@ import ReplicatedState
 extension PlantedBug {
     /// Every mistake that can be planted.
     ///
-    /// F1 to F10 are the counterexamples of the reference on quorum and leases. F4, a lease that ends while nobody is there to
-    /// act on it, is `lease end ignored`.
+    /// F1 to F10 are the counterexamples in docs/internals/quorum-and-leases.md. F4 is `lease end ignored`.
     public static let all: [PlantedBug] = leases + log + quorum + recovery + transport
 
     private static let transport = [

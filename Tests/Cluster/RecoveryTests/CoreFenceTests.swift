@@ -4,7 +4,7 @@ import Recovery
 import ReplicatedState
 import Testing
 
-/// Whom a leader fences, when, and how often (architecture S5, RULE F10).
+/// Whom a leader fences, when, and how often (S5 and F10 in docs/internals/quorum-and-leases.md).
 @Suite
 struct CoreFenceTests {
     private static let two = NodeID(2)

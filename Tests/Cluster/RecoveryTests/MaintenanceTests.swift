@@ -4,7 +4,7 @@ import Recovery
 import ReplicatedState
 import Testing
 
-/// What is left to the operator is left alone (architecture S7).
+/// Unmanaged resources are left alone (S7 in docs/internals/quorum-and-leases.md).
 @Suite
 struct MaintenanceTests {
     private static let configuration = Clusters.three().with(Clusters.address("vip"), Clusters.process("app"))

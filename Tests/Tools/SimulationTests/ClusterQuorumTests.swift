@@ -70,7 +70,7 @@ struct ClusterQuorumTests {
         #expect(simulator.fences == 2)
     }
 
-    /// Leadership moves to who reaches everybody before anybody is shot (reference on leases, F5).
+    /// Leadership moves to the best-connected node before any fence (F5 in docs/internals/quorum-and-leases.md).
     @Test(arguments: 1...8)
     func `Nobody is powered off whom only the leader does not reach`(seed: UInt64) throws {
         var simulator = ClusterSimulator(options: ClusterOptions(ClusterOptions.example(nodes: 3)), seed: seed)

@@ -5,7 +5,8 @@ public import Primitives
 /// Decides and never acts.
 ///
 /// Raft (Ongaro and Ousterhout, extended version) with pre-vote (thesis §9.6), check-quorum, leader lease and
-/// leadership transfer (§3.10); leases of followers by the rule described in the design note. Who votes is in the log.
+/// leadership transfer (§3.10); the voter set is in the log. The quorum and lease rules that comments cite, such as
+/// 4.3-c, are defined in docs/internals/quorum-and-leases.md.
 /// See ``Ready`` for what a shell does with the result of each input.
 public struct ConsensusCore: Sendable {
     /// This node.
