@@ -51,7 +51,9 @@ final class AddressOperations {
         watch.follow(configured)
     }
 
-    /// Runs an operation. Only a start with `nodad=false` or `arp_bg=false` can end after this returns.
+    /// Runs an operation.
+    ///
+    /// Only a start with `nodad=false` or `arp_bg=false` can end after this returns.
     ///
     /// - Parameters:
     ///   - operation: What to do.

@@ -362,14 +362,13 @@ struct TLSTests {
         let other = try authority.certificate("a.test")
         let mixed = PlannedFile(
             path: "/mixed.pem",
-            content: file.content.exposed.components(before: "-----BEGIN PRIVATE KEY")
-                + other.content.exposed.components(from: "-----BEGIN PRIVATE KEY")
+            content: certificate(of: file) + other.content.exposed.dropFirst(certificate(of: other).count)
         )
         let bad = [
             PlannedFile(path: "/gone.pem", fault: "there is no such file"),
             PlannedFile(path: "/empty.pem", content: ""),
             PlannedFile(path: "/half.pem", content: String(file.content.exposed.prefix(400))), mixed,
-            PlannedFile(path: "/nokey.pem", content: file.content.exposed.components(before: "-----BEGIN PRIVATE KEY")),
+            PlannedFile(path: "/nokey.pem", content: certificate(of: file)),
         ]
         let endpoint = try TestNet.freeEndpoint()
         let origin = try Origin("s1")
@@ -389,16 +388,8 @@ struct TLSTests {
         }
         #expect(origin.requests == 0)
     }
-}
 
-extension String {
-    fileprivate func components(before mark: String) -> String {
-        guard let range = firstRange(of: mark) else { return self }
-        return String(self[..<range.lowerBound])
-    }
-
-    fileprivate func components(from mark: String) -> String {
-        guard let range = firstRange(of: mark) else { return "" }
-        return String(self[range.lowerBound...])
+    private func certificate(of file: PlannedFile) -> String {
+        String(file.content.exposed.split(separator: "-----BEGIN PRIVATE KEY")[0])
     }
 }
