@@ -1,5 +1,5 @@
 # Packaging targets, included by the Makefile. docs/guide/install.md describes them.
-.PHONY: programs package install
+.PHONY: programs package install install-lab
 
 PREFIX ?= /usr/local
 # Apart from .build, because other compiler flags there would make each build undo the other.
@@ -24,8 +24,10 @@ package: programs
 
 # Installs under DESTDIR and PREFIX. It builds only what is out of date, so `sudo make install` needs no toolchain after
 # `make programs`.
-install:
+install: STAGE := stage
+install-lab: STAGE := stage-lab
+install install-lab:
 	@[ '$(PROGRAMS)' != $(PACKAGE_BUILD)/release ] || { [ -z "$$HAVEN_VERSION" ] && [ -e $(PROGRAMS_BUILT) ] && \
 	  [ -z "$$(find Sources Package.swift packaging/build -type f -newer $(PROGRAMS_BUILT) -print -quit)" ]; } || $(MAKE) programs
-	@tree=$$(mktemp -d) && trap 'rm -rf "$$tree"' EXIT && packaging/stage '$(PROGRAMS)' "$$tree" && \
+	@tree=$$(mktemp -d) && trap 'rm -rf "$$tree"' EXIT && packaging/$(STAGE) '$(PROGRAMS)' "$$tree" && \
 	  DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' "$$tree/install"

@@ -12,7 +12,7 @@ enum LabTool {
     @discardableResult
     static func run(_ name: String, _ words: [String], input: String = "") throws(LabError) -> String {
         guard let path = Invocation.find(name) else {
-            throw .failed("the program “\(name)” is not installed; “make” lists the required packages")
+            throw .failed("the program “\(name)” is not installed; docs/guide/lab.md lists the required packages")
         }
         var call = Invocation(path, words)
         call.input = input.isEmpty ? .nothing : .bytes(Array(input.utf8))

@@ -5,7 +5,7 @@ import TestSupport
 /// What the tests of the packaging scripts need.
 extension Checkout {
     static let shipped = [
-        "haven", "havend", "haven-guard", "haven-proxy", "fence_haven_ipmi", "fence_haven_redfish",
+        "haven", "havend", "haven-guard", "haven-proxy", "fence_haven_ipmi", "fence_haven_redfish", "haven-lab",
     ]
 
     /// Runs a script in an empty directory, with the repository in `$root` and the programs in `$programs`.

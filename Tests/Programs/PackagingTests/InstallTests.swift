@@ -22,7 +22,7 @@ struct InstallTests {
             find -L bin sbin -type f -perm 755 | sort | xargs
             for file in lib/sysusers.d/haven.conf etc/logrotate.d/haven etc/firewalld/services/haven.xml \\
               share/bash-completion/completions/haven share/zsh/site-functions/_haven \\
-              share/fish/vendor_completions.d/haven.fish share/doc/haven/README.md share/doc/haven/docs/install.md \\
+              share/fish/vendor_completions.d/haven.fish share/doc/haven/README.md share/doc/haven/docs/guide/install.md \\
               share/doc/haven/examples/three-controllers.yaml share/man/man8/havend.8.gz; do
               [ -s $file ] || echo "missing: $file"
             done
@@ -47,6 +47,36 @@ struct InstallTests {
                 """
             ),
             "\(result.output.text)"
+        )
+    }
+
+    @Test
+    func `The lab is installed apart, and haven lab runs it or says how to get it`() throws {
+        let result = try Checkout.run(
+            """
+            \(Self.install) PREFIX=/opt/ha
+            find stage -name '*lab*' ! -path '*/share/doc/haven/*'
+            stage/opt/ha/sbin/haven lab status 2>&1 | sed "s|$PWD||"
+            find stage ! -type d | sort >product
+            make -s -C "$root" install-lab PROGRAMS="$programs" DESTDIR="$PWD/stage" PREFIX=/opt/ha
+            find stage -newer product ! -type d | sort | comm -12 - product
+            stage/opt/ha/sbin/haven lab up --help | grep -o 'USAGE: haven-lab up'
+            stage/opt/ha/bin/haven help lab up | grep -o 'USAGE: haven-lab up'
+            stage/opt/ha/bin/haven lab up --no-such-option 2>/dev/null || echo "exit $?"
+            ls stage/opt/ha/lib/haven/fence-agents
+            """
+        )
+        #expect(result.isSuccess, "\(result.errors.text)")
+        #expect(
+            result.output.text == """
+                Error: /stage/opt/ha/bin/haven-lab is not installed; install the package haven-lab, or run make \
+                install-lab in the sources
+                USAGE: haven-lab up
+                USAGE: haven-lab up
+                exit 2
+                fence_lab_pdu
+
+                """
         )
     }
 
@@ -84,7 +114,8 @@ struct InstallTests {
               done
               echo "haven $*"
               for command in $(echo "$help" | sed -n '/^SUBCOMMANDS:/,/^$/s/^  \([a-z][a-z0-9-]*\).*/\1/p'); do
-                (walk "$@" "$command")
+                # The lab is a program with pages of its own.
+                [ "$command" = lab ] || (walk "$@" "$command")
               done
             }
             walk
