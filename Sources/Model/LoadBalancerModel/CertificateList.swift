@@ -70,7 +70,7 @@ public struct CertificateList: Hashable, Sendable {
                 throw Unclear(text: "\"\(word)\" is not supported per certificate; supported: \(known)")
             }
             guard seen.insert(word).inserted else { throw Unclear(text: "\"\(word)\" is given twice") }
-            guard let value = words.popFirst() else { throw Unclear(text: "\"\(word)\" needs a value") }
+            guard let value = words.popFirst() else { throw Unclear(text: "\"\(word)\" requires a value") }
             try set(word, String(value), of: &settings)
         }
         // What the listener asks of its clients' certificates goes where they are not asked for.

@@ -67,7 +67,7 @@ struct TLSWordsTests {
         ("crt=/a.pem verify=required", "verify requires ca-file; set ca-file="),
         ("crt=/a.pem ca-file=/c.pem", "ca-file is set, but client certificates are not verified"),
         ("crt=/a.pem crl-file=/c.pem", "crl-file is set, but client certificates are not verified; add verify="),
-        ("ssl-min-ver=TLSv1.3", "TLS requires a certificate; give crt="),
+        ("ssl-min-ver=TLSv1.3", "TLS requires a certificate; set crt="),
     ])
     func `What cannot be is told by name`(words: String, starts: String) {
         let found = problems { () throws(WordProblems) in _ = try listener(words) }

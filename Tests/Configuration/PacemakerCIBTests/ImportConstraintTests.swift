@@ -188,7 +188,7 @@ struct ImportConstraintTests {
             <rsc_order id="o" first="m" first-action="\(first)" then="m" then-action="\(then)" symmetrical="false"/>
             """
         let cluster = try ImportText.imported(ImportText.cib(clone, order))
-        #expect(cluster.lost.map(\.reason) == (isLost ? ["it orders x after itself"] : []))
+        #expect(cluster.lost.map(\.reason) == (isLost ? ["it orders x against itself"] : []))
         #expect(cluster.configuration.orders == nil)
     }
 
@@ -220,7 +220,7 @@ struct ImportConstraintTests {
         #expect(cluster.configuration.orders?.map { "\($0.id): \($0.first) \($0.then)" } == ["s-1: c d"])
         #expect(cluster.configuration.orderSets?.map(\.id) == ["s-2"])
         #expect(cluster.configuration.orderSets?[0].orders.map(\.firsts) == [["a", "b"]])
-        #expect(cluster.lost.map(\.reason) == ["require-all has no effect with kind=Optional"])
+        #expect(cluster.lost.map(\.reason) == ["with kind=Optional none of them has to run"])
     }
 
     @Test

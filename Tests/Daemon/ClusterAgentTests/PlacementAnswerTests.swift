@@ -28,7 +28,7 @@ struct PlacementAnswerTests {
     @Test
     func `What is left to the operator is not started, and why says so`() throws {
         let unmanaged = try answer { $0.resources[0].managed = false }
-        #expect(unmanaged.obstacle == "is left to the operator: it has is-managed=false (haven resource manage app)")
+        #expect(unmanaged.obstacle == "is unmanaged: it has is-managed=false (haven resource manage app)")
         let still = try answer { $0.properties.maintenanceMode = true }
         let reason = "the cluster is in maintenance (haven property set maintenance-mode=false)"
         #expect(still.obstacle == "is unmanaged: \(reason)")

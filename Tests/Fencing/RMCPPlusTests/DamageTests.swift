@@ -90,7 +90,7 @@ struct DamageTests {
         let expected = [
             "sim-c3-wrongpw": "wrong password", "sim-c3-kg-wrong": "key (Kg) is wrong",
             "sim-c3-nouser": "no such user (0Dh)", "sim-c17-refused": "invalid authentication algorithm (04h)",
-            "mini-c17-role": "unauthorized role or privilege (0Ah)", "sim-c0-bypass": "a different cipher suite",
+            "mini-c17-role": "unauthorized role or privilege level (0Ah)", "sim-c0-bypass": "a different cipher suite",
         ]
         for refusal in Vectors.all.refusals {
             let packets = refusal.packets.map(hex)

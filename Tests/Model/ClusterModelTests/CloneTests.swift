@@ -54,7 +54,7 @@ struct CloneTests {
     func `What cannot be is refused with a reason`() throws {
         let plain = exampleConfiguration()
         func refusal(_ clone: ResourceClone) -> String { refusalText(plain, .cloneResource(clone)) }
-        #expect(refusal(ResourceClone(of: "VIP")).contains("VIP is an address"))
+        #expect(refusal(ResourceClone(of: "VIP")).contains("VIP is a virtual IP"))
         #expect(refusal(ResourceClone(of: "Apq")).contains("there is no resource \"Apq\""))
         #expect(refusal(ResourceClone(of: "App", name: "VIP")).contains("a resource or group already has that name"))
         #expect(refusal(ResourceClone(of: "App", maximum: 33)).contains("clone-max 33 is not within 1 to 32"))

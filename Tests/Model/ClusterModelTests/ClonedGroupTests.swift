@@ -54,7 +54,7 @@ struct ClonedGroupTests {
         let configuration = try Self.cloned()
         func refusal(_ edit: ConfigurationEdit) -> String { refusalText(configuration, edit) }
         let address = refusal(.addToGroup(group: "shop", resources: ["VIP"], place: .end))
-        #expect(address.contains("VIP is an address") && address.contains("colocation add VIP with shop"))
+        #expect(address.contains("VIP is a virtual IP") && address.contains("colocation add VIP with shop"))
         #expect(refusal(.cloneResource(ResourceClone(of: "shop", promoted: 1))).contains("groups cannot be promoted"))
         let member = refusal(.cloneResource(ResourceClone(of: "db")))
         #expect(member.contains("haven resource clone shop") && member.contains("group remove shop db"))

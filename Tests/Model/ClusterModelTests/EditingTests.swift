@@ -294,7 +294,7 @@ struct EditingTests {
     @Test
     func `A masked secret that is not stored is refused`() {
         let device = FenceDevice(name: "new", agent: "a", secrets: ["password": .masked], targets: ["ctl2": ""])
-        #expect(refusal(.createFenceDevice(device)).contains("give password=@FILE"))
+        #expect(refusal(.createFenceDevice(device)).contains("set password=@FILE"))
     }
 
     @Test

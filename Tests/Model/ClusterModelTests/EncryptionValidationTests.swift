@@ -26,7 +26,7 @@ struct EncryptionValidationTests {
 
     private static var cases: [(change: (inout ListenerTLS) -> Void, text: String)] {
         [
-            ({ $0.certificates = [] }, "TLS requires a certificate; give crt="),
+            ({ $0.certificates = [] }, "TLS requires a certificate; set crt="),
             ({ $0.verify = .required }, "verify requires ca-file; set ca-file="),
             ({ $0.authority = "/ca.pem" }, "ca-file is set, but client certificates are not verified; add verify="),
             ({ $0.protocols = ["http/1.1", "h2"] }, "HTTP/2 is not supported"),

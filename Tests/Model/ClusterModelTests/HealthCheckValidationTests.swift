@@ -43,7 +43,10 @@ struct HealthCheckValidationTests {
             ({ $0.headers = Array(repeating: CheckHeader("a", "b"), count: 17) }, "17 exceeds the limit of 16"),
             ({ $0.body = "\0" }, "the body contains a NUL byte"),
             ({ $0.expect = [HTTPExpectation(.pattern("a("))] }, "the regular expression \"a(\" has a \"(\" without"),
-            ({ $0.expect = [HTTPExpectation(.statusPattern("\\b"))] }, "the regular expression \"\\b\" has \\b"),
+            (
+                { $0.expect = [HTTPExpectation(.statusPattern("\\b"))] },
+                "the regular expression \"\\b\" has the unsupported escape \\b"
+            ),
             ({ $0.expect = [HTTPExpectation(.string(""))] }, "an empty text is in every answer"),
             ({ $0.expect = [HTTPExpectation(.status([StatusRange(1, 2)]))] }, "1-2 are no status codes"),
             (

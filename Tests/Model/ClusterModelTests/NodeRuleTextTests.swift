@@ -50,7 +50,7 @@ struct NodeRuleTextTests {
         ("date in_range 2026-01-01 to duration years=9000", "cannot be later than the year 9999"),
         ("date in_range 2026-01-02 to 2026-01-01", "ends before it begins"), ("date-spec", "requires conditions"),
         ("date-spec moon=4", "unknown date-spec field \"moon\""), ("date-spec hours=24", "0 to 23"),
-        ("date-spec hours=16-9", "ends before it begins"), ("date-spec hours=1 hours=3", "names hours twice"),
+        ("date-spec hours=16-9", "ends before it begins"), ("date-spec hours=1 hours=3", "has hours twice"),
         ("date-spec monthdays=30-31 months=2", "no date matches"), ("date-spec weekdays=", "1 to 7"),
         (String(repeating: "(", count: 1000) + "a eq b" + String(repeating: ")", count: 1000), "nested"),
         (Array(repeating: "defined a", count: 65).joined(separator: " or "), "at most 64 conditions"),
