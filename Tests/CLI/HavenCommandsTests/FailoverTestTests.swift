@@ -22,7 +22,7 @@ struct FailoverTestTests {
     @Test(arguments: [
         ("controller2", true, "", 2, "to confirm: haven failover test controller2 --fault fence --yes"),
         ("controller1", true, "--yes", 1, "on another node, run: haven failover test controller1 --fault fence --yes"),
-        ("controller2", false, "--yes", 1, "no fence device can power off controller2"),
+        ("controller2", false, "--yes", 1, "controller2 has no fence device"),
         ("controller2", true, "--yes --timeout soon", 2, "--timeout cannot be \"soon\""),
     ])
     func `A fence test that is refused changes nothing`(
