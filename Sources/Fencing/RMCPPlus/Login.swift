@@ -40,7 +40,7 @@ public struct Login: Hashable, Sendable {
             switch self {
             case .username: "a BMC user name must have 1 to 16 bytes"
             case .password: "a BMC password must have 1 to 20 bytes"
-            case .controllerKey: "the BMC key (Kg) must be 1 to 20 bytes in hexadecimal"
+            case .controllerKey: "the BMC key (Kg) must be 1 to 20 bytes in hexadecimal digits"
             }
         }
     }

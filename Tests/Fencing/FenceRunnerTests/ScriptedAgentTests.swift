@@ -80,7 +80,7 @@ struct ScriptedAgentTests {
             reason = [event].failure
             break
         }
-        #expect(try #require(reason).contains("off was not sent; withdrawn"))
+        #expect(try #require(reason).contains("off was not sent; cancelled"))
         #expect(scratch.read("log").isEmpty)
     }
 

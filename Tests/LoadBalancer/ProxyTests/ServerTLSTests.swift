@@ -249,7 +249,7 @@ struct ServerTLSTests {
             "s1": PlannedServerTLS(authority: PlannedFile(path: "/gone.pem", fault: "there is no such file"))
         ]
         let result = try proxy.client.apply(proxy.plan([planned]), deadline: TestProxy.soon)
-        #expect(result.faults == ["server web/s1 is not reached: /gone.pem: there is no such file"])
+        #expect(result.faults == ["server web/s1 cannot be used: /gone.pem: there is no such file"])
         #expect(try TestClient(endpoint).get("/").status == 503)
         #expect(origin.requests == 0)
     }
