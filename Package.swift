@@ -312,7 +312,7 @@ targets += group(
                 "Recovery", "ReplicatedState", "ResourceRunner", "SealedTransport", "Store", "TransportCore", logging,
             ]
         ),
-        tests("AdminAPITests", ["AdminAPI", "ClusterModel", "Placement", "Primitives"]),
+        tests("AdminAPITests", ["AdminAPI", "ClusterModel", "Placement", "Primitives", "ReplicatedState"]),
         tests(
             "ClusterAgentTests",
             [

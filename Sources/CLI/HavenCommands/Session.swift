@@ -37,9 +37,15 @@ public struct Session {
         self.readSecret = readSecret
     }
 
-    /// The agent's answer; a reported failure is thrown.
-    public func ask(_ request: AdminRequest) throws(CommandFailure) -> AdminResponse {
-        try Self.success(try answer(to: request))
+    /// The reply to a query; a reported failure is thrown.
+    public func query<Reply>(_ query: AdminQuery<Reply>) throws(CommandFailure) -> Reply {
+        guard let reply = query.reply(try Self.success(try answer(to: query.request))) else { throw Self.unexpected }
+        return reply
+    }
+
+    /// Has a request carried out, and returns the agent's notes on it; a reported failure is thrown.
+    public func perform(_ request: AdminRequest) throws(CommandFailure) -> [String] {
+        try Self.notes(of: try answer(to: request))
     }
 
     /// Has something carried out, and prints what the agent notes about it.
@@ -58,9 +64,13 @@ public struct Session {
         return response
     }
 
+    private static func notes(of response: AdminResponse) throws(CommandFailure) -> [String] {
+        guard case .done(_, let notes) = try success(response) else { throw unexpected }
+        return notes
+    }
+
     private func conclude(_ response: AdminResponse) throws(CommandFailure) {
-        guard case .done(_, let notes) = try Self.success(response) else { throw Self.unexpected }
-        for note in notes { print(note) }
+        for note in try Self.notes(of: response) { print(note) }
     }
 
     /// Changes the configuration.
@@ -86,17 +96,11 @@ public struct Session {
     }
 
     /// The status.
-    public func status() throws(CommandFailure) -> StatusView {
-        guard case .status(let view) = try ask(.status) else { throw Self.unexpected }
-        return view
-    }
+    public func status() throws(CommandFailure) -> StatusView { try query(.status) }
 
     /// The configuration with its version; secrets are masked.
     public func configuration() throws(CommandFailure) -> (ClusterConfiguration, ConfigurationVersion) {
-        guard case .configuration(let configuration, let version) = try ask(.configuration) else {
-            throw Self.unexpected
-        }
-        return (configuration, version)
+        try query(.configuration)
     }
 
     /// An answer to another question than was asked.

@@ -35,7 +35,7 @@ struct FailoverTestTests {
         let harness = harness(victim: victim, hasDevice: hasDevice)
         let result = harness.run("failover test --fault fence \(options)")
         #expect(Int(result.code) == code && result.errors.contains(message), "\(result)")
-        #expect(harness.requests.allSatisfy { !$0.isChange })
+        #expect(harness.requests.allSatisfy { !$0.declaration.isChange })
     }
 
     @Test

@@ -150,7 +150,8 @@ struct GrammarTests {
         let status = exampleStatus()
         cluster.answer = { request throws(AdminClientError) in
             request == .status
-                ? .status(status) : (request.isChange && !Self.isToken(request) ? .done(version: 1, notes: []) : nil)
+                ? .status(status)
+                : (request.declaration.isChange && !Self.isToken(request) ? .done(version: 1, notes: []) : nil)
         }
         let result = cluster.run(line)
         #expect(result.code == 0, "\(result.errors)")

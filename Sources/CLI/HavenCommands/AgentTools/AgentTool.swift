@@ -82,6 +82,13 @@ struct ToolCall {
     /// The resource whose agent calls.
     var resource: String?
 
+    func query<Reply>(_ query: AdminQuery<Reply>) throws(ToolFailure) -> Reply {
+        guard let reply = query.reply(try ask(query.request)) else {
+            throw ToolFailure(.failed, Session.unexpected.message)
+        }
+        return reply
+    }
+
     func ask(_ request: AdminRequest) throws(ToolFailure) -> AdminResponse {
         let response: AdminResponse
         do throws(AdminClientError) {
@@ -108,10 +115,7 @@ struct ToolCall {
 
     private static let pauses = [20, 50, 100, 200].map { Duration.milliseconds($0) }
 
-    func facts() throws(ToolFailure) -> ClusterFacts {
-        guard case .facts(let facts) = try ask(.facts) else { throw ToolFailure(.failed, Session.unexpected.message) }
-        return facts
-    }
+    func facts() throws(ToolFailure) -> ClusterFacts { try query(.facts) }
 
     /// The node of that name, or the one on which the tool was called.
     func node(_ name: String?, in facts: ClusterFacts) throws(ToolFailure) -> ClusterFacts.Node {

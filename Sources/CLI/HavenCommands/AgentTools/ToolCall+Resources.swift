@@ -17,9 +17,7 @@ extension ToolCall {
     /// Tells, sets or takes back how much room a resource needs, as agents of virtual machines find it out.
     func utilization(_ options: ToolOptions) throws(ToolFailure) {
         let name = try named(options)
-        guard case .configuration(let configuration, _) = try ask(.configuration) else {
-            throw ToolFailure(.failed, Session.unexpected.message)
-        }
+        let (configuration, _): (ClusterConfiguration, ConfigurationVersion) = try query(.configuration)
         let known = configuration.clones?.first { $0.name == name }?.resource ?? name
         guard let resource = configuration.resource(named: known) else {
             throw ToolFailure(.missing, "Resource '\(name)' not found")

@@ -77,9 +77,7 @@ extension ToolCall {
     }
 
     func status() throws(ToolFailure) -> StatusView {
-        guard case .status(let view) = try ask(.status) else {
-            throw ToolFailure(.failed, Session.unexpected.message)
-        }
+        let view: StatusView = try query(.status)
         return view
     }
 

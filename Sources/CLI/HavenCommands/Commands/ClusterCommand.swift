@@ -82,7 +82,7 @@ struct ClusterCommand: ParsableCommand {
         var node: NodeName
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .token(let token) = try session.ask(.token(node: node)) else { throw Session.unexpected }
+            let token: String = try session.query(.token(node: node))
             session.print(token)
         }
     }

@@ -48,7 +48,7 @@ struct PlanCommand: AgentCommand {
             if proposal.differences.isEmpty, standby.isEmpty, lost.isEmpty, !json { return }
             supposition.configuration = proposal.configuration
         }
-        guard case .forecast(let forecast) = try session.ask(.forecast(supposition)) else { throw Session.unexpected }
+        let forecast: Forecast = try session.query(.forecast(supposition))
         if json { return try session.printJSON(forecast) }
         for line in Self.lines(forecast) { session.print(line) }
     }

@@ -32,7 +32,7 @@ struct HistoryCommand: ParsableCommand {
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .history(var view) = try session.ask(.history(everyNode: true)) else { throw Session.unexpected }
+            var view: HistoryView = try session.query(.history)
             if let name { view.entries = try Self.entries(view.entries, about: name, session) }
             if json { return try session.printJSON(view) }
             for entry in view.entries { session.print(HistoryText.lines(entry).joined(separator: "\n")) }
@@ -96,9 +96,7 @@ struct HistoryCommand: ParsableCommand {
                     "\"\(number)\" is not a decision number; haven history shows them, such as 7.3"
                 )
             }
-            guard case .decision(let decision) = try session.ask(.decision(known, everyNode: true)) else {
-                throw Session.unexpected
-            }
+            let decision: DecisionFile = try session.query(.decision(known))
             guard let save else { return session.print(HistoryText.text(decision, decision.replayed().plan)) }
             let text: String
             do { text = try decision.text() } catch {

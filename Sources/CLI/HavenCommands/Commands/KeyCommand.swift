@@ -17,7 +17,7 @@ struct KeyCommand: ParsableCommand {
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .keys(let view) = try session.ask(.keyStatus) else { throw Session.unexpected }
+            let view: KeyView = try session.query(.keyStatus)
             if json { return try session.printJSON(view) }
             session.print(Self.text(view))
         }

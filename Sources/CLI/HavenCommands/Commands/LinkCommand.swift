@@ -19,7 +19,7 @@ struct LinkCommand: ParsableCommand {
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .links(let links) = try session.ask(.linkStatus) else { throw Session.unexpected }
+            let links: [LinkView] = try session.query(.linkStatus)
             if json { return try session.printJSON(links) }
             session.print(LinkText.text(links))
         }

@@ -31,8 +31,7 @@ struct LoadBalancerCommand: ParsableCommand {
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
-            let request = AdminRequest.loadBalancerStatus(listener: listener, everyNode: all)
-            guard case .loadBalancer(let report) = try session.ask(request) else { throw Session.unexpected }
+            let report: LoadBalancerReport = try session.query(.loadBalancerStatus(listener: listener, everyNode: all))
             if json { return try session.printJSON(report) }
             session.print(LoadBalancerText.text(report))
         }

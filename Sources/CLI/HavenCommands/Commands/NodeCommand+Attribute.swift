@@ -28,7 +28,7 @@ extension NodeCommand {
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .facts(var facts) = try session.ask(.facts) else { throw Session.unexpected }
+            var facts: ClusterFacts = try session.query(.facts)
             if let node {
                 let names = facts.nodes.map(\.name)
                 facts.nodes.removeAll { $0.name != node }

@@ -18,7 +18,7 @@ extension NodeCommand {
         )
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .facts(let facts) = try session.ask(.facts) else { throw Session.unexpected }
+            let facts: ClusterFacts = try session.query(.facts)
             let policy = try session.configuration().0.properties.nodeHealth ?? NodeHealthPolicy()
             let strategy = policy.strategy ?? .nothing
             session.print("Node Health: (strategy:\(strategy.rawValue))")

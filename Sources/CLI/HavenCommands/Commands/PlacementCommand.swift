@@ -25,7 +25,7 @@ struct PlacementCommand: AgentCommand {
         guard words.isEmpty || words.count == 2 && words[0] == "on" else {
             throw CommandFailure(.usage, "expected RESOURCE, or RESOURCE on NODE")
         }
-        guard case .placement(var view) = try session.ask(.placement(resource)) else { throw Session.unexpected }
+        var view: PlacementView = try session.query(.placement(resource))
         if let node = words.last {
             guard let part = view.about(node) else {
                 throw CommandFailure(.failed, "no score for node \"\(node)\"; haven why \(resource) shows all nodes")

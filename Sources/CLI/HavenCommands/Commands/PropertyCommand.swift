@@ -82,7 +82,7 @@ struct PropertyCommand: ParsableCommand {
 
         private func showDerived(_ session: Session) throws(CommandFailure) {
             guard names.isEmpty else { throw CommandFailure(.usage, "specify property names or --derived, not both") }
-            guard case .timing(let view) = try session.ask(.timing) else { throw Session.unexpected }
+            let view: TimingView = try session.query(.timing)
             if json { return try session.printJSON(view) }
             session.print(TimingText.text(view))
         }

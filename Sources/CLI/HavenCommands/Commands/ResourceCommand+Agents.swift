@@ -15,9 +15,7 @@ extension ResourceCommand {
         var filter: String = ""
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .resourceAgents(.agents(let names)) = try session.ask(.resourceAgents(.agents)) else {
-                throw Session.unexpected
-            }
+            let names: [String] = try session.query(.resourceAgents)
             let remedy = names.isEmpty ? "; on Debian: apt install resource-agents" : ""
             try session.list(
                 ResourceCommand.builtIn.map(\.name) + names,
@@ -45,8 +43,7 @@ extension ResourceCommand {
                 specification = OCFSpecification(provider: "heartbeat", type: "IPaddr2")
             }
             if let specification {
-                guard case .resourceAgents(.agent(let view)) = try session.ask(.resourceAgents(.agent(specification)))
-                else { throw Session.unexpected }
+                let view: AgentDescription = try session.query(.resourceAgent(specification))
                 return session.print(AgentText.text(view))
             }
             let type = agent.split(separator: ":").last ?? ""
@@ -125,7 +122,7 @@ extension ResourceCommand {
         var name: String
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .agentRun(let view) = try session.ask(.debugStart(name)) else { throw Session.unexpected }
+            let view: AgentRunView = try session.query(.debugStart(name))
             session.print(AgentText.text(view, of: name))
             if view.exitCode != 0 { throw CommandFailure(.failed, "\(name) was not started") }
             session.print("the resource stays unmanaged until you run: haven resource manage \(name)")

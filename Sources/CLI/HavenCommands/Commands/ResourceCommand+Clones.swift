@@ -65,9 +65,7 @@ extension ResourceCommand {
         private func check(_ clone: ResourceClone, _ session: Session) throws(CommandFailure) {
             let known = try session.configuration().0.resources.first { $0.name == resource }
             guard case .ocf(let agent)? = known?.kind else { return }
-            guard case .resourceAgents(.agent(let view)) = try session.ask(.resourceAgents(.agent(agent))) else {
-                throw Session.unexpected
-            }
+            let view: AgentDescription = try session.query(.resourceAgent(agent))
             if !view.actions.contains("promote") {
                 try session.stop(
                     at: ["its resource agent has no promote action"],

@@ -82,13 +82,13 @@ extension ResourceCommand {
     ///
     /// - Returns: The times that its agent advises.
     static func validate(_ resource: Resource, _ session: Session) throws(CommandFailure) -> OperationSettings? {
-        let answer = try session.ask(.resourceAgents(.validate(resource)))
-        guard case .resourceAgents(.objections(let sentences, let advised, let warnings)) = answer else {
-            throw Session.unexpected
-        }
-        for warning in warnings ?? [] { session.print("Warning: \(warning)") }
+        let report: ValidationReport = try session.query(.validateResource(resource))
+        for warning in report.warnings { session.print("Warning: \(warning)") }
         let agent: String = resource.kind.agentName
-        try session.stop(at: sentences, see: "resource describe \(agent)\(agent.hasSuffix(":IPaddr2") ? " --ocf" : "")")
-        return advised
+        try session.stop(
+            at: report.errors,
+            see: "resource describe \(agent)\(agent.hasSuffix(":IPaddr2") ? " --ocf" : "")"
+        )
+        return report.advised
     }
 }

@@ -37,7 +37,7 @@ struct QuorumCommand: ParsableCommand {
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .quorum(let view) = try session.ask(.quorumStatus) else { throw Session.unexpected }
+            let view: QuorumView = try session.query(.quorumStatus)
             if json { return try session.printJSON(view) }
             session.print(QuorumText.text(view))
         }
@@ -62,7 +62,7 @@ struct QuorumCommand: ParsableCommand {
 
         func run(_ session: Session) throws(CommandFailure) {
             if isSure { return try session.carryOut(.unblock(dead: nodes)) }
-            guard case .quorum(let view) = try session.ask(.quorumStatus) else { throw Session.unexpected }
+            let view: QuorumView = try session.query(.quorumStatus)
             session.print(QuorumText.text(view))
             let seen =
                 nodes.isEmpty ? "" : "after you have verified that \(nodes.joined(separator: ", ")) is off, run: "

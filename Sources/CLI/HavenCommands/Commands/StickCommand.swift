@@ -42,9 +42,7 @@ struct StickCommand: AgentCommand {
         if let clear {
             return try session.carryOut(.clearSticks(listener: listener, client: IPAddress(clear)))
         }
-        guard case .stickTable(let view) = try session.ask(.stickTable(listener: listener, last: last)) else {
-            throw Session.unexpected
-        }
+        let view: StickTableView = try session.query(.stickTable(listener: listener, last: last))
         if json { return try session.printJSON(view) }
         session.print(Self.text(view))
     }

@@ -14,9 +14,7 @@ extension StonithCommand {
         var filter: String = ""
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .fencing(.agents(let names)) = try session.ask(.fencing(.agents)) else {
-                throw Session.unexpected
-            }
+            let names: [String] = try session.query(.fenceAgents)
             let which = names.isEmpty ? "no fence agent" : "no fence agent with \"\(filter)\" in its name"
             try session.list(
                 names,
@@ -34,9 +32,7 @@ extension StonithCommand {
         var agent: String
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .fencing(.agent(let view)) = try session.ask(.fencing(.agent(agent))) else {
-                throw Session.unexpected
-            }
+            let view: AgentDescription = try session.query(.fenceAgent(agent))
             session.print(AgentText.text(view))
         }
     }
@@ -54,9 +50,7 @@ extension StonithCommand {
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .fencing(.history(let fences)) = try session.ask(.fencing(.history(node: node))) else {
-                throw Session.unexpected
-            }
+            let fences: [FenceView] = try session.query(.fenceHistory(node: node))
             if json { return try session.printJSON(fences) }
             for fence in fences { session.print(FencingText.line(fence)) }
             if fences.isEmpty { session.print("no node has been fenced") }
@@ -93,9 +87,7 @@ extension StonithCommand {
     }
 
     static func checks(of names: [String], _ session: Session) throws(CommandFailure) -> [FenceCheckView] {
-        guard case .fencing(.checks(let checks)) = try session.ask(.fencing(.check(devices: names))) else {
-            throw Session.unexpected
-        }
+        let checks: [FenceCheckView] = try session.query(.checkFenceDevices(names))
         return checks
     }
 }

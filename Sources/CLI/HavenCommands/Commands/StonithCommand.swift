@@ -91,10 +91,9 @@ struct StonithCommand: ParsableCommand {
 
     /// Has the device's agent on this node look at its parameters.
     private static func validate(_ device: FenceDevice, _ session: Session) throws(CommandFailure) {
-        guard case .fencing(.objections(let sentences, let warnings)) = try session.ask(.fencing(.validate(device)))
-        else { throw Session.unexpected }
-        for warning in warnings ?? [] { session.print("Warning: \(warning)") }
-        try session.stop(at: sentences, see: "stonith describe \(device.agent)")
+        let report: ValidationReport = try session.query(.validateFenceDevice(device))
+        for warning in report.warnings { session.print("Warning: \(warning)") }
+        try session.stop(at: report.errors, see: "stonith describe \(device.agent)")
     }
 
     /// `stonith enable`.
@@ -186,9 +185,7 @@ struct StonithCommand: ParsableCommand {
             let heard = view?.lastHeard.map { "last heard \(TimeText.duration($0)) ago" } ?? "never heard"
             let evidence = "\(node) is \(view?.state.rawValue ?? "unknown"), \(heard)"
             // Also to somebody who is sure: it may be another node than he thinks.
-            if case .fencing(.history(let fences))? = try? session.ask(.fencing(.history(node: node))),
-                let newest = fences.first
-            {
+            if let newest = try? session.query(.fenceHistory(node: node)).first {
                 session.print(FencingText.line(newest))
             }
             guard isSure else {

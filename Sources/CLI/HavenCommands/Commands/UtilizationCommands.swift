@@ -30,7 +30,7 @@ extension NodeCommand {
         var json = false
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard case .facts(let facts) = try session.ask(.facts) else { throw Session.unexpected }
+            let facts: ClusterFacts = try session.query(.facts)
             let nodes = try Selection.choose(node.map { [$0] } ?? [], facts.nodes, noun: .node, \.name)
             if node != nil, !words.isEmpty { return try set(try Words.utilization(words), on: nodes[0], session) }
             let known = nodes.map { node in

@@ -33,9 +33,7 @@ struct WhyCommand: AgentCommand {
     }
 
     func run(_ session: Session) throws(CommandFailure) {
-        guard case .exchanges(let view) = try session.ask(.exchanges(listener: listener, last: last)) else {
-            throw Session.unexpected
-        }
+        let view: ExchangesView = try session.query(.exchanges(listener: listener, last: last))
         if json { return try session.printJSON(view) }
         session.print(ExchangeText.text(view))
     }

@@ -123,7 +123,7 @@ struct AgentControl {
 
     private func stop(_ node: NodeName) throws(CommandFailure) {
         if skipsDrain { session.skipDrain(of: .nodes([node])) }
-        guard case .done(_, let notes) = try session.ask(.stopNode(node)) else { throw Session.unexpected }
+        let notes: [String] = try session.perform(.stopNode(node))
         if notes.isEmpty { try NodeMembership(session: session, shell: shell).waitForEnd(of: node) }
         session.print("\(node): stopped")
     }

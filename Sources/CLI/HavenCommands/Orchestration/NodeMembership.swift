@@ -52,7 +52,7 @@ struct NodeMembership {
         let deadline = Clock.monotonic() + Self.newsPatience
         while true {
             do throws(CommandFailure) {
-                guard case .token(let token) = try session.ask(.token(node: node)) else { throw Session.unexpected }
+                let token: String = try session.query(.token(node: node))
                 return token
             } catch {
                 guard Clock.monotonic() < deadline else { throw error }
@@ -71,7 +71,7 @@ struct NodeMembership {
         let isHeard = node.state == .online || node.state == .suspect
         if isHeard {
             session.print("\(name): stopping")
-            _ = try session.ask(.stopNode(name))
+            _ = try session.perform(.stopNode(name))
             try waitForEnd(of: name)
         }
         try session.edit(.removeNode(name))

@@ -3,6 +3,8 @@ public import Primitives
 public import ReplicatedState
 
 /// What an operator's command asks of the agent of its own node, which forwards to the leader what the leader decides.
+///
+/// `declaration` gives the route of each request, and `AdminQuery` the type of its reply.
 public enum AdminRequest: Hashable, Codable, Sendable {
     /// Everything about the cluster: answered by `AdminResponse.status`.
     case status
@@ -92,21 +94,4 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     /// Records that all nodes are being stopped, so that nobody is powered off or loses its vote for it, and has those
     /// that hear it stop: what the agents ask each other for `stop` on every node.
     case stopAll
-
-    /// Whether the request changes anything; what does not is answered for readers too.
-    public var isChange: Bool {
-        switch self {
-        case .status, .configuration, .quorumStatus, .timing, .linkStatus, .keyStatus, .failoverCheck, .placement,
-            .forecast, .history, .decision,
-            .loadBalancerStatus, .exchanges, .stickTable, .resourceAgents, .facts:
-            false
-        // Log-ins that fail may lock an account.
-        case .fencing(.check): true
-        case .restart, .skipDrain: true
-        case .fencing: false
-        case .edit, .move, .ban, .clear, .cleanup, .fence, .confirmOff, .token, .stop, .stopNode, .stopAll, .rotateKey,
-            .retireKey, .unblock, .clearSticks, .note, .record, .debugStart:
-            true
-        }
-    }
 }

@@ -44,9 +44,7 @@ struct FailoverTest {
 
     /// Checks that it is safe, runs the test and prints the result.
     static func run(_ options: Options, _ session: Session) throws(CommandFailure) {
-        guard case .failover(let view) = try session.ask(.failoverCheck(node: options.node)) else {
-            throw Session.unexpected
-        }
+        let view: FailoverView = try session.query(.failoverCheck(node: options.node))
         guard view.objections.isEmpty else {
             throw CommandFailure(.failed, "cannot start the test: " + view.objections.joined(separator: "; "))
         }
@@ -218,7 +216,6 @@ struct FailoverTest {
 extension Session {
     /// Carries out a request, and passes the agent's notes to `output`.
     fileprivate func carryOut(_ request: AdminRequest, printing output: (String) -> Void) throws(CommandFailure) {
-        guard case .done(_, let notes) = try ask(request) else { throw Self.unexpected }
-        for note in notes { output(note) }
+        for note in try perform(request) { output(note) }
     }
 }
