@@ -24,7 +24,7 @@ struct DebugStartTests {
     @Test
     func `Each refusal names the next step, and the last step is allowed`() {
         let running = objection(enabled: true, managed: true, .started)
-        #expect(running?.message == "the cluster looks after db, which is started on ctl2")
+        #expect(running?.message == "the cluster manages db, which is started on ctl2")
         #expect(running?.remedy.contains("haven resource disable db") == true)
         #expect(objection(managed: true, .stopping)?.remedy == "wait until it has stopped")
         #expect(objection(managed: true)?.remedy.contains("haven resource unmanage db") == true)

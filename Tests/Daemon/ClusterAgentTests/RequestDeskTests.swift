@@ -116,7 +116,7 @@ struct RequestDeskTests {
             for taken in proposals(actions) {
                 desk.takeOutcome(of: taken.origin.id, .notLeader(nil), core: idle.core, now: idle.now, into: &later)
             }
-            let end = max(leader.now, idle.now) + RequestDesk.changePatience
+            let end = max(leader.now, idle.now) + .seconds(20)
             desk.advance(core: idle.core, now: end, into: &later)
             guard case .failed(let failure)? = answer.response.withLock({ $0 }) else {
                 Issue.record("no failure")

@@ -76,18 +76,18 @@ public enum Agent {
         }
         notifier.ready()
         isReady = true
-        let ending = try loop.run()
+        let exit: AgentExit = try loop.run()
         // Who asked this agent to end is still to be told so.
         let deadline = Clock.monotonic() + Self.deliveryPatience
         while server.unansweredRequests > 0, Clock.monotonic() < deadline {
             Pause.until(Clock.monotonic() + .milliseconds(5))
         }
         serving.cancel()
-        switch ending {
+        switch exit {
         case .left: break
         // Another start of the same version would end in the same way.
         case .fault(let reason) where loop.core.isTooOld: throw AgentRefusal(reason)
-        case .anew(let reason), .fault(let reason): throw AgentFailure(reason)
+        case .restart(let reason), .fault(let reason): throw AgentFailure(reason)
         }
     }
 }

@@ -1,347 +1,287 @@
 import AdminAPI
-import Arbiter
-import ClusterModel
 import ClusterSetup
-import ConfigurationSchema
-import FenceRunner
-import Foundation
+import Consensus
 import LinuxIO
 import Logging
 import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
-import ResourceRunner
-import Store
 
-/// The core thread: takes what sockets, timers and workers bring to the node's core, and carries out what it decides.
+/// The core thread: passes events from sockets, timers and workers to the node's core and to the subsystems around it.
 ///
-/// Everything in it runs on one thread and nothing in it waits: the disk, programs and operators have threads of their
-/// own and answer through the inbox.
+/// Everything here runs on one thread and never blocks: the disk, child processes and the admin socket have their own
+/// threads and reply through the inbox. The loop only connects its subsystems, and none of them refers back to it.
+/// `feed` is re-entrant, so it must not be called during a mutating call on one of the values below.
 final class AgentLoop {
-    /// Tokens of the poller.
-    enum Token {
-        static let inbox: UInt64 = 1
-        static let signals: UInt64 = 2
-        static let joins: UInt64 = 3
-        /// Tokens from here on, `ConfigurationLimits.arbiterAddresses` of them, belong to `ArbiterDesk`.
-        static let arbiters: UInt64 = 16
-        /// Tokens from here on belong to `PeerLinks`.
-        static let links: UInt64 = 1 << 32
-    }
+    /// The most events from other threads that may be queued.
+    static let inboxCapacity: Int = 4096
+    /// The longest wait, so that wall-clock times and derived views stay fresh.
+    private static let longestWait: Duration = .seconds(1)
 
-    /// The most news from other threads that may wait.
-    static let inboxCapacity = 4096
-    /// The most warnings of this agent's own that a status shows.
-    static let mostNotices = 32
-    /// The most requests to several nodes at once.
-    static let mostRounds = 16
-    /// The longest sleep, so that wall-clock times and derived views never grow old.
-    static let longestSleep = Duration.seconds(1)
-
-    let identity: Identity
-    let paths: AgentPaths
+    private(set) var core: NodeCore
     let log: Logger
     let inbox: Inbox<AgentNews>
-    let disk: DiskWorker
-    let leaseWord: LeaseWord
+    let storage: NodeStorage
     let links: PeerLinks
-    let record: IdentityRecord
-    let joins: JoinDesk
-    let operations: OperationDesk
-    let guarding: GuardDesk
-    let fences: FenceDesk
+    let membership: PeerMembership
+    let peerRequests: PeerRequests
+    let arbiter: ArbiterClient
+    let resources: ResourceExecutor
+    let addresses: VirtualIPMonitor
+    let fencing: FenceCoordinator
     let proxy: ProxySupervisor
-    let sticks: StickDesk
-    var plannedStops: PlannedStops
-    /// What resource agents here have said of nodes.
-    var attributes: AttributeDesk
-    /// Agents that are answered once their words are in the log.
-    var unwritten: [UnwrittenWords] = []
-    /// When it is looked again whether the other nodes have taken what they were told of stick tables.
-    var nextStickLook: Instant?
-    var core: NodeCore
-    var watch: FenceWatch
-    /// The configuration that the watch was told of.
-    var watchedVersion: ConfigurationVersion?
-    let arbiters = ArbiterDesk()
-    var arbiterWatch: ArbiterWatch
-    /// What the watch over arbiters was told.
-    var arbiterPlan: ArbiterPlan?
-    /// Whether an arbiter forbids this node to go on alone, as the log says.
-    var isVetoed = false
-    var desk: RequestDesk
-    /// What this node decides while it leads.
-    let decisions: DecisionDesk
-    /// The plan that was noted last.
-    var notedPlan: (term: Term, number: UInt64) = (0, 0)
-    /// Questions of other nodes about decisions that are being answered, and until when that is believed.
-    var historyAsked: [Random128: Instant] = [:]
-    /// Requests that went to several nodes.
-    var rounds: [OpenRound] = []
-    var poller: Poller
-    let signals: SignalInput
-    var stalls = StallDetector()
-    /// Writes states as bytes, which takes long where there are thousands of servers; there is never more than one.
-    let snapshots = DispatchQueue(label: "haven-snapshot")
-    var counters: AgentCounters
-    var notices: [String]
-    var ending: Ending?
-    /// Whether the node was asked to leave.
-    var isLeaving = false { didSet { if isLeaving, !oldValue { announceLeaving() } } }
-    /// Whether another node waits for the end of this one.
-    var isAwaited: Bool = false
-    /// The end of the proxy and the guard, once the node has left.
-    var windDown: WindDown?
-    /// Stops of other nodes that operators wait for.
-    var stopWatches: [OpenStopWatch] = []
-    let notifier: ServiceNotifier
-    /// Whether the node has left; the loop ends when nobody waits for other nodes' answers any more.
-    var hasLeft = false
-    var needsRefresh = true
-    /// Whether the state has been the cluster's present one at some time since the start.
-    var hasCaughtUp = false
-    /// The newest stalls here and elsewhere that were long enough to matter, oldest first.
-    var stallNotes: [StallNote] = []
-    /// The secrets that the transport was told of.
-    var followedKeys: ClusterKeys?
-    /// When the leader looks after a rotation again.
-    var nextKeyStep: Instant?
-    /// Peers that were lost and have not been heard since.
-    var lostPeers: Set<NodeID> = []
+    let sticks: StickReplicator
+    let history: DecisionHistory
+    let diagnostics: AgentDiagnostics
+    let shutdown: ShutdownSequence
+    var leaderRequests: RequestDesk
+    var attributes: AttributeWriter
+    private let sources: EventSources
+    private var keyRotation: KeyRotation = KeyRotation()
+    private var stalls: StallDetector = StallDetector()
 
-    /// How the loop ends.
-    enum Ending {
-        /// As asked: the node has left.
-        case left
-        /// To start again with what the disk holds now, or in another history, for this reason.
-        case anew(String)
-        /// Something that an operator must look at.
-        case fault(String)
-    }
+    /// Set to end the loop after this iteration.
+    var exit: AgentExit?
+    /// Whether the subsystems have yet to see the newest state.
+    var needsRefresh: Bool = true
+    /// Whether the log has been replayed at some time since the start.
+    private var hasCaughtUp: Bool = false
 
-    init(_ parts: consuming AgentParts, notifier: ServiceNotifier) throws {
-        self.notifier = notifier
-        try DurableFile.remove(parts.paths.leaving)
-        identity = parts.identity
-        record = IdentityRecord(parts.identity, path: parts.paths.identity, log: parts.log)
-        paths = parts.paths
-        log = parts.log
-        inbox = parts.inbox
-        disk = parts.disk
-        leaseWord = parts.leaseWord
-        links = parts.links
-        joins = parts.joins
-        operations = parts.operations
-        guarding = parts.guarding
-        fences = parts.fences
-        proxy = parts.proxy
-        sticks = parts.sticks
-        plannedStops = PlannedStops(parts.proxy.drains)
+    init(_ parts: AgentParts, notifier: ServiceNotifier) throws {
+        let node: NodeID = parts.identity.node
         core = parts.core
         core.retainsAddresses = parts.operations.canRetainAddresses
-        attributes = AttributeDesk(
-            node: parts.identity.node,
-            life: try AgentParts.machineLife(parts.paths),
-            incarnation: parts.core.incarnation
-        )
-        notices = parts.notices
-        counters = AgentCounters(
-            incarnation: parts.core.incarnation,
-            isRealtime: parts.isRealtime,
-            now: Clock.monotonic()
-        )
-        watch = FenceWatch(node: parts.identity.node)
-        arbiterWatch = ArbiterWatch(identifier: UInt16.random(in: .min ... .max))
-        desk = RequestDesk(id: parts.identity.node)
-        decisions = DecisionDesk(parts.paths.decisions) { [inbox] in inbox.put(.remark($0)) }
-        signals = try SignalInput([SIGTERM, SIGINT])
-        poller = try Poller()
-        try poller.add(inbox.wakeUp.descriptor.number, .read, token: Token.inbox)
-        try poller.add(signals.descriptor.number, .read, token: Token.signals)
-        try poller.add(joins.descriptor, .read, token: Token.joins)
-        links.openMissing(in: &poller, now: Clock.monotonic())
+        log = parts.log
+        inbox = parts.inbox
+        links = parts.links
+        proxy = parts.proxy
+        shutdown = try ShutdownSequence(notifier: notifier, paths: parts.paths, log: log)
+        let life: Random128 = try AgentParts.machineLife(parts.paths)
+        attributes = AttributeWriter(AttributeDesk(node: node, life: life, incarnation: core.incarnation))
+        sources = try EventSources(inbox: inbox, joins: parts.joins.descriptor)
+        storage = NodeStorage(disk: parts.disk, paths: parts.paths, inbox: inbox)
+        membership = PeerMembership(parts, sources: sources)
+        peerRequests = PeerRequests(links: links)
+        arbiter = ArbiterClient(sources: sources, log: log)
+        resources = ResourceExecutor(parts)
+        addresses = VirtualIPMonitor(operations: parts.operations, links: links, log: log)
+        fencing = FenceCoordinator(parts)
+        sticks = StickReplicator(tables: parts.sticks, links: links, proxy: proxy)
+        history = DecisionHistory(directory: parts.paths.decisions, inbox: inbox)
+        diagnostics = AgentDiagnostics(parts)
+        leaderRequests = RequestDesk(id: node)
+        links.openMissing(in: &sources.poller, now: Clock.monotonic())
     }
 
     /// Runs until the node has left or must stop.
-    func run() throws -> Ending {
+    func run() throws -> AgentExit {
         var effects: [NodeEffect] = []
         core.utcOffset = Clock.utcOffset()
         core.start(now: Clock.monotonic(), wallClock: Clock.wallMilliseconds(), into: &effects)
-        carryOut(&effects)
+        execute(effects)
         var events: [Poller.Event] = []
-        while ending == nil {
+        while exit == nil {
             refreshIfNeeded()
-            let beforeWait = Clock.monotonic()
-            let linksDue = links.nextDeadline
-            let deadline = nextDeadline(linksDue: linksDue, now: beforeWait)
+            let beforeWait: Instant = Clock.monotonic()
+            let linksDue: Instant? = links.nextDeadline
+            let deadline: Instant = nextDeadline(linksDue: linksDue, now: beforeWait)
             report(stall: stalls.willWait(until: deadline, now: beforeWait))
             events.removeAll(keepingCapacity: true)
-            try poller.wait(until: deadline, now: beforeWait, into: &events)
+            try sources.poller.wait(until: deadline, now: beforeWait, into: &events)
             report(stall: stalls.didWake(now: Clock.monotonic()))
             for event in events { handle(event) }
             tick(linksDue: linksDue)
         }
         shutDown()
-        return ending ?? .left
+        return exit ?? .left
     }
 
-    private func nextDeadline(linksDue: Instant?, now: Instant) -> Instant {
-        let next = Instant?.earliest(
-            .earliest(core.nextDeadline, desk.nextDeadline, linksDue, joins.nextDeadline),
-            .earliest(roundsDeadline, keysDeadline, watch.nextDeadline, arbiterWatch.nextDeadline),
-            .earliest(plannedStops.nextDeadline, nextStickLook, attributesDeadline, stopDeadline(now: now)),
-            now + Self.longestSleep
-        )
-        return next ?? now + Self.longestSleep
+    /// Gives the core one input and executes its effects.
+    func feed(_ input: NodeInput) {
+        let now: Instant = Clock.monotonic()
+        report(stall: stalls.look(now: now))
+        var effects: [NodeEffect] = []
+        core.utcOffset = Clock.utcOffset()
+        core.receive(input, now: now, wallClock: Clock.wallMilliseconds(), into: &effects)
+        if history.advance(toPlan: core.plansMade, term: core.consensus.term) { history.recordPlan(of: core) }
+        execute(effects)
+    }
+
+    /// Asks the cluster to take over this node's resources; the loop ends when that is done.
+    func beginLeaving() {
+        shutdown.beginLeaving()
+        log.notice("leaving the cluster: resources move to other nodes")
+        feed(.leave)
     }
 
     private func report(stall: Duration?) {
         guard let stall else { return }
-        tell(stall: stall)
-        counters.note(stall: stall, now: Clock.monotonic())
+        diagnostics.recordOwnStall(stall, core: core)
         feed(.stalled(stall))
     }
 
     private func handle(_ event: Poller.Event) {
-        switch event.token {
-        case Token.inbox: for news in inbox.takeAll() { handle(news) }
-        case Token.joins: joins.receive(now: Clock.monotonic())
-        case Token.arbiters..<Token.arbiters + UInt64(ConfigurationLimits.arbiterAddresses):
-            for input in arbiters.receive(token: event.token) { askArbiters(input) }
-        case Token.signals:
-            while signals.next() != nil {
-                abandonStopWatches()
+        switch EventSources.source(of: event.token) {
+        case .inbox: for event in inbox.takeAll() { handle(event) }
+        case .joins: membership.receiveJoins()
+        case .arbiter: arbiter.receive(token: event.token, feed: feed)
+        case .link: for event in links.receive(token: event.token, now: Clock.monotonic()) { handle(event) }
+        case .signals:
+            while sources.takeSignal() {
+                peerRequests.abandonStops()
                 beginLeaving()
             }
-        default: for news in links.receive(token: event.token, now: Clock.monotonic()) { handle(news) }
         }
     }
 
-    private func handle(_ news: AgentNews) {
-        switch news {
-        case .request(let request, let uid, let reply): answer(request, uid: uid, reply: reply)
-        case .stopRecorded(let uid, let reply): orderEveryNode(uid: uid, reply)
+    private func handle(_ event: AgentNews) {
+        switch event {
+        case .request(let request, let uid, let reply): route(request, uid: uid, reply: reply)
+        case .stopRecorded(let uid, let reply): stopAllAgents(uid: uid, reply: reply)
         case .disk(.written(let receipt)): feed(.persisted(receipt))
         case .snapshot(let index, let data): feed(.snapshot(upTo: index, data: data))
         case .disk(.failing(let reason)): feed(.writeFailed(reason))
-        case .disk(.broken(let reason)): ending = .fault(reason)
+        case .disk(.broken(let reason)): exit = .fault(reason)
         case .operationEnded(let resource, let operation, let outcome):
-            plannedStops.end(operation)
+            resources.operationEnded(operation)
             feed(.operationEnded(resource, operation: operation, outcome))
         case .processExited(let resource, let startedBy, let reason):
             feed(.processExited(resource, startedBy: startedBy, reason: reason))
         case .fenceEnded(let node, let incarnation, let failure, let devices):
             feed(.fenceEnded(node: node, incarnation: incarnation, failure: failure, devices: devices))
-        case .fenceDevicesChecked(let number, let failure):
-            feed(.fenceDevicesChecked(number: number, failure: failure))
-        case .deviceChecked(let number, let result): watch(.ended(number: number, result))
+        case .fenceDevicesChecked(let number, let failure): feed(.fenceDevicesChecked(number: number, failure: failure))
+        case .deviceChecked(let number, let result): fencing.monitor(.ended(number: number, result), feed: feed)
         case .deviceAsked(let device, let result):
-            watch(.told(device, result))
-            if result == .passed { tellOthersToAsk(device) }
-        case .sticks: sendSticks()
+            fencing.monitor(.told(device, result), feed: feed)
+            if result == .passed { fencing.requestChecks(of: device, from: core.otherNodes.filter(core.isHeard)) }
+        case .sticks: sticks.send(core: core)
         case .drainProgress: advanceDrains()
-        case .attributesRecorded(let end): noteAttributes(end)
-        case .debugStart(let resource, let status, let reply): debugStart(resource, status, reply)
+        case .attributesRecorded(let end):
+            if attributes.batchEnded(end, now: Clock.monotonic()) {
+                log.error("the leader rejects the node attributes that resource agents have set: they are lost")
+            }
+        case .debugStart(let resource, let status, let reply):
+            resources.debugStart(resource, status: status, configuration: core.state.configuration, reply: reply)
         case .touched(let resource): feed(.touched(resource))
-        case .recalled(let response, let asker): takeHistory(response, for: asker)
-        case .network(let event): handle(event)
+        case .recalled(let response, let requester): finishHistoryQuery(response, for: requester)
+        case .network(let event): if let input = addresses.handle(event, core: core) { feed(input) }
         case .rival(let text): log.warning("\(text)")
         case .remark(let text): log.info("\(text)")
         }
     }
 
-    private func handle(_ news: PeerNews) {
-        switch news {
+    private func handle(_ event: PeerNews) {
+        switch event {
         case .session(let peer, let incarnation, let session, let level):
             feed(.peerSession(peer, incarnation, session, level: level))
-            operations.runner.resendConnections()
-            sticks.restart(peer)
-            sendSticks()
+            addresses.resendConnections()
+            sticks.resynchronize(peer, core: core)
         case .foreignLevels(let text, let cluster):
             log.error("\(text)")
             feed(.clusterLevel(cluster))
-        case .message(.core(let message), let peer):
-            // The leader may have a new address that this node missed while it was stopped.
-            if case .contacts(let list) = message { links.offer(list.nodes) }
-            feed(.message(message, from: peer))
-        case .message(.request(let id, let request, let uid), let peer):
-            handleForwarded(request, id: id, uid: uid, from: peer)
-        case .message(.answer(let id, let response), let peer):
-            desk.takeAnswer(id, response)
-            takeRoundAnswer(id, response, from: peer)
-        case .message(.stalled(let time), let peer): note(stall: .milliseconds(Int64(time)), of: peer)
-        case .message(.network(let message), let peer): handle(message, from: peer)
-        case .message(.sticks(let batch), let peer): take(batch, from: peer)
-        case .message(.sticksTaken(let listener, let upTo), let peer):
-            sticks.taken(listener, upTo: upTo, by: peer)
-            sendSticks()
-        case .link(let peer, let link, let isUp): noteLink(peer, link, isUp: isUp)
-        case .alarm(let text):
-            log.error("\(text)")
-            if !notices.contains(text), notices.count < Self.mostNotices { notices.append(text) }
-        case .refused(let text): quarantine(text)
+        case .message(let envelope, let peer): handle(envelope, from: peer)
+        case .link(let peer, let link, let isUp):
+            log.notice("link \(link) to \(core.nodeName(peer)) is \(isUp ? "up" : "down")")
+        case .alarm(let text): diagnostics.raiseAlarm(text)
+        case .refused(let reason): exit = storage.quarantine(reason)
         }
     }
 
+    private func handle(_ envelope: PeerEnvelope, from peer: NodeID) {
+        switch envelope {
+        case .core(let message):
+            // The leader may have a new address that this node missed while it was stopped.
+            if case .contacts(let list) = message { links.offer(list.nodes) }
+            feed(.message(message, from: peer))
+        case .request(let id, let request, let uid): route(request, id: id, uid: uid, from: peer)
+        case .answer(let id, let response):
+            leaderRequests.takeAnswer(id, response)
+            peerRequests.take(response, id: id, from: peer)
+        case .stalled(let time): diagnostics.recordStall(.milliseconds(Int64(time)), of: peer, core: core)
+        case .network(let message): addresses.handle(message, from: peer)
+        case .sticks(let batch): sticks.receive(batch, from: peer)
+        case .sticksTaken(let listener, let upTo): sticks.acknowledge(listener, upTo: upTo, by: peer, core: core)
+        }
+    }
+
+    /// Passes the state on to the subsystems, once per iteration however often it changed.
+    private func refreshIfNeeded() {
+        guard needsRefresh else { return }
+        needsRefresh = false
+        membership.follow(core)
+        hasCaughtUp = hasCaughtUp || core.hasReplayedLog
+        // An agent starts from its last snapshot, so a proxy that outlived the previous agent has newer listeners
+        // until the log has been replayed.
+        if hasCaughtUp { refreshProxy() }
+        resources.followVirtualIPs(core.state, hasCaughtUp: hasCaughtUp)
+        arbiter.follow(core.arbitersToAsk, timing: core.consensus.timing, feed: feed)
+        fencing.follow(core.state.configuration, version: core.state.version, feed: feed)
+        if !shutdown.hasLeft { resources.updateGuard(core.state) }
+    }
+
+    private func refreshProxy() {
+        let view: ProxyView = ProxyView(core: core)
+        sticks.tables.follow(view.listeners)
+        proxy.update(view, secret: links.sealingSecret)
+        sticks.send(core: core)
+        resources.follow(view.drains)
+    }
+
+    private func nextDeadline(linksDue: Instant?, now: Instant) -> Instant {
+        let attributesDue: Instant? = attributes.nextDeadline(canRecord: canRecordAttributes)
+        let isPolling: Bool = shutdown.isWindingDown || peerRequests.awaitsStops
+        let poll: Instant? = isPolling ? now + ShutdownSequence.pollInterval : nil
+        let next: Instant? = .earliest(
+            .earliest(core.nextDeadline, leaderRequests.nextDeadline, linksDue, membership.nextDeadline),
+            .earliest(peerRequests.nextDeadline, keyRotation.nextDeadline, fencing.nextDeadline, arbiter.nextDeadline),
+            .earliest(resources.nextDeadline, sticks.nextDeadline, attributesDue, poll),
+            now + Self.longestWait
+        )
+        return next ?? now + Self.longestWait
+    }
+
     private func tick(linksDue: Instant?) {
-        let now = Clock.monotonic()
+        let now: Instant = Clock.monotonic()
         report(stall: stalls.look(now: now))
-        leaseWord.lastPass = now
-        if !hasLeft { guarding.look(now: now) }
-        if guarding.lookAtWatchdog(now: now) { feed(.watchdog(guarding.watchdog)) }
-        // What has become due since the wait began ends the next one at once.
-        if let linksDue, linksDue <= now { for news in links.tick(now: now) { handle(news) } }
-        links.openMissing(in: &poller, now: now)
-        joins.tick(now: now)
-        advanceKeys(now: now)
+        if let input = resources.superviseGuard(hasLeft: shutdown.hasLeft, now: now) { feed(input) }
+        // What has become due since the wait began ends the next wait at once.
+        if let linksDue, linksDue <= now { for event in links.tick(now: now) { handle(event) } }
+        membership.tick(now: now)
+        advanceKeyRotation(now: now)
         if let deadline = core.nextDeadline, deadline <= now { feed(.tick) }
-        if let deadline = watch.nextDeadline, deadline <= now { watch(.tick) }
-        tickArbiters(now: now)
-        tickSticks(now: now)
+        if let deadline = fencing.nextDeadline, deadline <= now { fencing.monitor(.tick, feed: feed) }
+        arbiter.tick(now: now, feed: feed)
+        arbiter.logVeto(core.consensus.isVetoed)
+        if let deadline = sticks.nextDeadline, deadline <= now { sticks.send(core: core) }
         advanceDrains()
-        tickAttributes(now: now)
-        advanceDesk()
-        advanceRounds(now: now)
-        advanceStops(now: now)
+        advanceAttributes(now: now)
+        advanceLeaderRequests()
+        if !peerRequests.isIdle { peerRequests.advance(core: core, now: now) }
+        let mayExit: Bool = shutdown.advance(supervisorHasEnded: proxy.hasEnded, now: now)
+        if mayExit, peerRequests.isIdle, exit == nil { exit = .left }
     }
 
-    /// Gives the core one input and carries out what it decides.
-    func feed(_ input: NodeInput) {
-        let now = Clock.monotonic()
-        report(stall: stalls.look(now: now))
-        var effects: [NodeEffect] = []
-        core.utcOffset = Clock.utcOffset()
-        core.receive(input, now: now, wallClock: Clock.wallMilliseconds(), into: &effects)
-        noteDecisions()
-        carryOut(&effects)
+    private func advanceKeyRotation(now: Instant) {
+        let step: KeyRotation.Step? = keyRotation.nextStep(core.state.keys, isLeading: core.isLeading, now: now) {
+            core.nodesBehind(absentCount: $0).isEmpty
+        }
+        guard let change = step.flatMap({ core.state.keys?.change(for: $0) }), let id = try? SystemRandom.random128()
+        else { return }
+        feed(.change(change, RequestOrigin(id: id, node: core.id, uid: 0)))
     }
 
-    /// Asks the cluster to take this node's work; the loop ends when that is done.
-    func beginLeaving() {
-        isLeaving = true
-        log.notice("leaving: resources go to other nodes")
-        feed(.leave)
-    }
-
-    /// Another machine speaks for this node, or this node has forgotten what it promised: it must not vote again, not
-    /// even after a restart, until it has joined anew.
-    private func quarantine(_ reason: String) {
-        let text =
-            "\(reason). This node must join again: haven cluster destroy here, haven cluster token on another node"
-        try? DurableFile.replace(paths.quarantine, content: Array(text.utf8), mode: 0o600)
-        ending = .fault(text)
+    private func advanceDrains() {
+        if let drain = resources.advanceDrains() { feed(.drained(through: drain)) }
     }
 
     private func shutDown() {
-        leaseWord.end = nil
         // The next agent adopts what is retained.
-        if case .anew? = ending {} else { leaseWord.retention = nil }
-        disk.close()
-        let hasLeft = if case .left? = ending { true } else { false }
-        operations.shutDown(hasLeft: hasLeft)
-        guarding.shutDown(hasLeft: hasLeft)
-        fences.shutDown()
+        let restarts: Bool = if case .restart? = exit { true } else { false }
+        resources.endLease(keepsRetention: restarts)
+        storage.close()
+        resources.shutDown(hasLeft: exit == .left)
+        fencing.shutDown()
         proxy.shutDown()
     }
 }

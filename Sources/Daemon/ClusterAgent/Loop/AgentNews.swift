@@ -7,9 +7,9 @@ import ResourceRunner
 /// What other threads tell the core thread.
 enum AgentNews: Sendable {
     /// An operator's request.
-    case request(AdminRequest, uid: UInt32, reply: @Sendable (AdminResponse) -> Void)
+    case request(AdminRequest, uid: UInt32, reply: AdminReply)
     /// It is written down that all nodes stop; now each is asked to, and then the operator is answered.
-    case stopRecorded(uid: UInt32, reply: @Sendable (AdminResponse) -> Void)
+    case stopRecorded(uid: UInt32, reply: AdminReply)
     /// News of the disk.
     case disk(DiskWorker.Outcome)
     /// A state as bytes, with the last entry of the log that is in it.
@@ -35,11 +35,11 @@ enum AgentNews: Sendable {
     /// A drain has begun or finished.
     case drainProgress
     /// An operator wants a resource started here without the cluster, and this is how the cluster is.
-    case debugStart(ResourceName, AdminResponse, reply: @Sendable (AdminResponse) -> Void)
+    case debugStart(ResourceName, AdminResponse, reply: AdminReply)
     /// An operator may have started a resource here without the cluster.
     case touched(ResourceName)
     /// What this node decided when it led, for those who asked.
-    case recalled(AdminResponse, for: HistoryAsker)
+    case recalled(AdminResponse, for: DecisionHistory.Requester)
     /// What resource agents have said was written down, or not.
     case attributesRecorded(AttributeDesk.End)
     /// Something of a worker for the log.

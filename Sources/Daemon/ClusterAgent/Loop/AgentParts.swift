@@ -74,7 +74,7 @@ struct AgentParts {
         links = try PeerLinks(
             identity: identity,
             nodes: Self.merge(contacts, durable.snapshot == nil ? [] : core.state.configuration.nodes),
-            keys: AgentLoop.keysOnDisk(core.state.keys, opened.durable),
+            keys: ClusterKeys.onDisk(core.state.keys, opened.durable),
             incarnation: incarnation,
             session: session,
             log: log

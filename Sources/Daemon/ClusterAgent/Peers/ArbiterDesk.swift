@@ -45,7 +45,7 @@ final class ArbiterDesk {
             let socket = try EchoSocket(to: probe.address)
             // This machine would answer itself, whatever is cut off.
             if socket.source == probe.address { return "it is an address of this node" }
-            try poller.add(socket.descriptor.number, .read, token: AgentLoop.Token.arbiters + UInt64(place))
+            try poller.add(socket.descriptor.number, .read, token: EventSources.firstArbiterToken + UInt64(place))
             try socket.send(probe.message)
             questions[place] = Question(probe.address, socket)
             return nil
@@ -54,7 +54,7 @@ final class ArbiterDesk {
 
     /// What came for a token.
     func receive(token: UInt64) -> [ArbiterWatch.Input] {
-        guard let place = Int(exactly: token - AgentLoop.Token.arbiters), questions.indices.contains(place),
+        guard let place = Int(exactly: token - EventSources.firstArbiterToken), questions.indices.contains(place),
             let question = questions[place]
         else { return [] }
         var inputs: [ArbiterWatch.Input] = []

@@ -42,7 +42,7 @@ final class LinkSockets {
     private var routes: [NodeID: [[Socket]]] = [:]
     /// The paths whose failure was logged.
     private var missing: Set<LinkPath> = []
-    private var nextToken: UInt64 = AgentLoop.Token.links
+    private var nextToken: UInt64 = EventSources.firstLinkToken
     /// When `update` has something to do.
     private(set) var nextDeadline: Instant? = .zero
 

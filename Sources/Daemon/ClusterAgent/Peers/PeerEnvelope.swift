@@ -60,7 +60,7 @@ enum PeerEnvelope {
     private var level: UInt8 {
         switch self {
         case .core(let message): message.level
-        case .sticks, .sticksTaken: AgentLoop.stickLevel
+        case .sticks, .sticksTaken: StickReplicator.protocolLevel
         case .network: NetworkMessage.level
         case .request, .answer, .stalled: ProtocolLevel.first
         }

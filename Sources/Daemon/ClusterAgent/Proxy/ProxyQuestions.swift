@@ -1,35 +1,14 @@
 import AdminAPI
 import Balancing
 import ClusterModel
-import LinuxIO
-import NodeCore
 import Primitives
 import ProxyControl
-import ReplicatedState
 
 /// What an operator wants to know of the proxy's latest work.
 struct ExchangeQuestion: Sendable {
     let query: ExchangeQuery
     /// Called once, with nil when the proxy gives no answer.
     let answer: @Sendable (ExchangeReport?) -> Void
-}
-
-extension AgentLoop {
-    /// Answers what this node's proxy did lately, and why.
-    func exchanges(_ listener: String?, last: Int, _ reply: @escaping @Sendable (AdminResponse) -> Void) {
-        let configuration = core.state.configuration
-        if let listener, configuration.listener(named: listener) == nil {
-            return reply(.failed(noListener(listener)))
-        }
-        let node = configuration.node(core.id)?.name ?? ""
-        let remedy = "see haven lb status"
-        let failure = AdminFailure(.failed, "haven-proxy on \(node) does not respond", remedy: remedy)
-        let question = ExchangeQuestion(query: ExchangeQuery(listener: listener, last: last)) { report in
-            guard let report else { return reply(.failed(failure)) }
-            reply(.exchanges(ExchangesView(node: node, report, now: Clock.wallMilliseconds())))
-        }
-        if !proxy.ask(question) { reply(.failed(failure)) }
-    }
 }
 
 extension ExchangesView {

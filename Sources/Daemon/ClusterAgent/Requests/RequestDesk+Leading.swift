@@ -110,11 +110,7 @@ extension RequestDesk {
         case .record(let changes, let batch): return .success(.changes([.attributes(changes, batch)]))
         case .rotateKey(let force): return rotateKey(&request, force: force, core: core)
         case .retireKey(let force): return retireKey(force: force, core: core)
-        case .status, .configuration, .quorumStatus, .timing, .linkStatus, .keyStatus, .token, .failoverCheck,
-            .loadBalancerStatus, .exchanges, .stickTable, .clearSticks, .stop, .stopNode, .unblock, .fencing,
-            .resourceAgents, .placement, .forecast, .history, .decision, .facts, .note,
-            .debugStart:
-            return .failure(Refusal("this request is answered by the node that got it"))
+        default: return .success(.answer(.failed(.noHandler)))
         }
     }
 

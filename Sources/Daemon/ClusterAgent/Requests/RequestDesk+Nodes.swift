@@ -37,7 +37,7 @@ extension RequestDesk {
     /// What speaks against sending a change on: a leader of an older version would not read all of it, and carry out the
     /// rest.
     static func objection(toForwarding request: AdminRequest, _ core: NodeCore) -> AdminFailure? {
-        if request.leadersLevel > core.state.protocolLevel {
+        if request.declaration.protocolLevel > core.state.protocolLevel {
             let reason = "the leader may be of a version that does not know this command"
             return AdminFailure(.refused, reason, remedy: "upgrade every node first, or type it on the leader")
         }
@@ -116,34 +116,5 @@ extension RequestDesk {
             return .failure(refusal)
         }
         return .success(.changes([.fenceConfirmed(node: target, incarnation: incarnation)]))
-    }
-}
-
-extension AdminRequest {
-    /// The lowest level of a cluster whose leader knows this request, whatever comes of it.
-    fileprivate var leadersLevel: UInt8 {
-        switch self {
-        case .edit(let edit, _): edit.leadersLevel
-        case .move(_, _, _?), .ban, .clear: 2
-        case .restart, .skipDrain: RequestDesk.drainLevel
-        default: ProtocolLevel.first
-        }
-    }
-}
-
-extension ConfigurationEdit {
-    /// The lowest level of a cluster whose leader knows this edit by name, whatever comes of it.
-    fileprivate var leadersLevel: UInt8 {
-        switch self {
-        case .setProperty(.drainTimeout): RequestDesk.drainLevel
-        case .setAddresses: 3
-        case .drainServers, .undrainServers, .setAttributes, .addLocationRule, .setNodeUtilization,
-            .setResourceUtilization, .addOrderSet, .addColocationSet, .replaceResources,
-            .addColocation(_, _, _, _, _?, _, _), .addColocation(_, _, _, _, _, _?, _),
-            .addColocation(_, _, _, _, _, _, _?),
-            .addLocation(_, _, _, _, _?), .addOrder:
-            2
-        default: ProtocolLevel.first
-        }
     }
 }

@@ -7,9 +7,6 @@ import ReplicatedState
 
 /// Restarts, and stops without a drain.
 extension RequestDesk {
-    /// The protocol level from which a cluster drains and restarts.
-    static let drainLevel: UInt8 = 3
-
     /// What `--now` applies to; nil for unknown names, which the main request refuses.
     ///
     /// The core keeps one target and skips the drains of all that stops with it, so several names stand for `.all`.
@@ -32,8 +29,8 @@ extension RequestDesk {
         guard configuration.resources.contains(where: { $0.name == resource }) else {
             return .failure(Self.unknown(name, state))
         }
-        guard state.protocolLevel >= Self.drainLevel else {
-            let text: String = "a restart needs protocol level \(Self.drainLevel)"
+        guard state.protocolLevel >= RequestDeclaration.drainLevel else {
+            let text: String = "a restart needs protocol level \(RequestDeclaration.drainLevel)"
             return .failure(Refusal(text, remedy: "upgrade every node, or disable and enable \(name)"))
         }
         var target: NodeID?

@@ -69,10 +69,6 @@ struct RequestDesk {
     /// The time between the first two tries to reach the leader; doubled with each one that it may have got, because a whole
     /// configuration takes it a while to read, and all the longer the more often it comes.
     static let retryInterval = Duration.milliseconds(300)
-    /// How long a change may take: longer than an election.
-    static let changePatience = Duration.seconds(20)
-    /// How long a move or a fence may take.
-    static let actionPatience = Duration.seconds(120)
     /// How often a change is made anew when others change the configuration at the same time.
     static let mostAttempts: UInt64 = 8
     /// Answers kept for peers that ask again.
@@ -115,7 +111,7 @@ struct RequestDesk {
             request: request,
             uid: uid,
             origin: origin,
-            deadline: now + Self.patience(of: request, core.state.configuration.properties),
+            deadline: now + request.declaration.timeout(core.state.configuration.properties),
             leaderlessFrom: now + core.consensus.timing.electionTimeout * 2
         )
         guard pending.count < Self.mostPending else {
@@ -124,15 +120,6 @@ struct RequestDesk {
         }
         pending[id] = new
         advance(core: core, now: now, into: &actions)
-    }
-
-    private static func patience(of request: AdminRequest, _ properties: ClusterProperties) -> Duration {
-        switch request {
-        // Its servers may be drained first, and then its address.
-        case .move: actionPatience + properties.effectiveDrainTimeout.duration * 2
-        case .fence: actionPatience
-        default: changePatience
-        }
     }
 
     /// The leader's answer to a request that was sent on.
@@ -219,7 +206,7 @@ struct RequestDesk {
             switch request.stage {
             case .waitsForLeader(let nextTry):
                 if let nextTry, now < nextTry { continue }
-                if request.request.isQuestion, core.isLeading || isLeaderless(request, core, now: now) {
+                if !request.request.declaration.isChange, core.isLeading || isLeaderless(request, core, now: now) {
                     pending[id] = nil
                     actions.append(.read(request.request, request.origin, id))
                 } else if core.isLeading {
@@ -322,16 +309,6 @@ struct RequestDesk {
             answered.append((id, response))
             if answered.count > Self.answersKept { answered.removeFirst() }
             actions.append(.answer(id, response, to: peer))
-        }
-    }
-}
-
-extension AdminRequest {
-    /// Whether it only asks, and the leader knows the answer best.
-    fileprivate var isQuestion: Bool {
-        switch self {
-        case .status, .configuration, .failoverCheck, .placement, .forecast: true
-        default: false
         }
     }
 }

@@ -18,8 +18,6 @@ final class OperationDesk {
     /// Every address that was ordered here since the agent started, so that one whose resource is deleted meanwhile is
     /// dropped with the rest; as many as a configuration may hold resources.
     private(set) var ordered: Set<IPAddress> = []
-    /// The other hosts that answer for virtual IPs.
-    var conflicts: AddressConflicts = AddressConflicts()
     /// Whether this agent has had a lease.
     private(set) var hasHadLease: Bool = false
     private var inherited: InheritedAddresses = InheritedAddresses([])

@@ -9,39 +9,45 @@ import Recovery
 import ReplicatedState
 import Synchronization
 
-/// Questions of operators about fence devices and agents.
-extension AgentLoop {
-    func answer(_ question: FencingQuestion, _ reply: @escaping @Sendable (AdminResponse) -> Void) {
-        switch question {
+/// Answers queries about fence devices and fence agents.
+struct FenceQueries {
+    let status: StatusBuilder
+    let runner: FenceRunner
+    let inbox: Inbox<AgentNews>
+
+    private var state: ClusterState { status.core.state }
+
+    func answer(_ query: FencingQuestion, reply: @escaping AdminReply) {
+        switch query {
         case .history(let node):
-            if let node, core.state.configuration.node(named: node) == nil,
-                !(core.state.pastFences ?? []).contains(where: { $0.name == node })
+            if let node, state.configuration.node(named: node) == nil,
+                !(state.pastFences ?? []).contains(where: { $0.name == node })
             {
-                let names = core.state.configuration.nodes.map(\.name).joined(separator: ", ")
+                let names: String = state.configuration.nodes.map(\.name).joined(separator: ", ")
                 return reply(.failed(AdminFailure(.refused, "there is no node \"\(node)\"; nodes: \(names)")))
             }
-            reply(.fencing(.history(statusBuilder().fencingHistory(of: node))))
-        case .agents: fences.runner.list { reply(.fencing(.agents($0))) }
+            reply(.fencing(.history(status.fencingHistory(of: node))))
+        case .agents: runner.list { reply(.fencing(.agents($0))) }
         case .agent(let name):
-            fences.runner.describe(agent: name) { result in
+            runner.describe(agent: name) { result in
                 switch result {
                 case .success(let metadata):
-                    let view = AgentDescription(metadata, of: name, supplied: FenceRequest.supplied)
+                    let view: AgentDescription = AgentDescription(metadata, of: name, supplied: FenceRequest.supplied)
                     reply(.fencing(.agent(view)))
                 case .failure(let failure): reply(.failed(AdminFailure(.refused, "\(failure)")))
                 }
             }
-        case .validate(let device): validate((try? core.state.configuration.unmasking(device)) ?? device, reply)
+        case .validate(let device): validate((try? state.configuration.unmasking(device)) ?? device, reply)
         case .check(let names): check(names, reply)
         }
     }
 
-    private func validate(_ device: FenceDevice, _ reply: @escaping @Sendable (AdminResponse) -> Void) {
+    private func validate(_ device: FenceDevice, _ reply: @escaping AdminReply) {
         if let agent = NativeAgent(rawValue: device.agent) {
-            let verdict = agent.verdict(on: device)
+            let verdict: NativeAgent.Verdict = agent.verdict(on: device)
             return reply(.fencing(.objections(verdict.objections, warnings: verdict.warnings)))
         }
-        fences.runner.describe(agent: device.agent) { result in
+        runner.describe(agent: device.agent) { result in
             switch result {
             case .success(let metadata): reply(.fencing(.objections(metadata.violations(of: device))))
             case .failure(let failure): reply(.fencing(.objections(["\(failure)"])))
@@ -49,36 +55,26 @@ extension AgentLoop {
         }
     }
 
-    /// Asks devices for real, all at once; what they say counts as a check that this node made by itself.
-    private func check(_ names: [String], _ reply: @escaping @Sendable (AdminResponse) -> Void) {
-        let known = core.state.configuration.fenceDevices
+    /// Checks the devices concurrently. Each result also counts as this node's periodic check.
+    private func check(_ names: [String], _ reply: @escaping AdminReply) {
+        let known: [FenceDevice] = state.configuration.fenceDevices
         if let name = names.first(where: { name in !known.contains { $0.name == name } }) {
-            let list = known.map(\.name).joined(separator: ", ")
-            let text = "there is no fence device \"\(name)\"; fence devices: \(list)"
+            let list: String = known.map(\.name).joined(separator: ", ")
+            let text: String = "there is no fence device \"\(name)\"; fence devices: \(list)"
             return reply(.failed(AdminFailure(.refused, text)))
         }
-        let chosen = known.filter { names.isEmpty || names.contains($0.name) }
+        let chosen: [FenceDevice] = known.filter { names.isEmpty || names.contains($0.name) }
         if chosen.isEmpty { return reply(.fencing(.checks([]))) }
-        let results = CheckResults(count: chosen.count) { reply(.fencing(.checks($0))) }
+        let results: CheckResults = CheckResults(count: chosen.count) { reply(.fencing(.checks($0))) }
         for (index, device) in chosen.enumerated() {
-            fences.runner.check(DeviceCheckup(device, nodes: device.targets.keys.sorted())) { [inbox] result in
+            runner.check(DeviceCheckup(device, nodes: device.targets.keys.sorted())) { [inbox] result in
                 inbox.put(.deviceAsked(device, CheckResult(result)))
                 results.put(FenceCheckView(device.name, result), at: index)
             }
         }
     }
 
-    /// An operator found a device in order: the other nodes, which may have given it up, ask it again.
-    func tellOthersToAsk(_ device: FenceDevice) {
-        for node in core.state.configuration.nodes.map(\.id) where node != core.id && core.isHeard(node) {
-            guard let id = try? SystemRandom.random128() else { return }
-            // It is no harm if that gets lost: they ask by themselves, or the operator does.
-            let request = AdminRequest.fencing(.check(devices: [device.name]))
-            links.send(.request(id, request, uid: 0), to: node, now: Clock.monotonic())
-        }
-    }
-
-    /// What devices have said, until all have.
+    /// Collects the results until every device has one.
     private final class CheckResults: Sendable {
         private let views: Mutex<[FenceCheckView?]>
         private let completion: @Sendable ([FenceCheckView]) -> Void
@@ -89,7 +85,7 @@ extension AgentLoop {
         }
 
         func put(_ view: FenceCheckView, at index: Int) {
-            let all = views.withLock { views -> [FenceCheckView] in
+            let all: [FenceCheckView] = views.withLock { views -> [FenceCheckView] in
                 views[index] = view
                 return views.contains { $0 == nil } ? [] : views.compactMap(\.self)
             }
@@ -103,7 +99,7 @@ extension FenceCheckView {
         switch result {
         case .failure(let failure): self.init(device: device, took: nil, failure: failure.reason)
         case .success(let report):
-            let powers = report.powers.sorted { $0.key < $1.key }.map { node, reading in
+            let powers: [Power] = report.powers.sorted { $0.key < $1.key }.map { node, reading in
                 switch reading {
                 case .on: Power(node: node, isOn: true)
                 case .off: Power(node: node, isOn: false)
@@ -116,19 +112,21 @@ extension FenceCheckView {
 }
 
 extension CheckResult {
-    /// What a check says about a device in the long run.
+    /// Classifies a check for the device watch.
     init(_ result: Result<DeviceReport, FenceFailure>) {
         switch result {
         case .success(let report):
-            let unknown = report.powers.sorted { $0.key < $1.key }.compactMap { node, reading in
+            let unknown: [(node: NodeName, reason: String)] = report.powers.sorted { $0.key < $1.key }.compactMap {
+                node,
+                reading in
                 if case .unknown(let reason) = reading { (node: node, reason: reason) } else { nil }
             }
             guard let first = unknown.first else {
                 self = .passed
                 return
             }
-            let nodes = unknown.map(\.node)
-            let reason = "the power of \(nodes.joined(separator: ", ")) is not known to it: \(first.reason)"
+            let nodes: [NodeName] = unknown.map(\.node)
+            let reason: String = "the power state of \(nodes.joined(separator: ", ")) is unknown: \(first.reason)"
             self = .failed(reason, nodes: Set(nodes))
         case .failure(let failure):
             switch failure.kind {

@@ -1,0 +1,86 @@
+import AdminAPI
+import ClusterModel
+import ClusterSetup
+import FenceRunner
+import LinuxIO
+import NodeCore
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// Executes the core's fence actions, and monitors the fence devices.
+///
+/// Results reach the core through `feed`.
+final class FenceCoordinator {
+    private let fences: FenceDesk
+    private let links: PeerLinks
+    private let inbox: Inbox<AgentNews>
+    private var watch: FenceWatch
+    /// The version of the configuration that the watch has.
+    private var watchedVersion: ConfigurationVersion?
+
+    init(_ parts: AgentParts) {
+        fences = parts.fences
+        links = parts.links
+        inbox = parts.inbox
+        watch = FenceWatch(node: parts.identity.node)
+    }
+
+    /// When `monitor` is due for a tick.
+    var nextDeadline: Instant? { watch.nextDeadline }
+
+    /// Starts fencing a node, if it is still configured.
+    func fence(_ node: NodeID, _ incarnation: Incarnation, plan: FencingPlan, configuration: ClusterConfiguration) {
+        guard let name = configuration.node(node)?.name else { return }
+        let timeout: Duration = configuration.properties.stonithTimeout.duration
+        fences.fence(node, named: name, incarnation: incarnation, plan: plan, timeout: timeout)
+    }
+
+    func powerOn(_ node: NodeID, named name: NodeName, by devices: [FenceDevice]) {
+        fences.powerOn(node, named: name, by: devices)
+    }
+
+    /// Makes no further attempt to fence that incarnation.
+    func withdraw(_ node: NodeID, _ incarnation: Incarnation) { fences.withdraw(node, incarnation: incarnation) }
+
+    /// Starts the device checks that the core requested.
+    func check(_ checks: [FenceCheck], number: UInt64, configuration: ClusterConfiguration) {
+        fences.check(number: number, checks, name: configuration.name(of:))
+    }
+
+    /// Monitors the devices of this configuration from now on.
+    func follow(_ configuration: ClusterConfiguration, version: ConfigurationVersion, feed: (NodeInput) -> Void) {
+        guard version != watchedVersion else { return }
+        watchedVersion = version
+        monitor(.configuration(configuration), feed: feed)
+    }
+
+    /// Gives the device watch one input and executes its effects.
+    func monitor(_ input: FenceWatch.Input, feed: (NodeInput) -> Void) {
+        var effects: [FenceWatch.Effect] = []
+        watch.receive(input, now: Clock.monotonic(), wallClock: Clock.wallMilliseconds(), into: &effects)
+        for effect in effects {
+            switch effect {
+            case .check(let number, let device, let nodes, let timeout):
+                fences.check(number: number, DeviceCheckup(device, nodes: nodes, timeout: timeout))
+            case .changed(let checks): feed(.fenceable(Set(checks.fenceable), checks: checks.checks))
+            }
+        }
+    }
+
+    /// Asks peers, which may have stopped checking a device, to check it again.
+    ///
+    /// The request is sent once. If it is lost, the peer's own next check or the operator repeats it.
+    func requestChecks(of device: FenceDevice, from peers: [NodeID]) {
+        for peer in peers {
+            guard let id = try? SystemRandom.random128() else { return }
+            links.send(.request(id, .fencing(.check(devices: [device.name])), uid: 0), to: peer, now: Clock.monotonic())
+        }
+    }
+
+    func answer(_ query: FencingQuestion, status: StatusBuilder, reply: @escaping AdminReply) {
+        FenceQueries(status: status, runner: fences.runner, inbox: inbox).answer(query, reply: reply)
+    }
+
+    func shutDown() { fences.shutDown() }
+}

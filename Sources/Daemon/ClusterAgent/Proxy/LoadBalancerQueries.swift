@@ -1,0 +1,58 @@
+import AdminAPI
+import ClusterModel
+import LinuxIO
+import LoadBalancerModel
+import NodeCore
+import Primitives
+import ProxyControl
+import Recovery
+import ReplicatedState
+
+/// Answers queries about this node's proxy.
+struct LoadBalancerQueries {
+    let core: NodeCore
+    let proxy: ProxySupervisor
+
+    /// The listeners as the proxy reports them, with the time left of each drain.
+    func listeners() -> [ListenerView] {
+        var views: [ListenerView] = proxy.listenerViews(core.state.configuration)
+        let now: Instant = Clock.monotonic()
+        for (drained, _) in core.state.configuration.drains {
+            guard let listener = views.firstIndex(where: { $0.name == drained.listener }),
+                let server = views[listener].servers.firstIndex(where: { $0.name == drained.server })
+            else { continue }
+            let left: Duration? = core.drains.left(listener: drained.listener, server: drained.server, now: now)
+            views[listener].servers[server].drainLeft = left.map { Milliseconds($0.milliseconds) }
+        }
+        return views
+    }
+
+    /// This node's part of `haven lb status`, for one listener or all.
+    func status(_ listener: String?) -> AdminResponse {
+        if let failure = failure(ifUnknown: listener) { return .failed(failure) }
+        let views: [ListenerView] = listeners().filter { listener == nil || $0.name == listener }
+        var view: LoadBalancerView = LoadBalancerView(node: node, proxyRuns: proxy.isRunning, listeners: views)
+        view.finishing = proxy.finishing
+        return .loadBalancer(LoadBalancerReport(nodes: [view]))
+    }
+
+    /// Asks the proxy for its latest exchanges, for `haven lb why`.
+    func exchanges(_ listener: String?, last: Int, reply: @escaping AdminReply) {
+        if let failure = failure(ifUnknown: listener) { return reply(.failed(failure)) }
+        let text: String = "haven-proxy on \(node) does not respond"
+        let failure: AdminFailure = AdminFailure(.failed, text, remedy: "see haven lb status")
+        let query: ExchangeQuery = ExchangeQuery(listener: listener, last: last)
+        let request: ExchangeQuestion = ExchangeQuestion(query: query) { [node] report in
+            guard let report else { return reply(.failed(failure)) }
+            reply(.exchanges(ExchangesView(node: node, report, now: Clock.wallMilliseconds())))
+        }
+        if !proxy.ask(request) { reply(.failed(failure)) }
+    }
+
+    private var node: NodeName { core.state.configuration.node(core.id)?.name ?? "" }
+
+    private func failure(ifUnknown listener: String?) -> AdminFailure? {
+        guard let listener, core.state.configuration.listener(named: listener) == nil else { return nil }
+        return .noListener(listener, core)
+    }
+}

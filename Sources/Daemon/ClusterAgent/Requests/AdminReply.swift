@@ -1,0 +1,31 @@
+import AdminAPI
+import ClusterModel
+import LoadBalancerModel
+import NodeCore
+import Primitives
+import ReplicatedState
+
+/// Delivers the response to an admin request; it may be called from any thread.
+typealias AdminReply = @Sendable (AdminResponse) -> Void
+
+/// Failures that several handlers share.
+extension AdminFailure {
+    static let noRandomness: AdminFailure = AdminFailure(.failed, "the kernel provides no random numbers")
+    static let noHandler: AdminFailure = AdminFailure(.failed, "the agent has no handler for this request")
+
+    /// For a name that no listener has.
+    static func noListener(_ name: String, _ core: NodeCore) -> AdminFailure {
+        if core.state.configuration.node(core.id) == nil {
+            let text: String = "this node has just started and does not have the configuration yet"
+            return AdminFailure(.failed, text, remedy: "try again in a moment")
+        }
+        let names: String = core.state.configuration.listeners.map(\.name).joined(separator: ", ")
+        return AdminFailure(.refused, "there is no listener \"\(name)\"; listeners: \(names)")
+    }
+
+    /// For a node name that is unknown or this node's own.
+    static func noOtherNode(_ name: NodeName, _ core: NodeCore) -> AdminFailure {
+        let names: String = core.state.configuration.nodes.map(\.name).joined(separator: ", ")
+        return AdminFailure(.refused, "\"\(name)\" is not another node of this cluster; nodes: \(names)")
+    }
+}

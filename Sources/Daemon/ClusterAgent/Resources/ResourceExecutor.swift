@@ -1,0 +1,187 @@
+import AdminAPI
+import ClusterModel
+import ClusterSetup
+import LinuxIO
+import Logging
+import NodeCore
+import Primitives
+import Recovery
+import ReplicatedState
+import ResourceRunner
+
+/// Runs resource operations under the node's lease: it keeps the runner, the guard and the drains in step.
+final class ResourceExecutor {
+    private let node: NodeID
+    private let operations: OperationDesk
+    private let leaseGuard: GuardDesk
+    private let lease: LeaseWord
+    private let proxy: ProxySupervisor
+    private let inbox: Inbox<AgentNews>
+    private let log: Logger
+    private var plannedStops: PlannedStops
+
+    init(_ parts: AgentParts) {
+        node = parts.identity.node
+        operations = parts.operations
+        leaseGuard = parts.guarding
+        lease = parts.leaseWord
+        proxy = parts.proxy
+        inbox = parts.inbox
+        log = parts.log
+        plannedStops = PlannedStops(parts.proxy.drains)
+    }
+
+    /// When `advanceDrains` is due.
+    var nextDeadline: Instant? { plannedStops.nextDeadline }
+    var warnings: [String] { operations.warnings + leaseGuard.warnings }
+    /// Whether this agent has held a lease since it started.
+    var hasHadLease: Bool { operations.hasHadLease }
+
+    // MARK: The lease and the guard
+
+    /// Publishes the end of the lease to the guard and the proxy, then to the kernel; nil means no lease.
+    func renewLease(until end: Instant?) {
+        lease.end = end
+        operations.renewLease(until: end)
+    }
+
+    /// Publishes until when the guard leaves running resources for the next agent to adopt.
+    func retain(until end: Instant?) { lease.retention = end }
+
+    /// Shows the guard that the loop runs, and restarts the guard if needed; returns a change of its watchdog.
+    func superviseGuard(hasLeft: Bool, now: Instant) -> NodeInput? {
+        lease.lastPass = now
+        if !hasLeft { leaseGuard.look(now: now) }
+        return leaseGuard.lookAtWatchdog(now: now) ? .watchdog(leaseGuard.watchdog) : nil
+    }
+
+    /// Updates the list of what the guard stops when the lease ends.
+    func updateGuard(_ state: ClusterState) { leaseGuard.update(state, on: node, ordered: operations.ordered) }
+
+    /// Lets the guard exit, because nothing runs here any more.
+    func releaseGuard() { leaseGuard.shutDown(hasLeft: true) }
+
+    func endLease(keepsRetention: Bool) {
+        lease.end = nil
+        if !keepsRetention { lease.retention = nil }
+    }
+
+    func shutDown(hasLeft: Bool) {
+        operations.shutDown(hasLeft: hasLeft)
+        leaseGuard.shutDown(hasLeft: hasLeft)
+    }
+
+    // MARK: Operations
+
+    /// Runs an operation, after a drain if it is the planned stop of a virtual IP.
+    func run(_ operation: Operation, state: ClusterState) {
+        if operation.kind == .start {
+            // Whatever must stop with the lease is in the guard's list before it starts.
+            operations.note(operation)
+            updateGuard(state)
+            if let reason = leaseGuard.objection(to: operation.resource.instance) {
+                inbox.put(.operationEnded(operation.resource.name, operation: operation.id, .failed(reason)))
+                return
+            }
+        }
+        if operation.drainTimeout != nil, proxy.isRunning,
+            plannedStops.intercept(operation, listeners: state.configuration.listeners, now: Clock.monotonic())
+        {
+            proxy.wake()
+        } else {
+            operations.run(operation)
+        }
+    }
+
+    /// Cancels an operation; of a planned stop only the drain is cancelled.
+    func cancel(_ operation: UInt64) {
+        guard plannedStops.began(operation) != nil else { return operations.cancel(operation) }
+        runPlannedStops { $0 == operation }
+    }
+
+    func operationEnded(_ operation: UInt64) { plannedStops.end(operation) }
+
+    /// Answers a query about resource agents, on another thread.
+    func answer(_ query: ResourceAgentQuestion, reply: @escaping AdminReply) { operations.answer(query, reply) }
+
+    /// Starts a resource here outside the cluster's control, if the leader's `status` allows it.
+    ///
+    /// The resource is probed afterwards. While it runs here the cluster starts it nowhere else, and it is stopped once
+    /// the cluster manages it again.
+    func debugStart(
+        _ name: ResourceName,
+        status: AdminResponse,
+        configuration: ClusterConfiguration,
+        reply: @escaping AdminReply
+    ) {
+        guard case .status(let view) = status else { return reply(status) }
+        let unit: ResourceName = configuration.unit(of: name, on: node)
+        if let failure = DebugStart.objection(to: unit, asked: name, view) { return reply(.failed(failure)) }
+        guard let resource = configuration.resource(named: unit) else {
+            let text: String = "this node does not know \(name) yet"
+            return reply(.failed(AdminFailure(.failed, text, remedy: "try again in a moment")))
+        }
+        guard case .ocf(let agent) = resource.kind else {
+            return reply(.failed(DebugStart.refusal(without: resource.kind, name)))
+        }
+        log.notice("an operator starts \(unit) here with debug-start")
+        let (nodeName, agentName): (NodeName, String) = (configuration.name(of: node), resource.kind.agentName)
+        operations.runner.start(resource, by: agent) { [inbox] run in
+            inbox.put(.touched(unit))
+            let view: AgentRunView = AgentRunView(
+                agentName: agentName,
+                node: nodeName,
+                exitCode: run.exitCode,
+                result: run.result,
+                output: run.output,
+                errors: run.errors
+            )
+            reply(.agentRun(view))
+        }
+    }
+
+    // MARK: Virtual IPs and drains
+
+    /// Passes the configured virtual IPs on, and forgets those of an earlier agent once that is safe.
+    func followVirtualIPs(_ state: ClusterState, hasCaughtUp: Bool) {
+        guard hasCaughtUp else { return operations.manage(state.configuration) }
+        guard operations.follow(state), operations.hasHadLease else { return }
+        operations.forgetInherited()
+        leaseGuard.forgetInherited()
+    }
+
+    /// Removes every virtual IP from the interfaces now, and ends all drains.
+    func dropAllVirtualIPs(of configuration: ClusterConfiguration) {
+        operations.dropAllVirtualIPs(of: configuration)
+        runPlannedStops { _ in true }
+    }
+
+    /// Silences every virtual IP but leaves it configured, and ends all drains.
+    func suspendVirtualIPs() {
+        operations.suspendVirtualIPs()
+        runPlannedStops { _ in true }
+    }
+
+    /// Takes the server drains that the proxy was just given.
+    func follow(_ drains: DrainDemands) {
+        if drains.newest > plannedStops.demands.newest { inbox.put(.drainProgress) }
+        plannedStops.demands = drains
+    }
+
+    /// Runs the stops whose drains are over; returns the newest finished server drain that is not reported yet.
+    func advanceDrains() -> UInt64? {
+        let proxyRuns: Bool = proxy.isRunning
+        runPlannedStops { _ in !proxyRuns }
+        return plannedStops.takeReport(proxyRuns: proxyRuns)
+    }
+
+    /// Runs the waiting stops that are due, and those whose drain is skipped.
+    private func runPlannedStops(skippingDrain skips: (UInt64) -> Bool) {
+        let now: Instant = Clock.monotonic()
+        for operation in plannedStops.takeDue(now: now, skips: skips) {
+            operations.run(operation)
+            let took: Duration = now - (plannedStops.began(operation.id) ?? now)
+            log.info("\(operation.resource.name): the drain ended after \(took.milliseconds) ms")
+        }
+    }
+}

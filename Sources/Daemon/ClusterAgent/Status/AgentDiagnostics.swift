@@ -1,0 +1,72 @@
+import AdminAPI
+import Consensus
+import LinuxIO
+import Logging
+import NodeCore
+import Primitives
+import ReplicatedState
+
+/// Logs events, stalls and alarms, and keeps what `haven status` shows of them.
+final class AgentDiagnostics {
+    /// The most alarms that the status shows.
+    private static let mostAlarms: Int = 32
+
+    /// Warnings that stay for as long as the agent runs.
+    private(set) var alarms: [String]
+    private var counters: AgentCounters
+    private var stalls: StallHistory = StallHistory()
+    private let links: PeerLinks
+    private let log: Logger
+
+    init(_ parts: AgentParts) {
+        alarms = parts.notices
+        counters = AgentCounters(
+            incarnation: parts.core.incarnation,
+            isRealtime: parts.isRealtime,
+            now: Clock.monotonic()
+        )
+        links = parts.links
+        log = parts.log
+    }
+
+    func record(_ event: NodeEvent, state: ClusterState) {
+        counters.note(event)
+        for line in EventText(state: state).lines(for: event) { log.log(level: line.level, "\(line.text)") }
+    }
+
+    func raiseAlarm(_ text: String) {
+        log.error("\(text)")
+        if !alarms.contains(text), alarms.count < Self.mostAlarms { alarms.append(text) }
+    }
+
+    /// Records that this process did not run, and reports it to the peers if they may have suspected this node.
+    func recordOwnStall(_ stall: Duration, core: NodeCore) {
+        defer { counters.note(stall: stall, now: Clock.monotonic()) }
+        let timing: ConsensusTiming = core.consensus.timing
+        guard stall >= timing.suspectAfter else {
+            return log.warning("this process did not run for \(stall.milliseconds) ms")
+        }
+        let text: String = "this node stalled \(StallHistory.seconds(stall))"
+        if stall >= timing.lostAfter {
+            log.error("\(text), beyond the \(timing.lostAfter.milliseconds) ms after which a node is lost")
+        } else {
+            log.warning("\(text)")
+        }
+        stalls.record(stall, of: core.id, now: Clock.monotonic())
+        for peer in core.otherNodes {
+            links.send(.stalled(UInt32(clamping: stall.milliseconds)), to: peer, now: Clock.monotonic())
+        }
+    }
+
+    /// Records a stall that a peer reported, which shows that the network did not cause its silence.
+    func recordStall(_ stall: Duration, of peer: NodeID, core: NodeCore) {
+        log.warning("\(core.nodeName(peer)) stalled \(StallHistory.seconds(stall))")
+        stalls.record(stall, of: peer, now: Clock.monotonic())
+    }
+
+    func stallWarnings(core: NodeCore) -> [String] {
+        stalls.warnings(lostAfter: core.consensus.timing.lostAfter, now: Clock.monotonic(), name: core.nodeName)
+    }
+
+    func view(of node: NodeName) -> AgentView { counters.view(of: node, now: Clock.monotonic()) }
+}

@@ -1,0 +1,106 @@
+import Consensus
+import Logging
+import NodeCore
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// The log lines for the core's events.
+struct EventText {
+    typealias Line = (level: Logger.Level, text: String)
+
+    let state: ClusterState
+
+    /// Empty for an event that is not logged.
+    func lines(for event: NodeEvent) -> [Line] {
+        switch event {
+        case .leader(let leader, let term):
+            return [(.notice, "\(leader.map { "following \(name($0))" } ?? "no leader") in term \(term)")]
+        case .elected(let term): return [(.notice, "this node is the leader in term \(term)")]
+        case .deposed(let term): return [(.notice, "this node is no longer the leader (term \(term))")]
+        case .peer(let peer, let state): return [(.notice, "\(name(peer)) \(Self.describe(state))")]
+        case .peerRestarted(let peer, let incarnation):
+            return [(.notice, "the agent of \(name(peer)) was started again (incarnation \(incarnation))")]
+        case .notice(.blocked(let resource, let reason)):
+            return [(.notice, "\(resource): \(NoticeText.describe(reason, name: name))")]
+        case .notice(let notice): return NoticeText.warning(notice, name: name).map { [(.warning, $0)] } ?? []
+        case .quorum(true): return [(.notice, "quorum acquired")]
+        case .quorum(false): return [(.warning, "no quorum: no resource is started")]
+        case .provenDead(let fact):
+            return [(.notice, "incarnation \(fact.incarnation) of \(name(fact.node)) is known dead (\(fact.proof))")]
+        case .deathDisproved(let node, let incarnation, let devices):
+            let source: String = devices.isEmpty ? "what reported it off" : devices.joined(separator: " and ")
+            return [(.critical, "incarnation \(incarnation) of \(name(node)) runs, so \(source) cannot be trusted")]
+        case .voters(let voters, isCommitted: true):
+            let names: [String] = voters.set.voters.map { "\(name($0.node)) (incarnation \($0.incarnation))" }
+            return [(.notice, "voters: \(names.joined(separator: ", "))")]
+        case .voters, .stalled: return []
+        case .quorumFencingFails(let reason):
+            return [(.error, "no quorum, and the other nodes cannot be fenced: \(reason)")]
+        case .branchLost(let mark):
+            let founder: NodeName = name(mark.founder)
+            return [(.warning, "the cluster continues on the branch of \(founder): this node stops all resources")]
+        case .stopsWithAll: return [(.notice, "leaving the cluster: all nodes are being stopped")]
+        case .storage(let fault?): return [(.error, "\(fault): this node takes no part until it can write again")]
+        case .storage(nil): return [(.notice, "the disk is writable again: this node takes part")]
+        case .leaseLost:
+            return [(.warning, "the lease ended: virtual IPs are silenced, and resources that require a lease stop")]
+        case .applied(let change): return lines(for: change)
+        }
+    }
+
+    private func lines(for change: Change) -> [Line] {
+        switch change {
+        case .configure, .amend: return [(.info, "configuration \(state.version)")]
+        case .assign(let assignments): return assignments.map { (.notice, "\($0.resource) goes to \(name($0.node))") }
+        case .release(let resource, _): return [(.info, "\(resource) is released")]
+        case .fenceOrdered(let node, _, let reason): return [(.warning, "fencing \(name(node)): \(reason)")]
+        case .fenceEnded(let node, _, nil, _): return [(.warning, "\(name(node)) is fenced")]
+        case .fenceEnded(let node, _, let failure?, _): return [(.error, "fencing \(name(node)) failed: \(failure)")]
+        case .failure(let resource, let node, let reason, _, _, _, _):
+            return [(.warning, "\(resource) failed on \(name(node)): \(reason)")]
+        case .found(let resource, let node, _, let besides):
+            let other: String = besides.map { ", while it was assigned to \(name($0))" } ?? ""
+            return [(.warning, "\(resource) was found running unexpectedly on \(name(node))\(other)")]
+        case .left(let node, _): return [(.notice, "\(name(node)) has left")]
+        case .fenceConfirmed(let node, _): return [(.warning, "an operator confirms that \(name(node)) is off")]
+        case .stopAll: return [(.notice, "an operator stops all nodes")]
+        case .historyGaveWay: return [(.notice, "a diverged branch of the log was discarded in favor of this one")]
+        case .raiseLevel(let level): return [(.notice, "the cluster is now at protocol level \(level)")]
+        case .watchdog(let node, _, let armed):
+            return [(.info, "the watchdog of \(name(node)) is \(armed == nil ? "not armed" : "armed")")]
+        case .stopAllEnded: return [(.notice, "the cluster runs again after all nodes were stopped")]
+        case .ban(let resource, let node, let end):
+            return [(.notice, "\(resource) is banned from \(name(node))\(Self.describe(end))")]
+        case .clear(let resource, _): return [(.info, "the bans and moves of \(resource) are cleared")]
+        case .drain(let resource, _, nil): return [(.info, "\(resource): the drain is cancelled")]
+        case .drain(let resource, _, _): return [(.info, "\(resource): draining its servers before the stop")]
+        case .restart(let resource, _): return [(.notice, "an operator restarts \(resource)")]
+        case .adopt(let node, _, _, let units):
+            let names: String = units.map(\.resource).joined(separator: ", ")
+            return [(.notice, "the restarted agent of \(name(node)) keeps \(names)")]
+        case .announce, .cleanup, .move, .moveEnded, .attributes, .installKey, .useKey, .retireKeys, .addresses:
+            return []
+        }
+    }
+
+    private func name(_ node: NodeID) -> NodeName { state.configuration.name(of: node) }
+
+    private static func describe(_ end: OrderEnd?) -> String {
+        switch end {
+        case .time(let time): " for \(time)"
+        case .nodeIsBack: " until that node has rejoined"
+        case nil: ""
+        }
+    }
+
+    private static func describe(_ state: PeerState) -> String {
+        switch state {
+        case .alive(holdsLease: true): "is online"
+        case .alive(holdsLease: false): "is reachable, without a lease"
+        case .suspect: "is suspect"
+        case .lost: "is lost"
+        case .left: "is offline: it has left"
+        }
+    }
+}

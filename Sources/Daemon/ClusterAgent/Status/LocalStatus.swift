@@ -1,0 +1,49 @@
+import AdminAPI
+import ClusterModel
+import LinuxIO
+import Primitives
+import TransportCore
+
+/// The part of `haven status` that only the node which received the request knows.
+struct LocalStatus: Sendable {
+    let agent: AgentView
+    let links: [LinkView]
+    let warnings: [String]
+
+    /// Completes the leader's response; a failure passes unchanged.
+    func added(to response: AdminResponse) -> AdminResponse {
+        guard case .status(var view) = response else { return response }
+        view.agent = agent
+        view.links = links
+        view.warnings += warnings.filter { !view.warnings.contains($0) }
+        // A node that is not online has its own line in the status.
+        let online: Set<NodeName> = Set(view.nodes.filter { $0.state == .online }.map(\.name))
+        view.warnings += links.filter { $0.state != .up && online.contains($0.node) }
+            .map { "link \($0.link) from \(agent.node) to \($0.node) (\($0.remote)) is \($0.state.rawValue)" }
+        return .status(view)
+    }
+}
+
+extension PeerLinks {
+    /// Every link of this node, for `haven link status` and `haven status`.
+    func views(_ configuration: ClusterConfiguration) -> [LinkView] {
+        let now: Instant = Clock.monotonic()
+        return facts(now: now).map { peer, path, facts in
+            var view: LinkView = LinkView(
+                node: configuration.name(of: peer),
+                link: facts.link,
+                local: path.local,
+                remote: path.remote,
+                state: !facts.isUp ? .down : facts.heldUntil == nil ? .up : .held
+            )
+            view.isChosen = facts.isChosen
+            view.lossInPerMille = facts.lossIn
+            view.lossOutPerMille = facts.lossOut
+            view.roundTripMicroseconds = facts.roundTrip.map { $0.nanoseconds / 1000 }
+            view.mtu = facts.mtu
+            view.lastHeard = facts.heard.map { Milliseconds((now - $0).milliseconds) }
+            view.heldFor = facts.heldUntil.map { Milliseconds(($0 - now).milliseconds) }
+            return view
+        }
+    }
+}

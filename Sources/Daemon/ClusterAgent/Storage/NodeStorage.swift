@@ -1,0 +1,54 @@
+import ClusterSetup
+import Consensus
+import Dispatch
+import LinuxIO
+import NodeCore
+import Primitives
+import ReplicatedState
+
+/// The core thread's access to the disk: the log, snapshots, and the files that direct the next start.
+final class NodeStorage {
+    private let disk: DiskWorker
+    private let paths: AgentPaths
+    private let inbox: Inbox<AgentNews>
+    /// Encoding a state with thousands of servers takes long.
+    ///
+    /// The core requests one snapshot at a time.
+    private let encoder: DispatchQueue = DispatchQueue(label: "haven-snapshot")
+
+    init(disk: DiskWorker, paths: AgentPaths, inbox: Inbox<AgentNews>) {
+        self.disk = disk
+        self.paths = paths
+        self.inbox = inbox
+    }
+
+    /// Queues a write; its receipt arrives in the inbox.
+    func write(_ batch: PersistBatch) { disk.write(batch) }
+
+    /// Encodes a state on another thread; the bytes arrive in the inbox.
+    func encodeSnapshot(of state: ClusterState, upTo index: LogIndex) {
+        encoder.async { [inbox] in inbox.put(.snapshot(upTo: index, WireCodec.codec.encodeState(state))) }
+    }
+
+    /// Makes the next agent start on another branch of the log.
+    func recordRejoin(_ mark: BranchMark, former: Incarnation) -> AgentExit {
+        do {
+            try BranchRecord(mark, former: former).write(paths)
+            return .restart("the cluster continues on another branch of the log: the agent restarts on it")
+        } catch {
+            return .fault("the cluster continues on another branch, and \(paths.rejoin) cannot be written: \(error)")
+        }
+    }
+
+    /// Keeps this node from voting, even after a restart, until it has joined again.
+    ///
+    /// This is needed when another host uses its identity, or when it has lost the record of its votes.
+    func quarantine(_ reason: String) -> AgentExit {
+        let text: String =
+            "\(reason). This node must join again: haven cluster destroy here, haven cluster token on another node"
+        try? DurableFile.replace(paths.quarantine, content: Array(text.utf8), mode: 0o600)
+        return .fault(text)
+    }
+
+    func close() { disk.close() }
+}
