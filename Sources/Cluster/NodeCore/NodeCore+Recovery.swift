@@ -238,7 +238,7 @@ extension NodeCore {
         // A repeated request that is still under way is answered when it is decided.
         if requests.values.contains(origin.id) { return }
         guard requests.count < Self.mostRequests else {
-            effects.append(.answer(request: origin.id, .refused("too many requests are under way; try again")))
+            effects.append(.answer(request: origin.id, .refused("too many requests are in progress; try again")))
             return
         }
         if case .configure(_, let wanted) = change,

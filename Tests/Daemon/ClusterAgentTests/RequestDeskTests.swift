@@ -210,9 +210,9 @@ struct RequestDeskTests {
         }
         // There is no device.
         #expect(objection() == nil)
-        #expect(objection(isHeardElsewhere: true)?.contains("heard by another node") == true)
+        #expect(objection(isHeardElsewhere: true)?.contains("another node can reach") == true)
         state.configuration.fenceDevices = [FenceDevice(name: "bmc", agent: "fence_x", targets: ["ctl2": ""])]
-        #expect(objection()?.contains("about to be asked") == true)
+        #expect(objection()?.contains("about to be used") == true)
         var record = FenceRecord(incarnation: 1, reason: "lost", orderedAt: 0)
         for outcome in [FenceOutcome.ordered, .failed("no answer")] {
             record.outcome = outcome
@@ -238,6 +238,6 @@ struct RequestDeskTests {
         let (answer, actions) = take(.fence(node: "ctl1"), &desk, leader)
         #expect(proposals(actions).isEmpty)
         guard case .failed(let failure)? = answer.response.withLock({ $0 }) else { return #expect(Bool(false)) }
-        #expect(failure.message.contains("no other node is there"))
+        #expect(failure.message.contains("no other node is available"))
     }
 }

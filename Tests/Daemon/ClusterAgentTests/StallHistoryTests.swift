@@ -18,7 +18,7 @@ struct StallHistoryTests {
         history.record(.milliseconds(1750), of: NodeID(2), now: Self.start + .seconds(2))
         #expect(
             warnings(history, after: .seconds(5)) == [
-                "ctl1 stalled 0.3 s 5 s ago", "ctl2 stalled 1.8 s 3 s ago: longer than a node may be silent",
+                "ctl1 stalled 0.3 s 5 s ago", "ctl2 stalled 1.8 s 3 s ago: long enough to be declared lost",
             ]
         )
         #expect(warnings(history, after: StallHistory.lifetime).map { $0.prefix(4) } == ["ctl2"])

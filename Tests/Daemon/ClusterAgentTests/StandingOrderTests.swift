@@ -66,7 +66,7 @@ struct StandingOrderTests {
                     version: leader.core.state.version,
                     notes: [
                         "app is banned from ctl1 for 3s; haven resource clear app ends it sooner",
-                        "no other node can take it now, so it stops",
+                        "no other node can run it now, so it stops",
                     ]
                 )
         )
@@ -116,7 +116,7 @@ struct StandingOrderTests {
             Issue.record("it was refused")
             return
         }
-        #expect(notes.first == "app is banned from ctl1 until somebody says: haven resource clear app")
+        #expect(notes.first == "app is banned from ctl1 until you run: haven resource clear app")
         for _ in 0..<500 { leader.wait() }
         #expect(!runs(leader))
         _ = carryOut(.clear(resource: "app"), &leader)
@@ -124,7 +124,7 @@ struct StandingOrderTests {
         #expect(runs(leader))
         #expect(
             carryOut(.clear(resource: "app"), &leader)
-                == .done(version: leader.core.state.version, notes: ["nothing was ordered about app"])
+                == .done(version: leader.core.state.version, notes: ["app has no temporary move or ban"])
         )
     }
 
@@ -151,8 +151,8 @@ struct StandingOrderTests {
         for (request, reason) in [
             (.ban(resource: "ap", node: nil, for: nil), "there is no resource \"ap\""),
             (.ban(resource: "app", node: "ctl7", for: nil), "there is no node \"ctl7\""),
-            (.ban(resource: "app", node: nil, for: .time(1)), "an order holds for 1s to 30d"),
-            (.move(resource: "app", to: "ctl1", for: .time(-5)), "an order holds for 1s to 30d"),
+            (.ban(resource: "app", node: nil, for: .time(1)), "a temporary move or ban must last 1s to 30d"),
+            (.move(resource: "app", to: "ctl1", for: .time(-5)), "a temporary move or ban must last 1s to 30d"),
             (.clear(resource: "x"), "there is no resource \"x\""),
         ] as [(AdminRequest, String)] {
             guard case .failed(let failure)? = carryOut(request, &leader) else {

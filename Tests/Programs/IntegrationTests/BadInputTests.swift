@@ -123,7 +123,7 @@ extension IntegrationTests {
                 #expect(view.warnings.allSatisfy { !$0.contains("claims") }, "\(view.warnings)")
             }
             let news = try zip(logLines(cluster), lines).prefix(2).flatMap { $0.dropFirst($1.count) }
-            #expect(!news.contains { $0.contains("started again") || $0.contains("claims") }, "\(news)")
+            #expect(!news.contains { $0.contains("restart") || $0.contains("claims") }, "\(news)")
             try cluster.shell("ctl3", "kill -9 $(cat /run/foreign.pid)")
             try cluster.haven("ctl3", "cluster", "start")
             try cluster.waitUntil("the member is back", on: "ctl3") { $0.online.count == 3 && $0.quorum.isQuorate }
@@ -261,7 +261,7 @@ extension IntegrationTests {
                 )
             }
             try cluster.wait("the node says that it steps aside") {
-                try cluster.run("ctl2", ["grep", "-q", "takes no part", "/var/log/haven/havend.log"]).isSuccess
+                try cluster.run("ctl2", ["grep", "-q", "does not participate", "/var/log/haven/havend.log"]).isSuccess
             }
             try cluster.shell("ctl2", "rm /var/lib/haven/filler")
             try cluster.waitUntil("it has everything", on: "ctl2") {

@@ -70,7 +70,7 @@ extension IntegrationTests {
             try cluster.haven(leader, "stonith", "fence", other)
             #expect(!first.isRunning)
             let text = try cluster.haven(leader, "status")
-            #expect(text.contains("off and verified") && text.contains("ordered by an operator"), "\(text)")
+            #expect(text.contains("off and verified") && text.contains("requested by an operator"), "\(text)")
             try cluster.waitUntil("it is back", on: other) { $0.online.count == 3 }
             #expect(try cluster.refused(1, leader, "stonith", "fence", "nobody").contains("nobody"))
             // It answers from its own log, which may still be catching up.

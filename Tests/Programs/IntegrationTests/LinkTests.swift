@@ -48,13 +48,13 @@ extension IntegrationTests {
             try cluster.waitUntil("it is lost", on: leader) { $0.state(of: follower) == .lost }
             try cluster.shell(follower, "pkill -CONT -f 'havend -[-]s'")
             try cluster.wait("it has noticed by itself") {
-                let line = "this node stalled .* beyond the 600 ms after which a node is lost"
+                let line = "this node stalled .* longer than the 600 ms after which a node is declared lost"
                 return try cluster.run(follower, ["grep", "-q", line, "/var/log/haven/havend.log"]).isSuccess
             }
             for host in ["ctl1", "ctl2", "ctl3"] {
                 try cluster.wait("\(host) knows that the stall was too long") {
                     cluster.status(host)?.warnings.contains {
-                        $0.hasPrefix("\(follower) stalled ") && $0.hasSuffix(": longer than a node may be silent")
+                        $0.hasPrefix("\(follower) stalled ") && $0.hasSuffix(": long enough to be declared lost")
                     } == true
                 }
             }

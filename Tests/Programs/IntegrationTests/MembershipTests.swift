@@ -66,7 +66,7 @@ extension IntegrationTests {
                 #expect(result.errors.text.contains("ctl2"), "\(result.errors.text)")
             }
             let said = try cluster.refused(1, "ctl1", "cluster", "token", "ctl3")
-            #expect(said.contains("ctl3 runs") && said.contains("haven cluster stop"), "\(said)")
+            #expect(said.contains("ctl3 is running") && said.contains("haven cluster stop"), "\(said)")
             try cluster.waitUntil("all go on", on: "ctl1") { $0.online.count == 3 }
         }
 

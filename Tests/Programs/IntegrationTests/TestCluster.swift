@@ -42,7 +42,7 @@ struct TestCluster: Sendable {
         try wait("nobody hears \(node)") {
             let result = try run(host, ["haven", "stonith", "confirm", node, "--yes"])
             let (isDone, errors) = (result.isSuccess, result.errors.text)
-            try #require(isDone || errors.contains("is heard by another node"), "\(errors)")
+            try #require(isDone || errors.contains("another node can reach"), "\(errors)")
             return isDone
         }
     }

@@ -42,16 +42,16 @@ public final class AdminServer: Sendable {
             }
             if let other = try? UnixSocket.connected(to: path) {
                 close(other)
-                throw StartFailure(description: "\(path): another agent serves this socket; stop it first")
+                throw StartFailure(description: "\(path): another agent is listening on this socket; stop it first")
             }
             unlink(path)
             listener = try UnixSocket.listening(at: path, group: number)
         } catch let failure as SocketFailure {
-            throw StartFailure(description: "cannot serve \(path): \(failure.text)")
+            throw StartFailure(description: "cannot listen on \(path): \(failure.text)")
         } catch let failure as StartFailure {
             throw failure
         } catch {
-            throw StartFailure(description: "cannot serve \(path): \(error)")
+            throw StartFailure(description: "cannot listen on \(path): \(error)")
         }
     }
 
@@ -155,15 +155,15 @@ public final class AdminServer: Sendable {
             do {
                 request = try AdminCodec.decodeRequest(message.body)
             } catch {
-                return .failed(AdminFailure(.malformed, "the body is no request: \(error)"))
+                return .failed(AdminFailure(.malformed, "the body is not a valid request: \(error)"))
             }
         default:
-            let remedy = "there are GET /v1/status, GET /v1/configuration and POST /v1/request"
+            let remedy = "supported: GET /v1/status, GET /v1/configuration and POST /v1/request"
             return .failed(AdminFailure(.malformed, "\(message.summary) is not served", remedy: remedy))
         }
         let handler = handler
         let result = try? await within(AdminLimits.handling) { await handler(request, uid) }
-        return result ?? .failed(AdminFailure(.timeout, "it did not end within \(AdminLimits.handling)"))
+        return result ?? .failed(AdminFailure(.timeout, "the request did not complete within \(AdminLimits.handling)"))
     }
 }
 

@@ -169,7 +169,7 @@ extension AgentLoop {
     /// Returns nil unless this node needs that one fenced to regain quorum.
     private func confirmForQuorum(_ name: NodeName, _ origin: RequestOrigin) -> AdminResponse? {
         guard let node = QuorumOverride.fenceTarget(named: name, core: core) else { return nil }
-        log.warning("an operator confirms that \(name) is off")
+        log.warning("an operator confirmed that \(name) is off")
         feed(.confirmedOff(node, origin))
         return .done(version: core.state.version, notes: QuorumOverride.remainingTargets(core: core))
     }

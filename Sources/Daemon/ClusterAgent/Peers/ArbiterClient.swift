@@ -97,7 +97,8 @@ final class ArbiterClient {
         switch standing.condition {
         case .asked: break
         case .answers: log.notice("arbiter \(standing.address) answers")
-        case .silent: log.warning("arbiter \(standing.address) is silent\(standing.failure.map { ": \($0)" } ?? "")")
+        case .silent:
+            log.warning("arbiter \(standing.address) does not answer\(standing.failure.map { ": \($0)" } ?? "")")
         }
     }
 }

@@ -64,7 +64,7 @@ final class PeerMembership {
         // The host that joins with the token replaces the running node, which would have to exit.
         if case .alive? = core.consensus.peer(node)?.state {
             let remedy: String = "to replace it with another host, stop it first: haven cluster stop on \(name)"
-            return .failed(AdminFailure(.refused, "\(name) runs and is a member", remedy: remedy))
+            return .failed(AdminFailure(.refused, "\(name) is running and is a member", remedy: remedy))
         }
         do throws(SetupError) {
             let token: String = try joins.issue(

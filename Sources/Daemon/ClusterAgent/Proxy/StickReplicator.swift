@@ -83,7 +83,8 @@ final class StickReplicator {
         case nil: return .failed(Self.noTable(name))
         case .destination:
             let text: String = "all clients of \(name) use one server; clearing the table could split them between two"
-            let remedy: String = "move all of them: haven lb server maint \(name) SERVER, and then ready"
+            let remedy: String =
+                "to move all of them, run haven lb server maint \(name) SERVER, then set the server ready"
             return .failed(AdminFailure(.refused, text, remedy: remedy))
         case .source:
             let count: Int = tables.clear(name, client.map { StickKey($0) })

@@ -10,7 +10,7 @@ typealias AdminReply = @Sendable (AdminResponse) -> Void
 
 /// Failures that several handlers share.
 extension AdminFailure {
-    static let noRandomness: AdminFailure = AdminFailure(.failed, "the kernel provides no random numbers")
+    static let noRandomness: AdminFailure = AdminFailure(.failed, "cannot get random numbers from the kernel")
     static let noHandler: AdminFailure = AdminFailure(.failed, "the agent has no handler for this request")
 
     /// For a name that no listener has.

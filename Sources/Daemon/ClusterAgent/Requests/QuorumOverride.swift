@@ -24,7 +24,7 @@ enum QuorumOverride {
         var reader: NodeCore = core
         if reader.leavesGoingOnToOthers() {
             let text: String = "this node is being removed from the cluster: its newest configuration does not list it"
-            return .refused(AdminFailure(.refused, text, remedy: "use haven quorum unblock on another node"))
+            return .refused(AdminFailure(.refused, text, remedy: "run haven quorum unblock on another node"))
         }
         if let objection = core.consensus.objectionToActingAlone(confirmed: NodeSet(dead.map(\.node))) {
             return .refused(failure(for: objection, name: core.nodeName))

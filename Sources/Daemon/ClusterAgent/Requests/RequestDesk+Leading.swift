@@ -82,9 +82,9 @@ extension RequestDesk {
         case .edit(let edit, let expected):
             if let expected, expected != state.version {
                 let text =
-                    "the configuration was changed by somebody else meanwhile (it now has version \(state.version))"
+                    "the configuration was changed concurrently (it is now at version \(state.version))"
                 return .success(
-                    .answer(.failed(AdminFailure(.conflict, text, remedy: "look at it and repeat the command")))
+                    .answer(.failed(AdminFailure(.conflict, text, remedy: "review it and repeat the command")))
                 )
             }
             do throws(EditError) {
@@ -118,20 +118,22 @@ extension RequestDesk {
         let keys = core.state.keys ?? ClusterKeys()
         let behind = core.nodesBehind(absentCount: true).joined(separator: ", ")
         if keys.isRotating {
-            return .failure(Refusal("generation \(keys.newest) is still being handed out; it waits for \(behind)"))
+            return .failure(Refusal("key generation \(keys.newest) is still being distributed; waiting for \(behind)"))
         }
         if !behind.isEmpty, !force {
             return .failure(
                 Refusal(
-                    "\(behind) would have to wait for the new secret",
-                    remedy: "bring them back, or haven key rotate --force: then they need a token to join again"
+                    "\(behind) cannot receive the new key now",
+                    remedy: "bring them back, or run haven key rotate --force; they then need a token to join again"
                 )
             )
         }
         guard let change = keys.nextInstallation(leavesAbsentBehind: force) else {
-            return .failure(Refusal("the kernel gives no random numbers"))
+            return .failure(Refusal("cannot get random numbers from the kernel"))
         }
-        request.notes.append("generation \(keys.newest + 1) seals as soon as every node has it: haven key status")
+        request.notes.append(
+            "key generation \(keys.newest + 1) will be used as soon as every node has it: haven key status"
+        )
         return .success(.changes([change]))
     }
 
@@ -140,8 +142,8 @@ extension RequestDesk {
         if !behind.isEmpty, !force {
             return .failure(
                 Refusal(
-                    "\(behind) may know no newer secret",
-                    remedy: "bring them back, or haven key retire --force: then they need a token to join again"
+                    "\(behind) may not have the current key",
+                    remedy: "bring them back, or run haven key retire --force; they then need a token to join again"
                 )
             )
         }
@@ -172,11 +174,11 @@ extension RequestDesk {
         }
         if let clone = state.configuration.clone(of: resource) {
             let remedy = "keep it off a node: haven constraint location add \(resource) NODE -INFINITY"
-            return .failure(Refusal("\(clone.name) runs on many nodes, and cannot be moved to one", remedy: remedy))
+            return .failure(Refusal("\(clone.name) is a clone and cannot be moved to a single node", remedy: remedy))
         }
         let current = state.assignments[resource]?.node
         guard state.configuration.isManaged(resource, on: current) else {
-            return .failure(Refusal("\(resource) is left to the operator: it is unmanaged or in maintenance"))
+            return .failure(Refusal("\(resource) is unmanaged or in maintenance"))
         }
         let target: NodeID
         if let to {
@@ -190,7 +192,7 @@ extension RequestDesk {
                     && !state.isBanned(resource, from: $0.id)
             }
             guard let best = others.min(by: { load($0.id, state) < load($1.id, state) }) else {
-                return .failure(Refusal("no other node could take \(resource)"))
+                return .failure(Refusal("no other node could run \(resource)"))
             }
             target = best.id
         }
@@ -198,15 +200,15 @@ extension RequestDesk {
             isOnline(target, core)
         else {
             let name = state.configuration.node(target)?.name ?? ""
-            return .failure(Refusal("\(name) cannot take \(resource): it is in standby, a witness, or not online"))
+            return .failure(Refusal("\(name) cannot run \(resource): it is in standby, a witness, or not online"))
         }
         if end == .nodeIsBack, current == nil || current == target {
-            let text = current == nil ? "\(resource) runs nowhere" : "\(resource) is there already"
-            let remedy = "say for how long: --for 1h"
-            return .failure(Refusal("\(text), and leaves no node that could come back", remedy: remedy))
+            let text = current == nil ? "\(resource) is not running" : "\(resource) is already there"
+            let remedy = "specify a duration: --for 1h"
+            return .failure(Refusal("\(text), so there is no previous node to wait for", remedy: remedy))
         }
         if current == target, end == nil {
-            return .success(.answer(.done(version: state.version, notes: ["\(resource) is there already"])))
+            return .success(.answer(.done(version: state.version, notes: ["\(resource) is already there"])))
         }
         return .success(.changes([.move(resource: resource, to: target, for: end)]))
     }
@@ -258,18 +260,18 @@ extension RequestDesk {
         {
             return .failure(
                 Refusal(
-                    "\(name) leads the cluster, and no other node is there to power it off",
-                    remedy: "stop its agent, or cut its power by hand"
+                    "\(name) is the leader, and no other node is available to fence it",
+                    remedy: "stop its agent, or power it off manually"
                 )
             )
         }
         if state.lacksFencing(target) {
-            return .failure(Refusal("no fence device can power off \(name)", remedy: "add one: haven stonith create"))
+            return .failure(Refusal("no fence device can fence \(name)", remedy: "add one: haven stonith create"))
         }
         let incarnation = core.newestIncarnation(of: target)
         guard incarnation > 0 else { return .failure(Refusal("\(name) has never been seen running")) }
         return .success(
-            .changes([.fenceOrdered(node: target, incarnation: incarnation, reason: "ordered by an operator")])
+            .changes([.fenceOrdered(node: target, incarnation: incarnation, reason: "requested by an operator")])
         )
     }
 }

@@ -28,7 +28,9 @@ extension RequestDesk {
     /// Gives a key to every cookie that is computed and has none yet; what it fails on.
     static func giveKeys(to configuration: inout ClusterConfiguration) -> Refusal? {
         for index in configuration.listenersWithoutKey {
-            guard let key = try? SystemRandom.random128() else { return Refusal("the kernel gives no random numbers") }
+            guard let key = try? SystemRandom.random128() else {
+                return Refusal("cannot get random numbers from the kernel")
+            }
             configuration.listeners[index].cookie?.dynamicKey = Secret("\(key)")
         }
         return nil
@@ -38,8 +40,8 @@ extension RequestDesk {
     /// rest.
     static func objection(toForwarding request: AdminRequest, _ core: NodeCore) -> AdminFailure? {
         if request.declaration.protocolLevel > core.state.protocolLevel {
-            let reason = "the leader may be of a version that does not know this command"
-            return AdminFailure(.refused, reason, remedy: "upgrade every node first, or type it on the leader")
+            let reason = "the leader may run a version that does not support this command"
+            return AdminFailure(.refused, reason, remedy: "upgrade every node first, or run the command on the leader")
         }
         guard case .edit(let edit, _) = request else { return nil }
         guard let changed = try? core.state.configuration.applying(edit),
@@ -53,20 +55,20 @@ extension RequestDesk {
         for node in core.state.configuration.nodes {
             guard let after = changed.node(node.id) else {
                 if node.id == core.id || isAlive(node.id, core) {
-                    return Refusal("\(node.name) runs", remedy: "haven node remove \(node.name) stops it first")
+                    return Refusal("\(node.name) is running", remedy: "haven node remove \(node.name) stops it first")
                 }
                 if core.state.mayRun(node.id) {
                     let remedy =
-                        "bring it back and stop it, power it off (haven stonith fence \(node.name)), "
-                        + "or say that it is off (haven stonith confirm \(node.name))"
+                        "bring it back and stop it, fence it (haven stonith fence \(node.name)), or confirm "
+                        + "that it is off (haven stonith confirm \(node.name))"
                     return Refusal("\(node.name) may still run resources", remedy: remedy)
                 }
                 continue
             }
             if after.name != node.name {
                 return Refusal(
-                    "the name of \(node.name) cannot be changed while it is a node",
-                    remedy: "take it out with haven node remove, and add it again"
+                    "\(node.name) cannot be renamed while it is in the cluster",
+                    remedy: "remove it with haven node remove, and add it again"
                 )
             }
         }
@@ -91,11 +93,11 @@ extension RequestDesk {
     ) -> Refusal? {
         if isHeardElsewhere {
             let remedy = "its link to this node is down: haven link status"
-            return Refusal("\(name) is heard by another node, so it is not off", remedy: remedy)
+            return Refusal("another node can reach \(name), so it is not off", remedy: remedy)
         }
         guard state.isLeftToDevices(node) else { return nil }
-        let remedy = "look again in a few seconds: haven stonith history \(name)"
-        return Refusal("\(name) has a fence device, which has not failed and is about to be asked", remedy: remedy)
+        let remedy = "check again in a few seconds: haven stonith history \(name)"
+        return Refusal("\(name) has a fence device that has not failed and is about to be used", remedy: remedy)
     }
 
     /// An operator is the fence device, but only for a node that is silent, and where no device does it.
@@ -106,8 +108,8 @@ extension RequestDesk {
         case .failure(let refusal): return .failure(refusal)
         }
         guard target != id, !Self.isAlive(target, core) else {
-            let remedy = "stop it in order: haven cluster stop on \(name)"
-            return .failure(Refusal("\(name) is heard, so it is not off", remedy: remedy))
+            let remedy = "stop it cleanly: haven cluster stop on \(name)"
+            return .failure(Refusal("\(name) is reachable, so it is not off", remedy: remedy))
         }
         let incarnation = core.newestIncarnation(of: target)
         guard incarnation > 0 else { return .failure(Refusal("\(name) has never been seen running")) }

@@ -32,22 +32,22 @@ extension RequestDesk {
         } else if let current {
             target = current
         } else {
-            let remedy = "name the node: haven resource ban \(name) NODE"
-            return .failure(Refusal("\(name) runs nowhere", remedy: remedy))
+            let remedy = "specify the node: haven resource ban \(name) NODE"
+            return .failure(Refusal("\(name) is not running", remedy: remedy))
         }
         let place = state.configuration.node(target)?.name ?? "\(target)"
         let term =
             switch end {
             case .time(let time): "for \(time); haven resource clear \(name) ends it sooner"
-            case .nodeIsBack: "until that was away and is back; haven resource clear \(name) ends it sooner"
-            case nil: "until somebody says: haven resource clear \(name)"
+            case .nodeIsBack: "until that node has left and is back; haven resource clear \(name) ends it sooner"
+            case nil: "until you run: haven resource clear \(name)"
             }
         request.notes.append("\(name) is banned from \(place) \(term)")
         let new = StandingOrder(resource: resource, node: target, kind: .ban, begun: 0)
         let plan = ForecastAnswer(core: core)
             .plan(state.configuration, without: [], orders: (state.standingOrders ?? []) + [new])
         if current == target, plan.node(of: resource) == nil {
-            request.notes.append("no other node can take it now, so it stops")
+            request.notes.append("no other node can run it now, so it stops")
         }
         return .success(.changes([.ban(resource: resource, node: target, for: end)]))
     }
@@ -65,7 +65,7 @@ extension RequestDesk {
             state.moves[member] != nil || state.standingOrders?.contains { $0.resource == member } == true
         }
         if ordered.isEmpty {
-            return .success(.answer(.done(version: state.version, notes: ["nothing was ordered about \(name)"])))
+            return .success(.answer(.done(version: state.version, notes: ["\(name) has no temporary move or ban"])))
         }
         return .success(.changes(ordered.prefix(NodeCore.mostRequests / 2).map { .clear(resource: $0, node: nil) }))
     }
@@ -73,7 +73,7 @@ extension RequestDesk {
     static func objection(to end: OrderEnd?) -> Refusal? {
         let range = ConfigurationLimits.orderTime
         guard case .time(let time) = end, !range.contains(time) else { return nil }
-        return Refusal("an order holds for \(range.lowerBound) to \(range.upperBound), and not for \(time)")
+        return Refusal("a temporary move or ban must last \(range.lowerBound) to \(range.upperBound), not \(time)")
     }
 
     static func unknown(_ name: ResourceName, _ state: ClusterState) -> Refusal {

@@ -30,7 +30,7 @@ extension RequestDesk {
             return .failure(Self.unknown(name, state))
         }
         guard state.protocolLevel >= RequestDeclaration.drainLevel else {
-            let text: String = "a restart needs protocol level \(RequestDeclaration.drainLevel)"
+            let text: String = "a restart requires protocol level \(RequestDeclaration.drainLevel)"
             return .failure(Refusal(text, remedy: "upgrade every node, or disable and enable \(name)"))
         }
         var target: NodeID?

@@ -115,7 +115,7 @@ struct RequestDesk {
             leaderlessFrom: now + core.consensus.timing.electionTimeout * 2
         )
         guard pending.count < Self.mostPending else {
-            respond(&new, id, .failed(AdminFailure(.refused, "too many requests are under way; try again")), &actions)
+            respond(&new, id, .failed(AdminFailure(.refused, "too many requests are in progress; try again")), &actions)
             return
         }
         pending[id] = new
@@ -190,8 +190,8 @@ struct RequestDesk {
         }
         let failure = AdminFailure(
             .conflict,
-            "the configuration was changed by somebody else meanwhile (it now has version \(current))",
-            remedy: "look at it and repeat the command"
+            "the configuration was changed concurrently (it is now at version \(current))",
+            remedy: "review it and repeat the command"
         )
         respond(&request, id, .failed(failure), &actions)
     }
@@ -244,10 +244,14 @@ struct RequestDesk {
             return AdminFailure(
                 .noQuorum,
                 "there is no leader, so nothing can be decided",
-                remedy: "haven quorum status says which nodes are missing"
+                remedy: "haven quorum status shows which nodes are missing"
             )
         }
-        return AdminFailure(.timeout, "no end within the time given", remedy: "haven status shows what became of it")
+        return AdminFailure(
+            .timeout,
+            "the request did not complete in time",
+            remedy: "check its result with haven status"
+        )
     }
 
     private mutating func checkMove(
@@ -289,8 +293,8 @@ struct RequestDesk {
         case .failed(let reason):
             let failure = AdminFailure(
                 .failed,
-                "the node could not be powered off: \(reason)",
-                remedy: "it is tried again; see haven status"
+                "the node could not be fenced: \(reason)",
+                remedy: "fencing is being retried; see haven status"
             )
             respond(&request, id, .failed(failure), &actions)
         }

@@ -39,6 +39,6 @@ enum DebugStart {
             case .virtualIP(let address): "try ip address add \(address.address)/\(address.prefixLength) dev INTERFACE"
             case .ocf: ""
             }
-        return AdminFailure(.refused, "\(name) has no agent that could be called by hand", remedy: remedy)
+        return AdminFailure(.refused, "\(name) has no resource agent to run manually", remedy: remedy)
     }
 }

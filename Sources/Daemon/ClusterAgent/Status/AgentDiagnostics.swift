@@ -48,7 +48,9 @@ final class AgentDiagnostics {
         }
         let text: String = "this node stalled \(StallHistory.seconds(stall))"
         if stall >= timing.lostAfter {
-            log.error("\(text), beyond the \(timing.lostAfter.milliseconds) ms after which a node is lost")
+            log.error(
+                "\(text), longer than the \(timing.lostAfter.milliseconds) ms after which a node is declared lost"
+            )
         } else {
             log.warning("\(text)")
         }

@@ -20,17 +20,25 @@ struct EventText {
         case .deposed(let term): return [(.notice, "this node is no longer the leader (term \(term))")]
         case .peer(let peer, let state): return [(.notice, "\(name(peer)) \(Self.describe(state))")]
         case .peerRestarted(let peer, let incarnation):
-            return [(.notice, "the agent of \(name(peer)) was started again (incarnation \(incarnation))")]
+            return [(.notice, "the agent of \(name(peer)) restarted (incarnation \(incarnation))")]
         case .notice(.blocked(let resource, let reason)):
             return [(.notice, "\(resource): \(NoticeText.describe(reason, name: name))")]
         case .notice(let notice): return NoticeText.warning(notice, name: name).map { [(.warning, $0)] } ?? []
         case .quorum(true): return [(.notice, "quorum acquired")]
         case .quorum(false): return [(.warning, "no quorum: no resource is started")]
         case .provenDead(let fact):
-            return [(.notice, "incarnation \(fact.incarnation) of \(name(fact.node)) is known dead (\(fact.proof))")]
+            return [
+                (.notice, "incarnation \(fact.incarnation) of \(name(fact.node)) is confirmed down (\(fact.proof))")
+            ]
         case .deathDisproved(let node, let incarnation, let devices):
-            let source: String = devices.isEmpty ? "what reported it off" : devices.joined(separator: " and ")
-            return [(.critical, "incarnation \(incarnation) of \(name(node)) runs, so \(source) cannot be trusted")]
+            let source: String =
+                devices.isEmpty ? "the source that reported it off" : devices.joined(separator: " and ")
+            return [
+                (
+                    .critical,
+                    "incarnation \(incarnation) of \(name(node)) is still running, so \(source) cannot be trusted"
+                )
+            ]
         case .voters(let voters, isCommitted: true):
             let names: [String] = voters.set.voters.map { "\(name($0.node)) (incarnation \($0.incarnation))" }
             return [(.notice, "voters: \(names.joined(separator: ", "))")]
@@ -41,8 +49,9 @@ struct EventText {
             let founder: NodeName = name(mark.founder)
             return [(.warning, "the cluster continues on the branch of \(founder): this node stops all resources")]
         case .stopsWithAll: return [(.notice, "leaving the cluster: all nodes are being stopped")]
-        case .storage(let fault?): return [(.error, "\(fault): this node takes no part until it can write again")]
-        case .storage(nil): return [(.notice, "the disk is writable again: this node takes part")]
+        case .storage(let fault?):
+            return [(.error, "\(fault): this node does not participate until it can write again")]
+        case .storage(nil): return [(.notice, "the disk is writable again: this node participates")]
         case .leaseLost:
             return [(.warning, "the lease ended: virtual IPs are silenced, and resources that require a lease stop")]
         case .applied(let change): return lines(for: change)
@@ -52,7 +61,8 @@ struct EventText {
     private func lines(for change: Change) -> [Line] {
         switch change {
         case .configure, .amend: return [(.info, "configuration \(state.version)")]
-        case .assign(let assignments): return assignments.map { (.notice, "\($0.resource) goes to \(name($0.node))") }
+        case .assign(let assignments):
+            return assignments.map { (.notice, "\($0.resource) is assigned to \(name($0.node))") }
         case .release(let resource, _): return [(.info, "\(resource) is released")]
         case .fenceOrdered(let node, _, let reason): return [(.warning, "fencing \(name(node)): \(reason)")]
         case .fenceEnded(let node, _, nil, _): return [(.warning, "\(name(node)) is fenced")]
@@ -64,18 +74,18 @@ struct EventText {
             return [(.warning, "\(resource) was found running unexpectedly on \(name(node))\(other)")]
         case .left(let node, _): return [(.notice, "\(name(node)) has left")]
         case .fenceConfirmed(let node, _): return [(.warning, "an operator confirms that \(name(node)) is off")]
-        case .stopAll: return [(.notice, "an operator stops all nodes")]
+        case .stopAll: return [(.notice, "an operator is stopping all nodes")]
         case .historyGaveWay: return [(.notice, "a diverged branch of the log was discarded in favor of this one")]
         case .raiseLevel(let level): return [(.notice, "the cluster is now at protocol level \(level)")]
         case .watchdog(let node, _, let armed):
             return [(.info, "the watchdog of \(name(node)) is \(armed == nil ? "not armed" : "armed")")]
-        case .stopAllEnded: return [(.notice, "the cluster runs again after all nodes were stopped")]
+        case .stopAllEnded: return [(.notice, "the cluster is running again after all nodes were stopped")]
         case .ban(let resource, let node, let end):
             return [(.notice, "\(resource) is banned from \(name(node))\(Self.describe(end))")]
         case .clear(let resource, _): return [(.info, "the bans and moves of \(resource) are cleared")]
         case .drain(let resource, _, nil): return [(.info, "\(resource): the drain is cancelled")]
         case .drain(let resource, _, _): return [(.info, "\(resource): draining its servers before the stop")]
-        case .restart(let resource, _): return [(.notice, "an operator restarts \(resource)")]
+        case .restart(let resource, _): return [(.notice, "an operator is restarting \(resource)")]
         case .adopt(let node, _, _, let units):
             let names: String = units.map(\.resource).joined(separator: ", ")
             return [(.notice, "the restarted agent of \(name(node)) keeps \(names)")]

@@ -24,7 +24,7 @@ struct StallHistory {
     func warnings(lostAfter: Duration, now: Instant, name: (NodeID) -> NodeName) -> [String] {
         stalls.filter { now - $0.end < Self.lifetime }.map { stall in
             "\(name(stall.node)) stalled \(Self.seconds(stall.length)) \((now - stall.end).milliseconds / 1000) s ago"
-                + (stall.length >= lostAfter ? ": longer than a node may be silent" : "")
+                + (stall.length >= lostAfter ? ": long enough to be declared lost" : "")
         }
     }
 }

@@ -45,7 +45,8 @@ final class NodeStorage {
     /// This is needed when another host uses its identity, or when it has lost the record of its votes.
     func quarantine(_ reason: String) -> AgentExit {
         let text: String =
-            "\(reason). This node must join again: haven cluster destroy here, haven cluster token on another node"
+            "\(reason). This node must join again: run haven cluster destroy here, then haven cluster token on "
+            + "another node"
         try? DurableFile.replace(paths.quarantine, content: Array(text.utf8), mode: 0o600)
         return .fault(text)
     }
