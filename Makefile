@@ -121,6 +121,7 @@ partitions: simulator
 # A separate build with whole-program optimization is a fifth faster, because each event makes hundreds of small calls
 # between modules. Exclusivity checks are off for the same reason; the tests keep them.
 .PHONY: simulator
+simulator: export HAVEN_PLANTED_BUGS = 1
 simulator: ground
 	$(SWIFT) build -c release --product simulate --scratch-path .build-simulate --static-swift-stdlib \
 	  --experimental-lto-mode full -Xswiftc -use-ld=lld -Xswiftc -enforce-exclusivity=unchecked

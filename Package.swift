@@ -14,12 +14,18 @@ let shared: [SwiftSetting] = [
     .enableUpcomingFeature("ImmutableWeakCaptures"),
 ]
 
+// Planted bugs exist in debug builds and in `make simulator`, never in shipped programs.
+let plantedBugs: SwiftSetting = .define(
+    "HAVEN_PLANTED_BUGS",
+    Context.environment["HAVEN_PLANTED_BUGS"] == nil ? .when(configuration: .debug) : nil
+)
+
 /// A target that decides or parses: no clock, no system call, no Foundation (TidyTests checks it).
-func pure(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
+func pure(_ name: String, _ dependencies: [Target.Dependency] = [], settings: [SwiftSetting] = []) -> Target {
     .target(
         name: name,
         dependencies: dependencies,
-        swiftSettings: shared + [.strictMemorySafety(), .enableExperimentalFeature("Lifetimes")]
+        swiftSettings: shared + [.strictMemorySafety(), .enableExperimentalFeature("Lifetimes")] + settings
     )
 }
 
@@ -65,6 +71,8 @@ targets += group(
         // Instants, addresses, identifiers, secrets and the calendar.
         pure("Primitives"),
         pure("ByteRegex"),
+        // The switches of planted bugs.
+        pure("FaultInjection", settings: [plantedBugs]),
         // The oldest system that Haven works on.
         pure("Prerequisites"),
         // What --version prints. The plugin writes version and commit before every build.
@@ -152,23 +160,26 @@ targets += group(
 targets += group(
     "Cluster",
     [
-        pure("Consensus", ["Bytes", "ClusterModel", "Primitives", "ReplicatedState"]),
+        pure("Consensus", ["Bytes", "ClusterModel", "FaultInjection", "Primitives", "ReplicatedState"]),
         pure("Placement", ["ClusterModel", "Primitives", "ReplicatedState"]),
         pure(
             "Recovery",
-            ["ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Placement", "Primitives", "ReplicatedState"]
+            [
+                "ClusterModel", "ConfigurationSchema", "FaultInjection", "LoadBalancerModel", "Placement", "Primitives",
+                "ReplicatedState",
+            ]
         ),
         // One node's cores wired together: the value that both the agent and the simulator run.
         pure(
             "NodeCore",
             [
-                "ClusterModel", "ConfigurationSchema", "Consensus", "Placement", "Primitives", "Recovery",
-                "ReplicatedState",
+                "ClusterModel", "ConfigurationSchema", "Consensus", "FaultInjection", "LoadBalancerModel", "Placement",
+                "Primitives", "Recovery", "ReplicatedState",
             ]
         ),
         // The tie-breaker check of a two-node cluster.
         pure("Arbiter", ["Bytes", "ClusterModel", "ConfigurationSchema", "Primitives"]),
-        pure("TransportCore", ["Bytes", "ClusterModel", "Primitives"]),
+        pure("TransportCore", ["Bytes", "ClusterModel", "FaultInjection", "Primitives"]),
         shell("SealedTransport", ["Bytes", "ClusterModel", "Cryptography", "Primitives", "TransportCore"]),
         shell(
             "ClusterSetup",
@@ -179,6 +190,10 @@ targets += group(
         ),
         tests("ConsensusTests", ["Bytes", "ClusterModel", "Consensus", "Primitives"]),
         tests("PlacementTests", ["ClusterModel", "Placement", "Primitives", "ReplicatedState"]),
+        tests(
+            "NodeCoreTests",
+            ["ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "Primitives", "Recovery", "ReplicatedState"]
+        ),
         tests(
             "RecoveryTests",
             [
@@ -395,7 +410,7 @@ targets += group(
                 "ReplicatedState", "TransportCore",
             ]
         ),
-        program("simulate", ["Simulation", argumentParser]),
+        program("simulate", ["FaultInjection", "Simulation", argumentParser]),
         pure("RandomClusters", ["PacemakerCIB", "Placement", "Primitives"]),
         // Compares the scheduler with Pacemaker's.
         program(

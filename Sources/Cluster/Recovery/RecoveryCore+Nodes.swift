@@ -149,7 +149,7 @@ extension RecoveryCore {
         var wanted: Set<NodeID> = []
         for (index, node) in nodes.keys.enumerated() {
             let starts =
-                nodes.values[index].report?.probed == false && present(node) != nil && !faults.leaseBeforeProbe
+                nodes.values[index].report?.probed == false && present(node) != nil && !faults.ignoreMissingProbes
             let isToBeFenced = isBeingFenced(node, round.state)
             if starts || isToBeFenced { wanted.insert(node) }
             if isToBeFenced != (nodes.values[index].deniedSince != nil) {

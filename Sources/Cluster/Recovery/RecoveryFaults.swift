@@ -1,50 +1,34 @@
-/// Mistakes that the simulation must notice, each known to break a promise.
-///
-/// All off in production; nothing outside this package can switch one on.
+package import FaultInjection
+
+/// Planted bugs of recovery and the executor, each known to break an invariant; compiled out of shipped programs.
 package struct RecoveryFaults: Hashable, Sendable {
     /// The leader acts on what it has only proposed.
-    package var startBeforeCommit = false
+    @Planted package var startBeforeCommit: Bool
     /// The executor runs on when its lease ends.
-    package var ignoreLeaseEnd = false
+    @Planted package var ignoreLeaseEnd: Bool
     /// What needs only a lease is recovered without waiting for its end.
-    package var skipLeaseWait = false
+    @Planted package var skipLeaseWait: Bool
     /// What needs a fence is recovered without one.
-    package var skipFence = false
-    /// Leases are granted to nodes with a fence under way.
-    package var forgetDeniedLease = false
-    /// A node asks for a lease before it has looked for what runs there.
-    package var leaseBeforeProbe = false
-    /// A node that is to leave does not wait until it runs nothing.
-    package var leaveAtOnce = false
+    @Planted package var skipFence: Bool
+    /// The leader does not wait for a node's probes.
+    @Planted package var ignoreMissingProbes: Bool
     /// What the operator looks after is treated like everything else.
-    package var ignoreMaintenance = false
+    @Planted package var ignoreMaintenance: Bool
     /// The executor follows any sheet of its session, however old it and whatever lease it was made under.
-    package var ignoreEpoch = false
+    @Planted package var ignoreEpoch: Bool
     /// What needs only a lease is recovered at its end, without the grace.
-    package var forgetGrace = false
+    @Planted package var forgetGrace: Bool
     /// What was withdrawn from a node's orders counts as stopped there.
-    package var trustWithdrawal = false
+    @Planted package var trustWithdrawal: Bool
     /// The leader starts and stops without regard to orders between nodes.
-    package var ignoreOrders = false
+    @Planted package var ignoreOrders: Bool
     /// A fence that failed counts as verified.
-    package var trustFailedFence = false
-    /// A node that is heard never counts as lost, whether it can be told anything or not.
-    package var trustHeardNodes = false
-    /// A lost node is powered off whoever else hears it.
-    package var forgetHeardElsewhere = false
-    /// Half of the voters powers off whom it can, whether it can do that to all of the others or not.
-    package var shootWhomItCan = false
-    /// Entries of any level go into the log, whatever the cluster's level is.
-    package var ignoreClusterLevel = false
-    /// The cluster's level is raised as soon as a quorum speaks it.
-    package var raiseLevelEarly = false
+    @Planted package var trustFailedFence: Bool
 
     /// A suspended address answers again with any new lease.
-    package var resumeWithoutSheet: Bool = false
+    @Planted package var resumeWithoutSheet: Bool
     /// A unit that its node is still probing counts as at rest, so the next instance of an ordered clone starts with it.
-    package var overlookPendingStarts: Bool = false
-    /// A node that cannot write its log sends no reports to a leader that it does not follow.
-    package var reportOnlyToOwnLeader: Bool = false
+    @Planted package var overlookPendingStarts: Bool
 
     /// None.
     package init() {}

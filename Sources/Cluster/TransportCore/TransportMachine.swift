@@ -1,5 +1,6 @@
 internal import Bytes
 public import ClusterModel
+package import FaultInjection
 public import Primitives
 
 /// Who this agent is in this run.
@@ -51,9 +52,9 @@ public struct TransportMachine: ~Copyable, Sendable {
     private var untoldVersions: [(node: NodeID, version: UInt8)] = []
     private var counter: UInt64 = 0
     /// A mistake for the simulation to find: what goes out on several links has one counter.
-    package var repeatsCounters = false
+    @Planted package var repeatsCounters: Bool
     /// Another one: what was sent to an earlier start of this agent is taken.
-    package var takesOldDatagrams = false
+    @Planted package var takesOldDatagrams: Bool
     private var challenges: SeededGenerator
     private var challengeCount: UInt64 = 0
 

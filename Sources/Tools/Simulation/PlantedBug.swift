@@ -1,5 +1,5 @@
 import Consensus
-import Recovery
+import NodeCore
 
 /// A mistake that is built into the cores, with the number of runs within which the simulation must notice it.
 public struct PlantedBug: Sendable {
@@ -14,7 +14,7 @@ public struct PlantedBug: Sendable {
 
     enum Mistake: Sendable {
         case consensus(@Sendable (inout PlantedFaults) -> Void)
-        case recovery(@Sendable (inout RecoveryFaults) -> Void)
+        case recovery(@Sendable (inout NodeFaults) -> Void)
         case transport(TransportTrial.Mistake)
     }
 

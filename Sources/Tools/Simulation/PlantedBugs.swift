@@ -66,18 +66,21 @@ extension PlantedBug {
     ]
 
     private static let recovery = [
-        recovery("F6: starts before the commit", 20, [3, 5], ["S2"]) { $0.startBeforeCommit = true },
-        recovery("lease end ignored", 50, [3, 5], ["S1", "S3"]) { $0.ignoreLeaseEnd = true },
-        recovery("recovery before the lease is over", 400, [3, 5], ["S1"]) { $0.skipLeaseWait = true },
-        recovery("recovery before the fence", 50, [3, 5], ["S1"]) { $0.skipFence = true },
-        recovery("the grace forgotten", 400, [3, 5], ["S1"]) { $0.forgetGrace = true },
-        recovery("the epoch ignored", 400, [3, 5], ["S2", "S3", "S1"]) { $0.ignoreEpoch = true },
+        recovery("F6: starts before the commit", 20, [3, 5], ["S2"]) { $0.recovery.startBeforeCommit = true },
+        recovery("lease end ignored", 50, [3, 5], ["S1", "S3"]) { $0.recovery.ignoreLeaseEnd = true },
+        recovery("recovery before the lease is over", 400, [3, 5], ["S1"]) { $0.recovery.skipLeaseWait = true },
+        recovery("recovery before the fence", 50, [3, 5], ["S1"]) { $0.recovery.skipFence = true },
+        recovery("the grace forgotten", 400, [3, 5], ["S1"]) { $0.recovery.forgetGrace = true },
+        recovery("the epoch ignored", 400, [3, 5], ["S2", "S3", "S1"]) { $0.recovery.ignoreEpoch = true },
         recovery("F10: leases for a node that is to be fenced", 200, [3, 5], ["S5"]) { $0.forgetDeniedLease = true },
-        recovery("F10: a lease before the node has looked around", 20, [3, 5], ["S2"]) { $0.leaseBeforeProbe = true },
+        recovery("F10: a lease before the node has looked around", 20, [3, 5], ["S2"]) {
+            $0.leaseBeforeProbe = true
+            $0.recovery.ignoreMissingProbes = true
+        },
         recovery("4.2-c: departure before the stops", 100, [3, 5], ["S2"]) { $0.leaveAtOnce = true },
-        recovery("orders between nodes ignored", 50, [3, 5], ["S6"]) { $0.ignoreOrders = true },
-        recovery("maintenance ignored", 100, [3, 5], ["S7"]) { $0.ignoreMaintenance = true },
-        recovery("4.3-d: withdrawn taken for stopped", 100, [3, 5], ["S1"]) { $0.trustWithdrawal = true },
+        recovery("orders between nodes ignored", 50, [3, 5], ["S6"]) { $0.recovery.ignoreOrders = true },
+        recovery("maintenance ignored", 100, [3, 5], ["S7"]) { $0.recovery.ignoreMaintenance = true },
+        recovery("4.3-d: withdrawn taken for stopped", 100, [3, 5], ["S1"]) { $0.recovery.trustWithdrawal = true },
         recovery("F5: a node that is heard and hears nobody", 100, [3, 5], ["L1"], mode: .liveness) {
             $0.trustHeardNodes = true
         },
@@ -88,17 +91,19 @@ extension PlantedBug {
             $0.shootWhomItCan = true
         },
         recovery("a suspended address resumes with any lease", 100, [3, 5], ["S1", "S2"]) {
-            $0.resumeWithoutSheet = true
+            $0.recovery.resumeWithoutSheet = true
         },
         recovery("a start behind a probe is overlooked", 20, .clusterStory(nodes: 3, orderedClone), ["S6"]) {
-            $0.overlookPendingStarts = true
+            $0.recovery.overlookPendingStarts = true
         },
         recovery("a node with a full disk reports to no new leader", 5, .clusterStory(nodes: 3, fullDisk), ["L1"]) {
             $0.reportOnlyToOwnLeader = true
         },
         recovery("the cluster's level raised too early", 50, [3, 5], ["S9"]) { $0.raiseLevelEarly = true },
         recovery("entries above the cluster's level", 400, [2], ["S9"]) { $0.ignoreClusterLevel = true },
-        recovery("a failed fence taken for a success", 2000, [3, 5], ["S1", "S8"]) { $0.trustFailedFence = true },
+        recovery("a failed fence taken for a success", 2000, [3, 5], ["S1", "S8"]) {
+            $0.recovery.trustFailedFence = true
+        },
     ]
 
     private static func consensus(
@@ -117,7 +122,7 @@ extension PlantedBug {
         _ nodes: [Int],
         _ expected: [String],
         mode: TrialMode = .safety,
-        _ plant: @escaping @Sendable (inout RecoveryFaults) -> Void
+        _ plant: @escaping @Sendable (inout NodeFaults) -> Void
     ) -> PlantedBug {
         recovery(name, seeds, .cluster(nodes: nodes, mode), expected, plant)
     }
@@ -127,7 +132,7 @@ extension PlantedBug {
         _ seeds: Int,
         _ world: World,
         _ expected: [String],
-        _ plant: @escaping @Sendable (inout RecoveryFaults) -> Void
+        _ plant: @escaping @Sendable (inout NodeFaults) -> Void
     ) -> PlantedBug {
         PlantedBug(name: name, seeds: seeds, mistake: .recovery(plant), world: world, expected: expected)
     }

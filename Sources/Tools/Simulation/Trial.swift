@@ -1,5 +1,6 @@
 import ClusterModel
 import Consensus
+import NodeCore
 import Primitives
 import Recovery
 

@@ -1,4 +1,5 @@
 import ArgumentParser
+import FaultInjection
 import Simulation
 import Synchronization
 
@@ -13,6 +14,7 @@ struct PlantedBugsCommand: ParsableCommand {
     var only: String?
 
     func run() throws {
+        try requirePlantedBugs()
         let bugs = PlantedBug.all.filter { only.map($0.name.contains) ?? true }
         guard !bugs.isEmpty else { throw ValidationError("no planted bug is called so") }
         let caught = Mutex(0)
@@ -31,5 +33,15 @@ struct PlantedBugsCommand: ParsableCommand {
         let count = caught.withLock { $0 }
         say("caught \(count)/\(bugs.count)")
         if count < bugs.count { throw ExitCode(1) }
+    }
+}
+
+/// Fails in a build without planted bugs, where switching one on would trap.
+func requirePlantedBugs() throws {
+    guard Planted.isCompiledIn else {
+        throw ValidationError(
+            "this build has no planted bugs; run `make simulator` and use .build-simulate/release/simulate, "
+                + "or use a debug build"
+        )
     }
 }

@@ -33,6 +33,7 @@ struct ReplayCommand: ParsableCommand {
     func run() throws {
         var trial = options.trial(seed)
         if let planted {
+            try requirePlantedBugs()
             let bug = PlantedBug.all.first { $0.name.contains(planted) }
             guard let found = bug?.trial(seed) else { throw ValidationError("no run of whole nodes has \(planted)") }
             trial = found

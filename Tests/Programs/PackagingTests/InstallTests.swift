@@ -98,6 +98,22 @@ struct InstallTests {
         #expect(!result.errors.text.contains("good"))
     }
 
+    /// The debug agent has planted bugs; the guard links none of the cores.
+    @Test
+    func `A program with planted bugs fails the check, even when it is stripped`() throws {
+        let result = try Checkout.run(
+            """
+            mkdir bin sbin
+            objcopy --strip-all "$programs/haven-guard" bin/haven-guard
+            objcopy --strip-all "$programs/havend" sbin/havend
+            "$root/packaging/check-programs" .
+            """
+        )
+        #expect(result.exit == .exited(code: 1))
+        #expect(result.errors.text.contains("havend contains planted bugs"))
+        #expect(!result.errors.text.contains("haven-guard contains planted bugs"))
+    }
+
     /// The commands are found by reading `--help`, not from the description that the pages are made of.
     @Test
     func `The manual pages cover every command and option`() throws {

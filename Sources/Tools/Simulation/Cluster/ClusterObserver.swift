@@ -96,7 +96,7 @@ struct ClusterObserver: Sendable {
 
     /// F10: the first lease comes after the look at what runs already.
     mutating func getsLease(_ host: SimulatedHost) {
-        if host.agent?.core.reports[host.id]?.probed != true {
+        if host.agent?.core.hasProbed() != true {
             fail("S2: \(host.id) has a lease before it has looked what runs there")
         }
     }

@@ -1,7 +1,8 @@
 public import ClusterModel
 import Consensus
+package import NodeCore
 public import Primitives
-package import Recovery
+import Recovery
 
 /// What the simulation of a whole cluster is made of.
 public struct ClusterOptions: Sendable {
@@ -26,7 +27,7 @@ public struct ClusterOptions: Sendable {
     /// Whether a node may stay away by a full disk when the other faults end.
     var keepsDisksFull: Bool = false
     /// Mistakes to be found.
-    package var faults = RecoveryFaults()
+    package var faults: NodeFaults = NodeFaults()
 
     /// A cluster in which nothing fails.
     public init(_ configuration: ClusterConfiguration) {

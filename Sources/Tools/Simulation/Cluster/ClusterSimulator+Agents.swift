@@ -123,7 +123,7 @@ extension ClusterSimulator {
         var effects: [NodeEffect] = []
         swap(&effects, &self.effects)
         agent.core.receive(input, now: host.clock.local(now), wallClock: wallClock(index), into: &effects)
-        if agent.core.appliedIndex > host.applied {
+        if agent.core.observedAppliedIndex() > host.applied {
             observer.applied(on: index, hosts, table, unwritten: effects)
             followDrains(agent, index)
         }

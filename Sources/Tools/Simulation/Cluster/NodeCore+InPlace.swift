@@ -26,6 +26,12 @@ extension NodeCore {
     /// The cluster's level of the protocol, as far as it is applied.
     mutating func observedLevel() -> UInt8 { state.protocolLevel }
 
+    /// The last log entry that is applied.
+    mutating func observedAppliedIndex() -> LogIndex { appliedIndex }
+
+    /// Whether this node has probed its resources.
+    mutating func hasProbed() -> Bool { reports[id]?.probed == true }
+
     /// The id of the newest drain that is applied.
     mutating func newestDrain() -> UInt64? { state.lastDrain }
 

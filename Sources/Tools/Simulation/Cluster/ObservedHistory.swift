@@ -95,9 +95,10 @@ struct ObservedHistory: Sendable {
         _ table: ValueTable,
         unwritten: [NodeEffect]
     ) {
-        guard let agent = hosts[index].agent, agent.core.appliedIndex > hosts[index].applied else { return }
+        guard let agent = hosts[index].agent else { return }
+        let appliedIndex: LogIndex = agent.core.observedAppliedIndex()
+        guard appliedIndex > hosts[index].applied else { return }
         let node = hosts[index].id
-        let appliedIndex = agent.core.appliedIndex
         let history = hosts[index].history
         var next = hosts[index].applied + 1
         while next <= appliedIndex {

@@ -1,0 +1,73 @@
+import ClusterModel
+import Primitives
+import ReplicatedState
+
+/// Records which devices fenced a node, and disables those that reported a running node as off.
+struct FenceDeviceAudit: Sendable {
+    private struct Fence: Sendable {
+        let incarnation: Incarnation
+        let devices: [String]
+    }
+
+    private let own: NodeID
+    /// The last successful fence of each node by this node.
+    private var ownFences: [NodeID: Fence] = [:]
+    /// Incarnations that were heard after being reported off, until their devices are disabled.
+    private var survivors: [NodeID: Incarnation] = [:]
+
+    init(own: NodeID) { self.own = own }
+
+    var hasFindings: Bool { !survivors.isEmpty }
+
+    mutating func fenced(_ node: NodeID, _ incarnation: Incarnation, by devices: [String]) {
+        ownFences[node] = Fence(incarnation: incarnation, devices: devices)
+    }
+
+    /// Adds the devices to the log entry for a successful fence, if this node ran the fence.
+    func addingDevices(to change: Change) -> Change {
+        guard case .fenceEnded(let node, let incarnation, nil, nil) = change, let fence: Fence = ownFences[node],
+            fence.incarnation >= incarnation, !fence.devices.isEmpty
+        else { return change }
+        let means: FenceMeans = FenceMeans(node: own, devices: fence.devices)
+        return .fenceEnded(node: node, incarnation: incarnation, failure: nil, means: means)
+    }
+
+    /// Records that an incarnation which was reported off is running, and reports that once.
+    mutating func survived(
+        _ node: NodeID,
+        _ incarnation: Incarnation,
+        state: ClusterState,
+        into effects: inout [NodeEffect]
+    ) {
+        guard survivors.updateValue(incarnation, forKey: node) != incarnation else { return }
+        let devices: [String] = Self.devices(thatFenced: node, incarnation, in: state)
+        effects.append(.event(.deathDisproved(node, incarnation, devices: devices)))
+    }
+
+    mutating func discardFindings() { survivors = [:] }
+
+    /// Consumes the findings, and returns the change that disables their devices; nil if all are disabled already.
+    mutating func takeChange(for state: ClusterState) -> Change? {
+        var wanted: ClusterConfiguration = state.configuration
+        for (node, incarnation) in survivors.sorted(by: { $0.key < $1.key }) {
+            guard let nodeIndex: Int = wanted.nodes.firstIndex(where: { $0.id == node }) else { continue }
+            let names: [String] = Self.devices(thatFenced: node, incarnation, in: state)
+            for (index, device) in wanted.fenceDevices.enumerated() where names.contains(device.name) {
+                wanted.fenceDevices[index].disabled = device.disabled ?? .disproved(by: wanted.nodes[nodeIndex].name)
+            }
+            if names.contains(FenceMeans.watchdog) { wanted.nodes[nodeIndex].watchdogFailed = true }
+        }
+        survivors = [:]
+        return wanted == state.configuration ? nil : .configure(expected: state.version, wanted)
+    }
+
+    private static func devices(
+        thatFenced node: NodeID,
+        _ incarnation: Incarnation,
+        in state: ClusterState
+    ) -> [String] {
+        var records: [FenceRecord] = (state.pastFences ?? []).filter { $0.node == node }.map(\.record)
+        if let current: FenceRecord = state.fences[node] { records.append(current) }
+        return records.last { $0.incarnation == incarnation }?.means?.devices ?? []
+    }
+}

@@ -1,0 +1,154 @@
+import ClusterModel
+import Consensus
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// Fences the other half of the voters, so that this half regains quorum.
+///
+/// Nothing can commit before that, so these fences do not go through the log. All devices are checked first, and no
+/// node is fenced unless all answer: fencing only a part of the other half would gain nothing.
+struct QuorumFencing: Sendable {
+    /// What follows a device check.
+    enum CheckOutcome: Hashable {
+        /// Nothing: the check failed or is outdated.
+        case wait
+        /// Targets were added during the check, so a new attempt must check them all.
+        case checkAgain
+        /// Fence these voters.
+        case fence([Voter])
+    }
+
+    private enum Phase: Hashable, Sendable {
+        case idle
+        /// The check with this number is running on the devices of these nodes.
+        case checking(UInt64, of: [NodeID])
+        /// The fences of these voters have not ended.
+        case fencing([Voter])
+    }
+
+    /// The voters that consensus needs proven dead.
+    private(set) var targets: [Voter] = []
+    private var phase: Phase = .idle
+    private var failures: Int = 0
+    private var lastFailure: String?
+    private var retryAt: Instant?
+    private var checkCount: UInt64 = 0
+    /// Operators' confirmations that replaced a fence, kept until they can be logged.
+    private var confirmations: [NodeID: (incarnation: Incarnation, origin: RequestOrigin)] = [:]
+
+    /// When to retry; nil during an attempt, even if one of its fences has failed.
+    var deadline: Instant? { phase == .idle ? retryAt : nil }
+
+    /// Why the last attempt failed; nil without targets.
+    var failure: String? { targets.isEmpty ? nil : lastFailure }
+
+    func isTarget(_ node: NodeID) -> Bool { targets.contains { $0.node == node } }
+
+    /// The running fences of a node.
+    func runningFences(of node: NodeID) -> [Voter] {
+        guard case .fencing(let running) = phase else { return [] }
+        return running.filter { $0.node == node }
+    }
+
+    mutating func setTargets(_ voters: [Voter]) { targets = voters }
+
+    /// Returns whether to begin an attempt now.
+    ///
+    /// Without targets, it resets the back-off and aborts a device check.
+    mutating func poll(now: Instant) -> Bool {
+        guard !targets.isEmpty else {
+            // Fences that have begun run to their end.
+            if case .checking = phase { phase = .idle }
+            lastFailure = nil
+            failures = 0
+            retryAt = nil
+            return false
+        }
+        guard case .idle = phase else { return false }
+        if let retryAt, now < retryAt { return false }
+        retryAt = nil
+        return true
+    }
+
+    /// Begins an attempt with a check of the devices of all targets, or fails it if a target cannot be fenced.
+    mutating func begin(
+        _ checks: [FenceCheck],
+        configuration: ClusterConfiguration,
+        now: Instant,
+        into effects: inout [NodeEffect]
+    ) {
+        guard configuration.properties.stonithEnabled else {
+            return fail("stonith-enabled=false", now: now, into: &effects)
+        }
+        if let bare: FenceCheck = checks.first(where: \.plan.isEmpty) {
+            let name: String = configuration.node(bare.node)?.name ?? bare.node.description
+            return fail("no fence device for \(name)", now: now, into: &effects)
+        }
+        checkCount += 1
+        phase = .checking(checkCount, of: checks.map(\.node))
+        effects.append(.checkFenceDevices(number: checkCount, checks))
+    }
+
+    mutating func checkEnded(
+        _ number: UInt64,
+        failure: String?,
+        now: Instant,
+        into effects: inout [NodeEffect]
+    ) -> CheckOutcome {
+        guard case .checking(number, let checked) = phase else { return .wait }
+        if let failure {
+            fail(failure, now: now, into: &effects)
+            return .wait
+        }
+        guard targets.allSatisfy({ checked.contains($0.node) }) else {
+            phase = .idle
+            return .checkAgain
+        }
+        phase = .fencing(targets)
+        return .fence(targets)
+    }
+
+    /// Takes the result of any fence, and ignores one that is no part of the attempt.
+    mutating func fenceEnded(of node: NodeID, failure: String?, now: Instant, into effects: inout [NodeEffect]) {
+        guard case .fencing(let running) = phase, running.contains(where: { $0.node == node }) else { return }
+        let remaining: [Voter] = running.filter { $0.node != node }
+        phase = remaining.isEmpty ? .idle : .fencing(remaining)
+        if let failure { fail(failure, now: now, into: &effects) }
+    }
+
+    /// Records an operator's confirmation that a target is off.
+    mutating func confirm(_ node: NodeID, _ incarnation: Incarnation, by origin: RequestOrigin) {
+        confirmations[node] = (incarnation, origin)
+    }
+
+    /// Turns the request for a fence into the operator's confirmation that has made it unnecessary, if there is one.
+    func substitutingConfirmation(in command: Command) -> Command {
+        guard case .fenceOrdered(let node, let incarnation, _) = command.change,
+            let confirmed: (incarnation: Incarnation, origin: RequestOrigin) = confirmations[node],
+            confirmed.incarnation >= incarnation
+        else { return command }
+        let change: Change = .fenceConfirmed(node: node, incarnation: incarnation)
+        return Command(change: change, request: confirmed.origin, proposedAt: command.proposedAt)
+    }
+
+    /// The half that runs resources of less total priority lets the other half fence first (`priority-fencing-delay`).
+    func priorityDelay(in state: ClusterState) -> Duration {
+        guard let delay: Milliseconds = state.configuration.properties.priorityFencingDelay else { return .zero }
+        var here: Int = 0
+        var there: Int = 0
+        for (resource, assignment) in state.assignments {
+            let priority: Int = Int(state.configuration.resource(named: resource)?.priority?.value ?? 0)
+            if isTarget(assignment.node) { there += priority } else { here += priority }
+        }
+        return there > here ? delay.duration : .zero
+    }
+
+    private mutating func fail(_ reason: String, now: Instant, into effects: inout [NodeEffect]) {
+        if case .checking = phase { phase = .idle }
+        if reason != lastFailure { effects.append(.event(.quorumFencingFails(reason))) }
+        lastFailure = reason
+        retryAt = now + min(RecoveryLimits.longestFencePause, RecoveryLimits.fencePause * (1 << min(failures, 8)))
+        failures += 1
+    }
+}

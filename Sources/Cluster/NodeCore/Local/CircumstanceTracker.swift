@@ -1,0 +1,42 @@
+import LoadBalancerModel
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// Collects what a node reports about itself apart from its resources, and detects changes.
+struct CircumstanceTracker: Sendable {
+    /// A fact that the agent supplies.
+    enum Observation {
+        case obstacles([ResourceName: String])
+        case addresses([IPAddress])
+        case drained(through: UInt64)
+    }
+
+    private var reported: NodeCircumstances = NodeCircumstances()
+
+    /// Returns the circumstances for the executor to report; nil if they are unchanged.
+    ///
+    /// `heardIncarnation` returns a peer's incarnation if the peer is heard.
+    mutating func update(
+        _ observation: Observation?,
+        clusterLevel: UInt8,
+        storageFault: String?,
+        fences: [NodeID: FenceRecord],
+        heardIncarnation: (NodeID) -> Incarnation?
+    ) -> NodeCircumstances? {
+        var current: NodeCircumstances = reported
+        switch observation {
+        case .obstacles(let reasons): current.obstacles = reasons
+        case .addresses(let addresses): current.addresses = addresses
+        case .drained(let drain): current.drainedThrough = drain
+        case nil: break
+        }
+        current.clusterLevel = clusterLevel
+        current.storageFault = storageFault
+        current.hears = [:]
+        for (node, fence) in fences where fence.outcome != .verified { current.hears[node] = heardIncarnation(node) }
+        guard current != reported else { return nil }
+        reported = current
+        return current
+    }
+}

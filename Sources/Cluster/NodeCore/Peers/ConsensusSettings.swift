@@ -1,0 +1,60 @@
+import ClusterModel
+import Consensus
+import Primitives
+import ReplicatedState
+
+/// The settings that this node derives for its consensus core.
+///
+/// Each `update` returns whether the value changed, so that consensus gets an input only then.
+struct ConsensusSettings: Sendable {
+    /// The nodes that get no lease from this node.
+    private(set) var deniedLeases: Set<NodeID> = []
+    private var fenceable: NodeSet = NodeSet()
+    private var profile: TimingProfile
+    /// A node that applies two changes at once may end with its old profile while leases of the other one remain.
+    private var formerProfile: TimingProfile?
+
+    init(profile: TimingProfile, formerProfile: TimingProfile?) {
+        self.profile = profile
+        self.formerProfile = formerProfile
+    }
+
+    var timing: ConsensusTiming { ConsensusTiming(profile) }
+    var formerTiming: ConsensusTiming? { formerProfile.map(ConsensusTiming.init) }
+
+    mutating func update(profile: TimingProfile, formerProfile: TimingProfile?) -> Bool {
+        guard profile != self.profile || formerProfile != self.formerProfile else { return false }
+        self.profile = profile
+        self.formerProfile = formerProfile
+        return true
+    }
+
+    mutating func update(fenceable nodes: NodeSet) -> Bool {
+        guard nodes != fenceable else { return false }
+        fenceable = nodes
+        return true
+    }
+
+    mutating func update(deniedLeases nodes: Set<NodeID>) -> Bool {
+        guard nodes != deniedLeases else { return false }
+        deniedLeases = nodes
+        return true
+    }
+
+    /// The voting rules that follow from the applied state.
+    func quorum(for state: ClusterState, contacts: NodeSet, arbiters: [IPAddress]) -> QuorumSettings {
+        // One of two nodes without fencing continues alone or not at all: it must not keep leases as a half.
+        let isPairWithoutFencing: Bool = state.configuration.isPairWithoutFencing
+        var settings: QuorumSettings = QuorumSettings(
+            members: NodeSet(state.configuration.nodes.map(\.id)).union(contacts),
+            eligible: NodeSet(state.configuration.voters.map(\.id)),
+            // A device that must not be used proves nothing.
+            fenceable: state.configuration.properties.stonithEnabled ? fenceable : NodeSet(),
+            holdsByHalf: !isPairWithoutFencing
+        )
+        settings.keepsVoters = state.stopped != nil
+        settings.actsAlone = isPairWithoutFencing && state.stopped == nil
+        settings.arbiters = arbiters
+        return settings
+    }
+}

@@ -1,0 +1,116 @@
+import Consensus
+import LoadBalancerModel
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// Runs the executor of this node's resources, and keeps it informed of the lease, the disk and a departure.
+extension NodeCore {
+    /// Passes one input to the executor and acts on the result.
+    mutating func execute(_ input: ExecutorInput, now: Instant, into effects: inout [NodeEffect]) {
+        executor.receive(input, now: now, into: &executorEffects.effects)
+        guard executorEffects.begin() else { return }
+        while let effect: ExecutorEffect = executorEffects.next() {
+            switch effect {
+            case .dropAllVirtualIPs: effects.append(.dropAllVirtualIPs)
+            case .suspendVirtualIPs: effects.append(.suspendVirtualIPs)
+            case .run(let operation): effects.append(.run(operation))
+            case .cancel(let operation): effects.append(.cancel(operation: operation))
+            case .report(let report): publish(report, now: now, into: &effects)
+            }
+        }
+    }
+
+    mutating func prepareExecutor(now: Instant) {
+        executor.prepare(retention: retention.period(longestFailover: consensus.timing.longestFailover), now: now)
+    }
+
+    mutating func take(_ sheet: OrderSheet, from leader: NodeID, now: Instant, into effects: inout [NodeEffect]) {
+        execute(.sheet(sheet, from: leader), now: now, into: &effects)
+        notifyExecutorOfAppliedIndex(now: now, into: &effects)
+    }
+
+    /// Wakes the executor if the entry that it waits for is applied.
+    mutating func notifyExecutorOfAppliedIndex(now: Instant, into effects: inout [NodeEffect]) {
+        guard let awaited: LogIndex = executor.awaitedEntry, applier.appliedIndex >= awaited else { return }
+        execute(.applied(applier.appliedIndex), now: now, into: &effects)
+    }
+
+    private mutating func publish(_ report: NodeReport, now: Instant, into effects: inout [NodeEffect]) {
+        let hadProbed: Bool = peers.hasProbed(id)
+        take(report, now: now, into: &effects)
+        if report.probed || faults.leaseBeforeProbe, !hadProbed { step(.leaseEligible(true), now: now, into: &effects) }
+        // A node that cannot write follows no new leader, but that leader must learn what has stopped here.
+        let reportsToAnyLeader: Bool = disk.fault != nil && !faults.reportOnlyToOwnLeader
+        if let leader: NodeID = consensus.leader ?? (reportsToAnyLeader ? consensus.announcedLeader : nil), leader != id
+        {
+            effects.append(.send(.report(report), to: leader))
+        }
+    }
+
+    mutating func updateCircumstances(
+        _ observation: CircumstanceTracker.Observation? = nil,
+        now: Instant,
+        into effects: inout [NodeEffect]
+    ) {
+        let changed: NodeCircumstances? = circumstances.update(
+            observation,
+            clusterLevel: state.protocolLevel,
+            storageFault: disk.fault,
+            fences: state.fences
+        ) { [id] node in
+            guard node != id, consensus.isHeard(node) else { return nil }
+            return peers.session(of: node)?.incarnation
+        }
+        if let changed { execute(.circumstances(changed), now: now, into: &effects) }
+    }
+
+    /// Withdraws from consensus if the disk has failed, and reports a change of its state.
+    mutating func diskChanged(from formerFault: String?, now: Instant, into effects: inout [NodeEffect]) {
+        guard disk.fault != formerFault else { return }
+        if (disk.fault == nil) != (formerFault == nil) { effects.append(.event(.storage(fault: disk.fault))) }
+        if disk.fault != nil { step(.storage(working: false), now: now, into: &effects) }
+        updateCircumstances(now: now, into: &effects)
+    }
+
+    mutating func leaseChanged(_ end: Instant?, now: Instant, into effects: inout [NodeEffect]) {
+        if let end {
+            // Addresses must be suspended before the kernel gets a lease that follows a gap.
+            if executor.hasLapsed(at: now) { execute(.tick, now: now, into: &effects) }
+            retention.leaseRenewed(until: end, longestFailover: consensus.timing.longestFailover, into: &effects)
+        }
+        effects.append(.lease(until: end))
+        if end == nil { effects.append(.event(.leaseLost)) }
+        execute(.lease(until: end, term: consensus.leaseTerm), now: now, into: &effects)
+        updateLiveness(of: id, now: now, into: &effects)
+    }
+
+    /// Keeps virtual IPs configured for longer while this half of the voters fences the other half.
+    mutating func extendRetention(now: Instant, into effects: inout [NodeEffect]) {
+        guard let end: Instant = executor.retentionEnd, consensus.isHolder,
+            let until: Instant = retention.extended(from: end)
+        else { return }
+        execute(.extendRetention(until: until), now: now, into: &effects)
+        effects.append(.retain(until: until))
+    }
+
+    mutating func updateAnnouncements(into effects: inout [NodeEffect]) {
+        let holders: NodeSet = consensus.leaseHolders
+        retention.setContended(state.hasContender(of: id, isAnswering: holders.contains), into: &effects)
+    }
+
+    mutating func beginLeaving(now: Instant, into effects: inout [NodeEffect]) {
+        departure.begin()
+        execute(.leave, now: now, into: &effects)
+    }
+
+    mutating func leaveIfDone(now: Instant, into effects: inout [NodeEffect]) {
+        guard departure.isStoppingResources else { return }
+        let mayLeave: Bool = departure.advance(
+            isCommitted: (state.departures[id] ?? 0) >= incarnation || faults.leaveAtOnce,
+            hasLeader: consensus.leader != nil,
+            isIdle: peers.hasProbed(id) && !peers.hasActiveResources(id)
+        )
+        if mayLeave { step(.leaving, now: now, into: &effects) }
+    }
+}

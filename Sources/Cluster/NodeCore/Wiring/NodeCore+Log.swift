@@ -1,0 +1,239 @@
+import ClusterModel
+import Consensus
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// Proposes changes, applies committed ones, and passes the new state on.
+extension NodeCore {
+    /// Proposes an operator's change, or answers it at once.
+    mutating func propose(_ change: Change, _ origin: RequestOrigin, now: Instant, into effects: inout [NodeEffect]) {
+        var reason: String? = objection(to: change)
+        if case .configure(_, let wanted) = change,
+            wanted.properties.profile != state.configuration.properties.profile, !consensus.isTimingSettled
+        {
+            reason = "the profile was changed a moment ago; try again in some seconds"
+        }
+        switch proposals.admit(
+            change,
+            from: origin,
+            objection: reason,
+            state: state,
+            codec: codec,
+            wallClock: wallClock
+        )
+        {
+        case .propose(let bytes, let token): step(.propose(bytes, token: token), now: now, into: &effects)
+        case .answer(let outcome): effects.append(.answer(request: origin.id, outcome))
+        case .pending: break
+        }
+    }
+
+    /// Proposes one of the leader's own decisions.
+    mutating func proposeOwn(_ change: Change, now: Instant, into effects: inout [NodeEffect]) {
+        guard objection(to: change) == nil else { return }
+        let entry: Change = deviceAudit.addingDevices(to: change.compacted(against: state))
+        let command: Command = quorumFencing.substitutingConfirmation(in: Command(change: entry, proposedAt: wallClock))
+        step(.propose(codec.encodeCommand(command), token: proposals.takeToken()), now: now, into: &effects)
+    }
+
+    /// Proposes what the leader does of its own accord, apart from recovery.
+    ///
+    /// Each step needs an empty pipeline, so that it is not proposed twice and does not undo an operator's change in
+    /// flight, such as a renewed ban or a new node of an older version.
+    mutating func proposeHousekeeping(now: Instant, into effects: inout [NodeEffect]) {
+        if !yieldedBranches.isEmpty {
+            let unrecorded: [UInt64] = yieldedBranches.prune(recorded: state.historiesGone ?? [])
+            if leadsWithAllCommitted {
+                for branch in unrecorded { proposeOwn(.historyGaveWay(branch), now: now, into: &effects) }
+            }
+        }
+        if state.protocolLevel < levelGate.supported, leadsWithAllApplied, let level: UInt8 = nextClusterLevel() {
+            proposeOwn(.raiseLevel(level), now: now, into: &effects)
+        }
+        if timers.pollDrains(now: now), leadsWithAllApplied {
+            let wanted: ClusterConfiguration = state.configuration.ending(timers.drains.over(at: now))
+            proposeOwn(.configure(expected: state.version, wanted), now: now, into: &effects)
+        }
+        if timers.pollBans(now: now), leadsWithAllApplied,
+            let change: Change = timers.clearingFirstExpired(of: state.standingOrders, now: now)
+        {
+            proposeOwn(change, now: now, into: &effects)
+        }
+        guard deviceAudit.hasFindings else { return }
+        if let leader: NodeID = consensus.leader, leader != id {
+            // The leader hears the survivor itself. By a later term an operator may have repaired the device.
+            deviceAudit.discardFindings()
+        } else if leadsWithAllApplied, let change: Change = deviceAudit.takeChange(for: state) {
+            proposeOwn(change, now: now, into: &effects)
+        }
+    }
+
+    private var leadsWithAllCommitted: Bool {
+        isLeading && !consensus.isMeeting && consensus.commitIndex == consensus.lastIndex
+    }
+
+    private var leadsWithAllApplied: Bool { leadsWithAllCommitted && applier.appliedIndex == consensus.commitIndex }
+
+    private func nextClusterLevel() -> UInt8? {
+        if faults.raiseLevelEarly { return levelGate.supported }
+        // During an upgrade this runs after every message, and nearly always a node is known to lag.
+        if state.configuration.nodes.contains(where: { level(with: $0.id) == state.protocolLevel }) { return nil }
+        let peerLevels: [UInt8?] = otherLogReaders.map { node in
+            if case .alive? = consensus.state(of: node) { level(with: node) } else { nil }
+        }
+        return levelGate.raise(from: state.protocolLevel, peerLevels: peerLevels)
+    }
+
+    mutating func apply(_ entries: [LogEntry], now: Instant, into effects: inout [NodeEffect]) {
+        let revision: ConfigurationRevision = ConfigurationRevision(state)
+        let bans: [StandingOrder]? = state.standingOrders
+        let wasLeading: Bool = isLeading
+        let isCurrent: Bool = hasCaughtUp
+        for entry in entries where entry.index > applier.appliedIndex {
+            leadership.applied(entryOf: entry.term)
+            do {
+                if let command: Command = try applier.advance(to: entry, codec: codec, level: levelGate.supported) {
+                    apply(command, isCurrent: isCurrent, now: now, into: &effects)
+                }
+            } catch {
+                return stop(for: error, in: "log entry \(entry.index)", into: &effects)
+            }
+        }
+        if state.version != revision.version {
+            timers.trackDrains(in: state.configuration, isCurrent: isCurrent, now: now, wallClock: wallClock)
+        }
+        if state.standingOrders != bans {
+            timers.trackBans(state.standingOrders, isCurrent: isCurrent, now: now, wallClock: wallClock)
+        }
+        stateChanged(
+            isReconfigured: ConfigurationRevision(state) != revision,
+            beganLeading: isLeading && !wasLeading,
+            now: now,
+            into: &effects
+        )
+    }
+
+    private mutating func apply(_ command: Command, isCurrent: Bool, now: Instant, into effects: inout [NodeEffect]) {
+        // A fence that is only replayed did not end now.
+        if isCurrent { willApply(command.change, now: now) }
+        let answer: RequestAnswer? = state.apply(command)
+        effects.append(.event(.applied(command.change)))
+        if let request: RequestOrigin = command.request, let answer {
+            proposals.applied(request.id, answer: answer, into: &effects)
+        }
+    }
+
+    mutating func install(_ snapshot: Snapshot, now: Instant, into effects: inout [NodeEffect]) {
+        do {
+            state = try applier.install(snapshot, codec: codec, level: levelGate.supported)
+        } catch {
+            return stop(for: error, in: "a snapshot", into: &effects)
+        }
+        restoreTimers(now: now)
+        stateChanged(isReconfigured: true, beganLeading: false, now: now, into: &effects)
+    }
+
+    /// Starts the timers of a state that this node did not see being committed.
+    mutating func restoreTimers(now: Instant) {
+        timers.trackDrains(in: state.configuration, isCurrent: false, now: now, wallClock: wallClock)
+        timers.trackBans(state.standingOrders, isCurrent: false, now: now, wallClock: wallClock)
+    }
+
+    private mutating func stop(for failure: LogApplier.Failure, in source: String, into effects: inout [NodeEffect]) {
+        switch failure {
+        case .unreadable: effects.append(.mustStop("\(source) was written by another version of Haven"))
+        case .needsLevel(let level): levelGate.stop(needing: level, into: &effects)
+        }
+    }
+
+    private mutating func stateChanged(
+        isReconfigured: Bool,
+        beganLeading: Bool,
+        now: Instant,
+        into effects: inout [NodeEffect]
+    ) {
+        effects.append(.changed)
+        let hasNotifications: Bool = state.configuration.clones?.contains { $0.notify == true } == true
+        executor.places = hasNotifications ? state.assignments.mapValues(\.node) : [:]
+        if !contacts.nodes.isEmpty, hasCaughtUp, state.configuration.node(id) != nil {
+            contacts.clear()
+            updateQuorumSettings(now: now, into: &effects)
+        }
+        proveVerifiedFences(now: now, into: &effects)
+        updateCircumstances(now: now, into: &effects)
+        updateAnnouncements(into: &effects)
+        if isReconfigured {
+            updateTiming(now: now, into: &effects)
+            updateOwnStatus(now: now, into: &effects)
+            updateQuorumSettings(now: now, into: &effects)
+            execute(.configuration(state.configuration, version: state.version), now: now, into: &effects)
+        }
+        notifyExecutorOfAppliedIndex(now: now, into: &effects)
+        // Only now does the leader know when the leases of lost nodes end.
+        if beganLeading { updateAllLiveness(now: now, into: &effects) }
+        if !leadership.isElected {
+            denyLeases(to: state.nodesBeingFenced, now: now, into: &effects)
+        } else if isLeading {
+            recover(.applied(state), now: now, into: &effects)
+        }
+        // Last, so that recovery knows that all nodes stop; it would otherwise stop this node's resources out of order.
+        followClusterStop(now: now, into: &effects)
+    }
+
+    /// Switches to the configured timing profile; `ConsensusCore+Timing` explains why nodes may switch one by one.
+    private mutating func updateTiming(now: Instant, into effects: inout [NodeEffect]) {
+        guard settings.update(profile: state.configuration.properties.profile, formerProfile: state.formerProfile)
+        else { return }
+        let timing: ConsensusTiming = settings.timing
+        step(.timing(timing, former: settings.formerTiming), now: now, into: &effects)
+        prepareExecutor(now: now)
+        guard leadership.isElected, let recoverByLeaseAt: Instant = consensus.recoverByLeaseAt else { return }
+        recovery?.setTimes(recoverByLeaseAt: recoverByLeaseAt, grace: timing.grace)
+        updateAllLiveness(now: now, into: &effects)
+    }
+
+    /// Leaves if a stop of the whole cluster includes this incarnation.
+    ///
+    /// A leader of a later incarnation ends the stop.
+    private mutating func followClusterStop(now: Instant, into effects: inout [NodeEffect]) {
+        guard state.stopped != nil else { return }
+        if state.isStopped(id, incarnation) {
+            guard !departure.hasBegun else { return }
+            effects.append(.event(.stopsWithAll))
+            beginLeaving(now: now, into: &effects)
+        } else if isLeading {
+            proposeOwn(.stopAllEnded, now: now, into: &effects)
+        }
+    }
+}
+
+/// The parts of the state whose change reconfigures consensus and the executor.
+private struct ConfigurationRevision: Equatable {
+    let version: ConfigurationVersion
+    private let keys: ClusterKeys?
+    private let stopped: [NodeID: Incarnation]?
+    private let operatorChanges: UInt64?
+    private let yieldedBranches: [UInt64]?
+
+    init(_ state: ClusterState) {
+        version = state.version
+        keys = state.keys
+        stopped = state.stopped
+        operatorChanges = state.operatorChanges
+        yieldedBranches = state.historiesGone
+    }
+}
+
+extension ClusterState {
+    /// The nodes whose current incarnation has a pending fence.
+    ///
+    /// A fence that is in the log is always carried through.
+    fileprivate var nodesBeingFenced: Set<NodeID> {
+        var nodes: Set<NodeID> = []
+        for (node, fence) in fences where fence.outcome != .verified {
+            if fence.incarnation >= (incarnations[node] ?? 0) { nodes.insert(node) }
+        }
+        return nodes
+    }
+}
