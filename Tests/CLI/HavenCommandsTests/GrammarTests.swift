@@ -172,7 +172,7 @@ struct GrammarTests {
         ("resource delete VIP", 1), ("resource config VIP", 1), ("apply -f missing", 1),
         ("cluster setup openstack", 2), ("cluster setup o a a", 2), ("cluster setup o a=1.2.3", 2),
         ("cluster setup o a=192.0.2.1 b=192.0.2.1", 2),
-        ("cluster setup o a addr=10.0.0.1", 2), ("lab partition a", 2),
+        ("cluster setup o a addr=10.0.0.1", 2),
     ])
     func `Exit codes tell usage from failure`(line: String, code: Int32) {
         let result = CommandLineHarness().run(line)
@@ -332,7 +332,7 @@ struct GrammarTests {
     }
 
     @Test(arguments: [
-        ("cluster setup", "name"), ("cluster setup openstack", "no nodes"), ("cluster setup o a=x", "no IP address"),
+        ("cluster setup", "name"), ("cluster setup openstack", "no nodes"), ("cluster setup o a=x", "not an IP address"),
         ("cluster setup o a=10.0.0.1 a=10.0.0.2", "twice"),
         ("cluster setup o a=10.0.0.1 b=10.0.0.1", "already the address"),
         ("cluster setup o a=127.0.0.1 b=10.0.0.1", "loopback"), ("cluster setup --name o! a=10.0.0.1", "character"),

@@ -146,7 +146,7 @@ struct ImportCommandTests {
         #expect(result.output.contains("#   haven cluster setup --start openstack controller1 controller2\n"))
         #expect(!result.output.contains("nodes:\n  -"), "a file cannot name nodes without addresses")
         #expect(
-            result.errors.contains("-:24: not carried over: primitive \"Scheduler\": this version runs no upstart:")
+            result.errors.contains("-:24: not carried over: primitive \"Scheduler\": resources of class upstart")
         )
         #expect(result.errors.contains("fence device passwords (1) were not written"))
         #expect(result.errors.hasSuffix("Error: see the findings above: 3 not carried over"))
@@ -156,7 +156,7 @@ struct ImportCommandTests {
     @Test(arguments: [
         ("import a", Int32(1), "Error: a: neither a CIB nor a corosync.conf; use the output of pcs cluster cib"),
         ("import b b", 2, "Error: b: a second file of the same kind; specify at most one CIB and one corosync.conf"),
-        ("import b", 1, "Error: b:2: invalid XML: </x> closes <cib>"), ("import c", 1, "Error: c: no such file"),
+        ("import b", 1, "Error: b:2: invalid XML: </x> does not match <cib>"), ("import c", 1, "Error: c: no such file"),
         ("import", 2, "Error: Missing expected argument"),
     ])
     func `What cannot be read is told, and nothing is written`(line: String, code: Int32, text: String) {

@@ -136,7 +136,7 @@ struct RenderingTests {
                   a previous haven-proxy is still draining 2 connections
                   web  tcp: 1 of 1 server serve, 0 connections
                     controller1 192.168.0.10:80: UP for 1h 1m, L7OK 200, 1 connection
-                Seen by controller2, whose proxy does NOT run
+                Seen by controller2, whose proxy is NOT running
                   no listeners; haven lb listener create adds one
                 controller3 did not respond; see haven status
                 """

@@ -19,6 +19,14 @@ struct UpDownTests {
         return child
     }
 
+    /// In a child process, because `haven lab` replaces its process with `haven-lab`.
+    @Test
+    func `A usage error of the lab exits with 2`() throws {
+        let result = try LabFixture.run(LabFixture.haven, ["lab", "partition", "a"])
+        #expect(result.exit == .exited(code: 2))
+        #expect(result.errors.text.contains("is not a list of groups"))
+    }
+
     @Test
     func `What a crashed “up” left is removed by the next one`() throws {
         try Lab.down("tcrash")

@@ -45,7 +45,7 @@ struct SoakReportTests {
         ({ $0.leaderChanges += 2 }, "ctl1 saw a leader change 2 times"),
         ({ $0.leasesEnded += 1 }, "ctl1 lost its lease once"),
         ({ $0.assignments += 1 }, "ctl1 saw a resource assigned to a node once"),
-        ({ $0.incarnation += 1 }, "the agent of ctl1 was started again"),
+        ({ $0.incarnation += 1 }, "the agent of ctl1 restarted"),
         (
             { $0.isRealtime = false },
             "the agent of ctl1 has the wrong priority: it runs without real-time priority (does this host allow it?)"

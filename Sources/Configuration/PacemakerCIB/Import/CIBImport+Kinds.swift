@@ -44,7 +44,7 @@ extension CIBImport {
             return .systemd(unit)
         default:
             let remedy = "haven resource list shows the available resource agents"
-            let what = element.attributes["class"].map { "\($0): resources" } ?? "resources without a class"
+            let what = element.attributes["class"].map { "resources of class \($0)" } ?? "resources without a class"
             findings.missing(element.line, label, "\(what) are not supported", remedy)
             return nil
         }

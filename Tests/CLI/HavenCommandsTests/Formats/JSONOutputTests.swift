@@ -97,7 +97,8 @@ struct JSONOutputTests {
         let current = commands(below: HavenCommand.self, path: [])
         try Fixture.record("output/commands.txt") { current }
         let stored = Set(try Fixture.lines("output/commands.txt"))
-        #expect(stored.subtracting(current) == [])
+        // The lab's commands are in haven-lab.
+        #expect(stored.subtracting(current) == ["lab status"])
         #expect(stored == Set(Self.outputs.map(\.command) + ["lab status"]))
     }
 }
