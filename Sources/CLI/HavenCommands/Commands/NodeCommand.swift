@@ -9,7 +9,7 @@ extension NodeRole: ExpressibleByArgument {}
 struct NodeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "node",
-        abstract: "Machines.",
+        abstract: "Manage nodes.",
         subcommands: [
             Add.self, Remove.self, Role.self, Standby.self, Unstandby.self, Maintenance.self, Unmaintenance.self,
             Attribute.self, Utilization.self, Health.self, Address.self,
