@@ -128,7 +128,10 @@ struct LevelTests {
         let limited = AdminRequest.edit(.createListener(listener), expected: nil)
         let old = try #require(LoneLeader(level: 1)).core
         #expect(RequestDesk.objection(toForwarding: plain, old) == nil)
-        #expect(RequestDesk.objection(toForwarding: limited, old)?.message.hasPrefix("it needs level 2") == true)
+        #expect(
+            RequestDesk.objection(toForwarding: limited, old)?.message.hasPrefix("this requires protocol level 2")
+                == true
+        )
         // It would not even know what is asked for.
         let undrain = AdminRequest.edit(.undrainServers(named: "s1", listeners: []), expected: nil)
         #expect(RequestDesk.objection(toForwarding: undrain, old)?.remedy.hasPrefix("upgrade every node") == true)

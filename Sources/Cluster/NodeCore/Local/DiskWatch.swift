@@ -31,5 +31,5 @@ struct DiskWatch: Sendable {
 
     mutating func failed(_ reason: String) { fault = reason }
 
-    mutating func timedOut() { fault = "the disk has not taken a write for \(Self.timeout.components.seconds) s" }
+    mutating func timedOut() { fault = "the disk has not completed a write for \(Self.timeout.components.seconds) s" }
 }

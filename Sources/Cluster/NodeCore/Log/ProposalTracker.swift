@@ -42,7 +42,9 @@ struct ProposalTracker: Sendable {
         let bytes: [UInt8] = codec.encodeCommand(command)
         if state.protocolLevel < 2, bytes.count > ConsensusLimits.firstLevelCommandBytes {
             return .answer(
-                .refused("the configuration is larger than nodes of the older version take: upgrade every node first")
+                .refused(
+                    "the configuration is too large for nodes that run the older version: upgrade every node first"
+                )
             )
         }
         let token: UInt64 = takeToken()
@@ -80,10 +82,10 @@ struct ProposalTracker: Sendable {
         switch reason {
         case .notLeader, .transferring: .notLeader(leader)
         case .meeting:
-            .refused("a node with another history of this cluster is heard: see haven quorum status")
-        case .busy: .refused("too many changes are under way; try again")
+            .refused("a node with a diverged log is reachable: see haven quorum status")
+        case .busy: .refused("too many changes are in progress; try again")
         case .tooLong:
-            .refused("what is new is longer than \(ConsensusLimits.commandBytes) bytes: bring it in step by step")
+            .refused("the change is larger than \(ConsensusLimits.commandBytes) bytes: apply it in smaller steps")
         }
     }
 }

@@ -55,8 +55,9 @@ struct ProtocolLevelGate: Sendable {
     /// Why a change must not go into the log at the cluster's protocol level; nil if it may.
     static func objection(to change: Change, clusterLevel: UInt8) -> String? {
         guard change.level > clusterLevel else { return nil }
-        return "it needs level \(change.level) of the protocol, and the cluster is at level \(clusterLevel): "
-            + "upgrade every node first"
+        return
+            "this requires protocol level \(change.level), but the cluster is at protocol level "
+            + "\(clusterLevel): upgrade every node first"
     }
 }
 

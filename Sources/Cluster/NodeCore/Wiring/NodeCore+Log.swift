@@ -12,7 +12,7 @@ extension NodeCore {
         if case .configure(_, let wanted) = change,
             wanted.properties.profile != state.configuration.properties.profile, !consensus.isTimingSettled
         {
-            reason = "the profile was changed a moment ago; try again in some seconds"
+            reason = "the profile has just been changed; try again in a few seconds"
         }
         switch proposals.admit(
             change,
