@@ -112,7 +112,7 @@ targets += group(
     [
         // What both configuration models share: limits, problems and the kinds of options.
         pure("ConfigurationSchema", ["Primitives"]),
-        pure("LoadBalancerModel", ["ByteRegex", "ConfigurationSchema", "Primitives"]),
+        pure("LoadBalancerModel", ["ByteRegex", "Bytes", "ConfigurationSchema", "Primitives"]),
         pure("ClusterModel", ["ConfigurationSchema", "LoadBalancerModel", "Primitives"]),
         // What the log's entries add up to on every node.
         pure("ReplicatedState", ["ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Primitives"]),
@@ -287,10 +287,7 @@ targets += group(
     "Configuration",
     [
         // Cluster YAML and command-line options.
-        pure(
-            "ClusterConfig",
-            ["Bytes", "ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Primitives", yams]
-        ),
+        pure("ClusterConfig", ["ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Primitives", yams]),
         pure("PacemakerCIB", ["ByteRegex", "ClusterModel", "ConfigurationSchema", "Placement", "Primitives", "XML"]),
         tests(
             "ClusterConfigTests",

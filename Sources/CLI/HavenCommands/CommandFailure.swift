@@ -1,5 +1,6 @@
 public import AdminAPI
-public import ClusterConfig
+import ClusterConfig
+public import ConfigurationSchema
 
 /// What a command ends with when it does not succeed: a text for the operator and an exit code for scripts.
 public struct CommandFailure: Error, Hashable, Sendable {

@@ -4,6 +4,7 @@ import BuildVersion
 import ByteRegex
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import Primitives
 
 /// The command `haven`.

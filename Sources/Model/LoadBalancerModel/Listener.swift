@@ -83,7 +83,7 @@ public struct Listener: Hashable, Codable, Sendable {
 }
 
 /// How a listener understands bytes.
-public enum ListenerMode: String, Codable, Sendable {
+public enum ListenerMode: String, Codable, CaseIterable, Sendable {
     /// As an opaque stream.
     case tcp
     /// As HTTP/1.1 requests and responses.

@@ -60,7 +60,7 @@ struct TranscriptTests {
         #expect(app.kind == .process(ProcessSpecification(command: ["/bin/b"])))
         #expect(app.operations.monitorInterval == 7000 && app.operations.startTimeout == 20_000)
         #expect(app.priority == nil && app.stickiness == Score(9))
-        #expect(cluster.run("resource meta App colour=").errors.contains("no attribute \"colour\""))
+        #expect(cluster.run("resource meta App colour=").errors.contains("unknown meta attribute \"colour\""))
         #expect(cluster.run("resource update App command=").errors.contains("no command"))
     }
 

@@ -1,4 +1,5 @@
 import ClusterConfig
+import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
 import Testing

@@ -1,5 +1,6 @@
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
 import Testing
@@ -98,26 +99,29 @@ struct CheckWordsTests {
     }
 
     @Test(arguments: [
-        (["http-check=expect status 200"], "\"http-check\" is given, but not \"httpchk\""),
-        (["httpchk=", "http-check=expect status 2xx"], "\"2xx\" is no status code"),
-        (["httpchk=", "http-check=expect status"], "\"status\" needs a value; give it right after \"status\""),
-        (["httpchk=", "http-check=expect hdr x"], "this version has no \"hdr\" in http-check"),
-        (["httpchk=", "http-check=sned"], "this version has no \"sned\" in http-check; did you mean \"send\"?"),
-        (["httpchk=", "http-check=expect string a b"], "\"b\" is too much in a rule of http-check; quote texts"),
+        (["http-check=expect status 200"], "\"http-check\" requires \"httpchk\""),
+        (["httpchk=", "http-check=expect status 2xx"], "\"2xx\" is not a status code"),
+        (["httpchk=", "http-check=expect status"], "\"status\" needs a value"),
+        (["httpchk=", "http-check=expect hdr x"], "\"hdr\" is not supported in http-check"),
+        (["httpchk=", "http-check=sned"], "\"sned\" is not supported in http-check; did you mean \"send\"?"),
+        (["httpchk=", "http-check=expect string a b"], "\"b\" is unexpected in a rule of http-check; quote text"),
         (["httpchk=", "http-check=expect string \"a"], "http-check has no closing \""),
-        (["httpchk=", "http-check=send ver HTTP/2"], "\"HTTP/2\" is no version"),
-        (["httpchk=", "expect-status=200", "http-check=expect string a"], "statuses are expected by expect-status"),
-        (["httpchk=GET / HTTP/1.0\\r\\nHost"], "\"Host\" is no header"),
-        (["tcp-check=send-binary 123"], "\"123\" are no bytes; give pairs"),
-        (["tcp-check=send-binary +1"], "\"+1\" are no bytes"),
-        (["tcp-check=connect ssl"], "this version has no \"ssl\""),
+        (["httpchk=", "http-check=send ver HTTP/2"], "\"HTTP/2\" is not a valid HTTP version"),
+        (
+            ["httpchk=", "expect-status=200", "http-check=expect string a"],
+            "expect-status and http-check expect are mutually exclusive"
+        ),
+        (["httpchk=GET / HTTP/1.0\\r\\nHost"], "\"Host\" is not a valid header"),
+        (["tcp-check=send-binary 123"], "\"123\" is not valid hexadecimal; use pairs"),
+        (["tcp-check=send-binary +1"], "\"+1\" is not valid hexadecimal"),
+        (["tcp-check=connect ssl"], "\"ssl\" is not supported"),
         (["tcp-check=connect port 0"], "tcp-check cannot be \"0\""),
         (["tcp-check=send \\xff"], "tcp-check has \"\\xff\""),
-        (["tcp-check=send a", "redis-check="], "there are tcp-check and redis-check, but one check"),
+        (["tcp-check=send a", "redis-check="], "tcp-check and redis-check are mutually exclusive"),
         (["mysql-check=user u pre-41"], "mysql-check cannot be"), (["pgsql-check="], "pgsql-check cannot be \"\""),
-        (["mode=http", "head-size=1"], "head-size cannot be \"1\"; give a number from 1024 to 65536"),
-        (["passive-check-factor=0"], "passive-check-factor cannot be \"0\"; give a number from 1 to 100"),
-        (["smtpchk="], "this version has no \"smtpchk\""),
+        (["mode=http", "head-size=1"], "head-size cannot be \"1\"; use a number from 1024 to 65536"),
+        (["passive-check-factor=0"], "passive-check-factor cannot be \"0\"; use a number from 1 to 100"),
+        (["smtpchk="], "listener option \"smtpchk\" is not supported"),
     ])
     func `What cannot be is told by name`(words: [String], start: String) {
         let found = problems(words)
@@ -171,16 +175,16 @@ struct ServerHealthWordsTests {
     }
 
     @Test(arguments: [
-        ("fastinter 1s", "\"fastinter\" is given, but not \"check\""),
-        ("check addr ctl1", "addr \"ctl1\" is no IP address"),
-        ("agent-check", "\"agent-check\" needs a port; add agent-port PORT"),
-        ("agent-port 1", "\"agent-port\" is given, but not \"agent-check\""),
-        ("error-limit 5", "\"error-limit\" is given, but not \"observe\""),
-        ("check observe layer5", "observe cannot be \"layer5\"; give one of layer4, layer7"),
-        ("check observe layer4 on-error die", "on-error cannot be \"die\"; give one of fastinter, fail-check"),
-        ("on-marked-down x", "on-marked-down cannot be \"x\"; give shutdown-sessions"),
-        ("track s1", "track cannot be \"s1\"; give track LISTENER/SERVER"), ("track", "\"track\" needs a value"),
-        ("agent-check agent-port 1 agent-send x", "this version has no \"agent-send\""),
+        ("fastinter 1s", "\"fastinter\" requires \"check\""),
+        ("check addr ctl1", "addr \"ctl1\" is not an IP address"),
+        ("agent-check", "\"agent-check\" requires \"agent-port\"; add agent-port PORT"),
+        ("agent-port 1", "\"agent-port\" requires \"agent-check\""),
+        ("error-limit 5", "\"error-limit\" requires \"observe\""),
+        ("check observe layer5", "observe cannot be \"layer5\"; use layer4 or layer7"),
+        ("check observe layer4 on-error die", "on-error cannot be \"die\"; use one of fastinter, fail-check"),
+        ("on-marked-down x", "on-marked-down cannot be \"x\"; use shutdown-sessions"),
+        ("track s1", "track cannot be \"s1\"; use track LISTENER/SERVER"), ("track", "\"track\" needs a value"),
+        ("agent-check agent-port 1 agent-send x", "server option \"agent-send\" is not supported"),
     ])
     func `What cannot be is told by name`(words: String, start: String) {
         do throws(WordProblems) {

@@ -49,11 +49,11 @@ struct DocumentTests {
             """
         #expect(
             errors(yaml) == [
-                "4:17: addresses \"10.0.0.300\" is no IP address; give an IPv4 or IPv6 address; names are not resolved",
+                "4:17: addresses \"10.0.0.300\" is not an IP address; use an IPv4 or IPv6 address; names are not resolved",
                 "5:5: unknown key \"standbye\" in node \"ctl1\"; did you mean \"standby\"?",
                 "12:7: the virtual IP has no parameter \"lvs_support\"; native=false runs the distribution's IPaddr2 "
                     + "agent, which has more parameters",
-                "14:27: monitor interval \"10\" has no unit; give ms, s, m, h or d, such as 10s",
+                "14:27: monitor interval \"10\" has no unit; use ms, s, m, h or d, such as 10s",
                 "16:12: this version runs no lsb: resources (lsb:haproxy); use systemd:UNIT, process "
                     + "command=\"/path/to/program …\", or an OCF agent",
                 "17:1: unknown key \"listener\" in the file; did you mean \"listeners\"?",
@@ -91,7 +91,7 @@ struct DocumentTests {
                 "7:27: colocation constraint \"colocation-A-B-INFINITY\": there is no resource \"B\"; resources: A",
                 "10:13: location constraint \"location-A-n3-5\": there is no node \"n3\"; nodes: n1, n2",
                 "15:5: fence device \"d\": there is no node \"n9\"; nodes: n1, n2",
-                "19:13: listener \"web\": a cookie needs mode http; give mode=http or leave the cookie out",
+                "19:13: listener \"web\": cookie requires mode=http",
                 "22:9: listener \"web\", server \"b\": 10.0.0.1:80 is that of server \"a\" too",
             ]
         )
@@ -113,10 +113,10 @@ struct DocumentTests {
                 """
         let found = errors(yaml)
         #expect(found.count == 4, "\(found)")
-        #expect(found[0] == "6:5: there is no option \"blance\"; did you mean \"balance\"?")
+        #expect(found[0] == "6:5: unknown listener option \"blance\"; did you mean \"balance\"?")
         #expect(found[1].hasPrefix("7:5: timeout-client \"180\" has no unit"))
-        #expect(found[2].hasPrefix("9:9: server \"a\": this version has no \"redir\" for servers; "))
-        #expect(found[3].hasPrefix("10:17: server \"b\": \"10.0.0.2\" is no address with a port"))
+        #expect(found[2].hasPrefix("9:9: server \"a\": server option \"redir\" is not supported; "))
+        #expect(found[3].hasPrefix("10:17: server \"b\": \"10.0.0.2\" is not an address with a port"))
     }
 
     @Test(arguments: [

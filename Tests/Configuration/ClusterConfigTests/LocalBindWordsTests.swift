@@ -35,11 +35,11 @@ struct LocalBindWordsTests {
     }
 
     @Test(arguments: [
-        ("unix@run/web.sock", "bind cannot be \"run/web.sock\"; give an absolute path"),
-        ("unix@/run/web.sock mode 999", "mode cannot be \"999\"; give it as for chmod"),
-        ("unix@/run/web.sock uid 5", "\"uid\" is no word of a Unix socket; give mode, user or group"),
+        ("unix@run/web.sock", "bind cannot be \"run/web.sock\"; use an absolute path"),
+        ("unix@/run/web.sock mode 999", "mode cannot be \"999\"; use an octal mode"),
+        ("unix@/run/web.sock uid 5", "unknown Unix socket keyword \"uid\"; use mode, user or group"),
         ("unix@/run/web.sock mode", "\"mode\" of unix@/run/web.sock needs a value"),
-        ("abns@web", "this version has no sockets without a path; give the path of a socket"),
+        ("abns@web", "abstract sockets are not supported; use the path of a socket"),
     ])
     func `What cannot be is told by name`(bind: String, start: String) {
         do throws(WordProblems) {

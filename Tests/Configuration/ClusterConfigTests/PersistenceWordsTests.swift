@@ -72,17 +72,17 @@ struct PersistenceWordsTests {
 
     @Test(arguments: [
         ("cookie=", "the cookie has no name"), ("cookie=S insert insert", "\"insert\" is given twice"),
-        ("cookie=S insert rewrite", "cookie modes insert and rewrite exclude each other"),
+        ("cookie=S insert rewrite", "cookie modes insert and rewrite are mutually exclusive"),
         ("cookie=S insert maxidle 30", "maxidle \"30\" has no unit"),
         ("cookie=S insert maxlife soon", "maxlife \"soon\""),
         ("cookie=S insert domain", "\"domain\" of the cookie needs a value"),
-        ("cookie=S insert indirekt", "\"indirekt\" is no word of a cookie; did you mean \"indirect\"?"),
+        ("cookie=S insert indirekt", "unknown cookie keyword \"indirekt\"; did you mean \"indirect\"?"),
         ("redispatch=101", "redispatch cannot be \"101\""), ("redispatch=maybe", "redispatch cannot be \"maybe\""),
-        ("retry-on=", "retry-on names nothing"), ("retry-on=503 none", "retry-on has \"none\" beside other words"),
-        ("retry-on=0rtt-rejected", "this version has no \"0rtt-rejected\""),
-        ("retry-on=emty-response", "\"emty-response\" is no word of retry-on; did you mean \"empty-response\"?"),
-        ("http-reuse=sometimes", "http-reuse cannot be \"sometimes\"; give one of never, safe, aggressive, always"),
-        ("dynamic-cookie-key=x", "this version has no \"dynamic-cookie-key\" for listeners; give cookie='NAME insert"),
+        ("retry-on=", "retry-on is empty"), ("retry-on=503 none", "retry-on has \"none\" beside other keywords"),
+        ("retry-on=0rtt-rejected", "\"0rtt-rejected\" is not supported"),
+        ("retry-on=emty-response", "unknown retry-on keyword \"emty-response\"; did you mean \"empty-response\"?"),
+        ("http-reuse=sometimes", "http-reuse cannot be \"sometimes\"; use one of never, safe, aggressive, always"),
+        ("dynamic-cookie-key=x", "listener option \"dynamic-cookie-key\" is not supported; use cookie='NAME insert"),
     ])
     func `What cannot be is told by name`(word: String, start: String) {
         let found = problems(word)
@@ -127,7 +127,7 @@ struct PersistenceWordsTests {
         configuration.listeners = [listener]
         #expect(configuration.validate().filter { $0.description.contains("minconn") }.isEmpty)
         configuration.listeners[0].servers[0].maxConnections = 9
-        #expect(configuration.validate().contains { $0.description.contains("minconn 10 and not rise") })
+        #expect(configuration.validate().contains { $0.description.contains("minconn 10 requires a maxconn") })
     }
 
     @Test

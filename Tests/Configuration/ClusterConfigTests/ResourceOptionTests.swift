@@ -97,9 +97,9 @@ struct ResourceOptionTests {
         ("IPaddr2", "ip=10.0.0.9 nic=enp0s31f6:toolong", "longer than 15 bytes"),
         ("IPaddr2", "ip=10.0.0.9 arp_interval=0", "arp_interval"),
         ("IPaddr2", "ip=10.0.0.9 op monitor role=Promoted interval=1s", "only OCF resources"),
-        ("redis", "op stop on-fail=restart", "give one of fence, block, ignore, standby"),
+        ("redis", "op stop on-fail=restart", "use one of fence, block, ignore, standby"),
         ("redis", "op start on-fail=demote", "start on-fail cannot be"),
-        ("redis", "op monitor role=Stopped", "give Promoted, Unpromoted or Started"),
+        ("redis", "op monitor role=Stopped", "use Promoted, Unpromoted or Started"),
         ("redis", "op monitor role=Promoted timeout=1ms", "promoted monitor timeout"),
     ])
     func `Wrong settings are refused`(agent: String, line: String, message: String) {

@@ -1,4 +1,5 @@
 import ClusterConfig
+import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
 import Testing
@@ -37,15 +38,15 @@ struct StickWordsTests {
 
     @Test
     func `What cannot be is said with a remedy`() {
-        #expect(problems("stick=on path").first?.contains("give 'on src'") == true)
-        #expect(problems("stick-table=size 10").first?.contains("add stick='on src' or stick='on dst'") == true)
-        #expect(problems("stick=on dst", "stick-table=expire 1h").first?.contains("leave expire out") == true)
+        #expect(problems("stick=on path").first?.contains("use 'on src'") == true)
+        #expect(problems("stick-table=size 10").first?.contains("requires \"stick\"") == true)
+        #expect(problems("stick=on dst", "stick-table=expire 1h").first?.contains("remove expire") == true)
         #expect(problems("stick=on src", "stick-table=size 1m").first?.contains("from 1 to 262144") == true)
         #expect(problems("stick=on src", "stick-table=size 99999999999999999m").count == 1)
         #expect(problems("stick=on src", "stick-table=size 0").count == 1)
         #expect(problems("stick=on src", "stick-table=size 5 peers p").first?.contains("share the table") == true)
         #expect(problems("stick=on src", "stick-table=size").first?.contains("needs a value") == true)
-        #expect(problems("stick=on src", "stick-table=type string").first?.contains("give ip") == true)
+        #expect(problems("stick=on src", "stick-table=type string").first?.contains("use ip") == true)
         #expect(problems("stick=on src", "stick-table=size 5 size 6").first?.contains("given twice") == true)
     }
 }

@@ -1,5 +1,6 @@
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import LoadBalancerModel
 import Testing
 
@@ -59,9 +60,9 @@ struct TLSWordsTests {
     }
 
     @Test(arguments: [
-        ("ssl=true", "there is no option \"ssl\"|this version has no \"ssl\" for listeners; give crt="),
-        ("crt=a.pem", "crt cannot be \"a.pem\"; give an absolute path"),
-        ("crt=/a.pem ssl-min-ver=TLSv1.0", "ssl-min-ver cannot be \"TLSv1.0\"; give TLSv1.2 or TLSv1.3"),
+        ("ssl=true", "listener option \"ssl\" is not supported; use crt="),
+        ("crt=a.pem", "crt cannot be \"a.pem\"; use an absolute path"),
+        ("crt=/a.pem ssl-min-ver=TLSv1.0", "ssl-min-ver cannot be \"TLSv1.0\"; use TLSv1.2 or TLSv1.3"),
         ("crt=/a.pem alpn=h2,http/1.1", "HTTP/2 is not supported"),
         ("crt=/a.pem verify=yes ca-file=/c", "verify cannot be \"yes\""),
         ("crt=/a.pem verify=required", "verify requires ca-file; set ca-file="),
@@ -123,22 +124,22 @@ struct TLSWordsTests {
 
     @Test(arguments: [
         ("ssl", "verifying the server's certificate requires a host name; add sni NAME or verifyhost NAME"),
-        ("sni a.test", "\"sni\" is given, but not \"ssl\"; add the word ssl"),
+        ("sni a.test", "\"sni\" requires \"ssl\"; add ssl"),
         ("ssl verify maybe sni a", "verify cannot be \"maybe\""),
-        ("ssl sni req.hdr(host)", "\"req.hdr(host)\" is no host name"),
+        ("ssl sni req.hdr(host)", "sni cannot be \"req.hdr(host)\"; use a host name"),
         ("ssl sni a.test ca-file c.pem", "ca-file cannot be \"c.pem\""),
-        ("ssl sni a.test check-ssl", "\"check-ssl\" is given, but not \"check\"; add the word check"),
+        ("ssl sni a.test check-ssl", "\"check-ssl\" requires \"check\"; add check"),
         ("check check-ssl", "verifying the certificate in checks requires a host name; add check-sni NAME"),
         (
             "check check-ssl sni a.test",
-            "\"sni\" is about clients' connections, which are not encrypted; give check-sni"
+            "\"sni\" requires \"ssl\"; use check-sni"
         ),
-        ("check check-sni a.test", "\"check-sni\" is given, but checks are not encrypted; add the word check-ssl"),
-        ("ssl sni a check port 81 check-sni b", "\"check-sni\" is given, but checks are not encrypted"),
+        ("check check-sni a.test", "\"check-sni\" requires checks that use TLS; add check-ssl"),
+        ("ssl sni a check port 81 check-sni b", "\"check-sni\" requires checks that use TLS"),
         ("ssl verify none crl-file /c.pem", "crl-file is set, but the server's certificate is not verified"),
-        ("check ca-file /c.pem", "\"ca-file\" is given, but not \"ssl\"; add the word ssl"),
-        ("check no-check-ssl", "this version has no \"no-check-ssl\" for servers; leave it out"),
-        ("ssl verifyhost 10.0.0.1/8", "\"10.0.0.1/8\" is no host name"),
+        ("check ca-file /c.pem", "\"ca-file\" requires \"ssl\"; add ssl"),
+        ("check no-check-ssl", "server option \"no-check-ssl\" is not supported; remove it"),
+        ("ssl verifyhost 10.0.0.1/8", "verifyhost cannot be \"10.0.0.1/8\"; use a host name"),
     ])
     func `What a server cannot be is told by name`(words: String, start: String) {
         let found = problems { () throws(WordProblems) in _ = try server(words) }

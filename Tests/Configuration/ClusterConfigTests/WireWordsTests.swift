@@ -1,5 +1,6 @@
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
 import ReplicatedState
@@ -54,11 +55,11 @@ struct WireWordsTests {
     }
 
     @Test(arguments: [
-        ("unix@run/app.sock", "address cannot be \"run/app.sock\"; give an absolute path"),
-        ("abns@app", "this version has no sockets without a path; give the path of a socket"),
+        ("unix@run/app.sock", "address cannot be \"run/app.sock\"; use an absolute path"),
+        ("abns@app", "abstract sockets are not supported; use the path of a socket"),
         ("10.0.0.1:80 send-proxy send-proxy-v2", "\"send-proxy\" and \"send-proxy-v2\" are both given"),
-        ("10.0.0.1:80 check-send-proxy", "\"check-send-proxy\" is given, but not \"check\""),
-        ("10.0.0.1:80 send-proxy-v2-ssl", "this version has no \"send-proxy-v2-ssl\" for servers; give send-proxy-v2"),
+        ("10.0.0.1:80 check-send-proxy", "\"check-send-proxy\" requires \"check\""),
+        ("10.0.0.1:80 send-proxy-v2-ssl", "server option \"send-proxy-v2-ssl\" is not supported; use send-proxy-v2"),
     ])
     func `What cannot be is told with a way out`(words: String, starts: String) {
         #expect(problem(words).hasPrefix(starts), "\(problem(words))")

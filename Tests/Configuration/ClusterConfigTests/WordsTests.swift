@@ -1,5 +1,6 @@
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
 import Testing
@@ -39,18 +40,18 @@ struct ServerWordsTests {
     }
 
     @Test(arguments: [
-        ("10.0.0.300:80", "\"10.0.0.300:80\" is no address with a port"),
-        ("web1:http", "address cannot be \"http\"; give a number from 1 to 65535"),
-        ("10.0.0.1", "\"10.0.0.1\" is no address with a port"),
+        ("10.0.0.300:80", "\"10.0.0.300:80\" is not an address with a port"),
+        ("web1:http", "address cannot be \"http\"; use a number from 1 to 65535"),
+        ("10.0.0.1", "\"10.0.0.1\" is not an address with a port"),
         ("10.0.0.1:80 cookie check", "\"cookie\" needs a value, but \"check\" follows"),
-        ("10.0.0.1:80 inter 1s", "\"inter\" is given, but not \"check\"; add the word check"),
+        ("10.0.0.1:80 inter 1s", "\"inter\" requires \"check\"; add check"),
         ("10.0.0.1:80 check check", "\"check\" is given twice"),
-        ("10.0.0.1:80 check inter soon", "inter \"soon\" is no time"),
-        ("10.0.0.1:80 weight 257", "weight cannot be \"257\"; give a number from 0 to 256"),
-        ("10.0.0.1:80 redir 10s", "this version has no \"redir\" for servers"),
-        ("10.0.0.1:80 maxconn many", "maxconn cannot be \"many\"; give a number from 1 to 1000000"),
-        ("10.0.0.1:80 maxconn 60 minconn x", "minconn cannot be \"x\"; give a number from 1 to 1000000"),
-        ("10.0.0.1:80 chek", "\"chek\" is no word of a server; did you mean \"check\"?"),
+        ("10.0.0.1:80 check inter soon", "inter \"soon\" is not a valid time"),
+        ("10.0.0.1:80 weight 257", "weight cannot be \"257\"; use a number from 0 to 256"),
+        ("10.0.0.1:80 redir 10s", "server option \"redir\" is not supported"),
+        ("10.0.0.1:80 maxconn many", "maxconn cannot be \"many\"; use a number from 1 to 1000000"),
+        ("10.0.0.1:80 maxconn 60 minconn x", "minconn cannot be \"x\"; use a number from 1 to 1000000"),
+        ("10.0.0.1:80 chek", "unknown server option \"chek\"; did you mean \"check\"?"),
     ])
     func `What cannot be is told by name`(line: String, start: String) {
         let found = problems(line)
@@ -132,17 +133,17 @@ struct ListenerWordsTests {
     }
 
     @Test(arguments: [
-        ("balance=url_param", "this version has no balance \"url_param\"; give one of roundrobin, static-rr"),
-        ("balance=random(3)", "this version has no balance \"random(3)\"; give one of roundrobin"),
-        ("balance=rounrobin", "balance cannot be \"rounrobin\"; give one of roundrobin"),
-        ("hash-type=consistent djb2", "hash-type cannot be \"consistent djb2\"; give map-based or consistent"),
-        ("timeout-connect=0", "timeout-connect 0 would be for ever; give a long time, such as 1d"),
-        ("timeout-clint=1s", "there is no option \"timeout-clint\"; did you mean \"timeout-client\"?"),
-        ("mode=htttp", "mode cannot be \"htttp\"; give tcp or http"),
-        ("mode", "\"mode\" is no option; give NAME=VALUE"),
-        ("expect-status=200", "\"expect-status\" is given, but not \"httpchk\""),
-        ("httpchk=GET / HTTP/1.5", "\"HTTP/1.5\" is no version"),
-        ("retries=-1", "retries cannot be \"-1\"; give a number from 0 to 100"),
+        ("balance=url_param", "balance cannot be \"url_param\"; use one of roundrobin, static-rr"),
+        ("balance=random(3)", "balance cannot be \"random(3)\"; use one of roundrobin"),
+        ("balance=rounrobin", "balance cannot be \"rounrobin\"; use one of roundrobin"),
+        ("hash-type=consistent djb2", "hash-type cannot be \"consistent djb2\"; use map-based or consistent"),
+        ("timeout-connect=0", "timeout-connect cannot be \"0\"; use a long timeout"),
+        ("timeout-clint=1s", "unknown listener option \"timeout-clint\"; did you mean \"timeout-client\"?"),
+        ("mode=htttp", "mode cannot be \"htttp\"; use tcp or http"),
+        ("mode", "\"mode\" is not an option; use NAME=VALUE"),
+        ("expect-status=200", "\"expect-status\" requires \"httpchk\""),
+        ("httpchk=GET / HTTP/1.5", "\"HTTP/1.5\" is not a valid HTTP version"),
+        ("retries=-1", "retries cannot be \"-1\"; use a number from 0 to 100"),
     ])
     func `What cannot be is told by name with what there is instead`(word: String, start: String) {
         let found = problems("bind=10.0.0.9:80", word)
@@ -152,7 +153,7 @@ struct ListenerWordsTests {
 
     @Test
     func `A listener needs a place to listen`() {
-        #expect(problems("mode=tcp") == ["listener \"l\" listens nowhere; give bind=ADDRESS:PORT"])
+        #expect(problems("mode=tcp") == ["listener \"l\" has no bind address; add bind=ADDRESS:PORT"])
     }
 }
 
@@ -244,20 +245,23 @@ struct ResourceWordsTests {
         ("process", [], "the process has no command"),
         ("process", ["command='x"], "the command has no closing '; close the quote"),
         ("process", ["command=/x", "comand=y"], "a process has no parameter \"comand\"; did you mean \"command\"?"),
-        ("Dummy", ["op", "notify", "timeout=1s"], "this version has no operation \"notify\""),
-        ("Dummy", ["op", "start", "late=1"], "this version has no \"start late\"; there are timeout and on-fail"),
-        ("Dummy", ["op", "monitor", "late=0"], "late cannot be \"0\"; give how many late monitors of how many"),
-        ("Dummy", ["op", "monitor", "on-fail=pray"], "on-fail cannot be \"pray\"; give one of restart, ignore, block"),
+        ("Dummy", ["op", "notify", "timeout=1s"], "operation \"notify\" is not supported"),
+        ("Dummy", ["op", "start", "late=1"], "unknown start option \"late\"; options: timeout, on-fail"),
+        ("Dummy", ["op", "monitor", "late=0"], "late cannot be \"0\"; use N/M for N late monitors of M"),
+        (
+            "Dummy", ["op", "monitor", "on-fail=pray"],
+            "monitor on-fail cannot be \"pray\"; use one of restart, ignore, block"
+        ),
         ("Dummy", ["op", "timeout=1s"], "\"timeout=1s\" follows no operation; give op monitor timeout=1s"),
         (
             "Dummy", ["meta", "migration-threshold=-1"],
-            "migration-threshold cannot be \"-1\"; give a number of failures"
+            "migration-threshold cannot be \"-1\"; use a number of failures"
         ),
-        ("Dummy", ["meta", "failure-timeout=soon"], "failure-timeout \"soon\" is no time"),
-        ("Dummy", ["meta", "colour=3"], "this version has no attribute \"colour\""),
+        ("Dummy", ["meta", "failure-timeout=soon"], "failure-timeout \"soon\" is not a valid time"),
+        ("Dummy", ["meta", "colour=3"], "unknown meta attribute \"colour\""),
         (
             "Dummy", ["meta", "requires=quorum"],
-            "requires cannot be \"quorum\"; give nothing, lease or fencing; lease is"
+            "requires cannot be \"quorum\"; use one of nothing, lease, fencing; lease is"
         ),
         ("Dummy", ["clone"], "a resource's own words have no \"clone\"; afterwards: haven resource clone"),
         ("Dummy", ["bundle"], "this version has no \"bundle\" resources"),

@@ -34,8 +34,8 @@ struct ArbiterPropertyTests {
         "gateway", "192.0.2.1,", ",192.0.2.1", "192.0.2.1,,192.0.2.2", "192.0.2.1/24", "fe80::1%eth0", " ",
     ])
     func `What is no list of addresses is refused with what would be one`(value: String) {
-        let expected = "IPv4 or IPv6 addresses with commas between them, such as 192.0.2.1; names are not resolved"
-        #expect(refusal(value) == "arbiter cannot be \"\(value)\"; give \(expected)")
+        let expected = "IP addresses between commas, such as 192.0.2.1; names are not resolved"
+        #expect(refusal(value) == "arbiter cannot be \"\(value)\"; use \(expected)")
     }
 
     @Test(arguments: [

@@ -29,7 +29,7 @@ struct ValidationTests {
         #expect(found.count == 7, "\(found)")
         #expect(found.contains("node \"ctl2\": address 192.168.0.10 is that of node \"ctl1\" too"))
         #expect(found.contains("fence device \"ipmi\": there is no node \"ctl9\"; nodes: ctl1, ctl2"))
-        let cookie = "listener \"horizon\": a cookie needs mode http; give mode=http or leave the cookie out"
+        let cookie = "listener \"horizon\": cookie requires mode=http"
         #expect(found.contains(cookie))
     }
 
@@ -160,8 +160,8 @@ struct ValidationTests {
                 "listener \"horizon\": retries 101 is not within 0 to 100",
                 "listener \"horizon\": \"health\" is no request target; give a path such as /healthcheck",
                 "listener \"horizon\": 302-300 are no status codes; give 100 to 599, low end first",
-                "listener \"horizon\", server \"ctl1\": weight 257 is not within 0 to 256",
                 "listener \"horizon\", server \"ctl1\": rise 0 is not within 1 to 1000",
+                "listener \"horizon\", server \"ctl1\": weight 257 is not within 0 to 256",
             ]
         )
     }

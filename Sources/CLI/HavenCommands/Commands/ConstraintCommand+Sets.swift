@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 
 extension ConstraintCommand.Order {
     /// `constraint order set`.

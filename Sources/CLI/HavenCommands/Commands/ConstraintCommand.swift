@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 
 /// `constraint`.
 struct ConstraintCommand: ParsableCommand {

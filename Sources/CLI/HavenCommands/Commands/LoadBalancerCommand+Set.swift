@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import LoadBalancerModel
 
 extension ListenerCommand {
@@ -19,11 +20,12 @@ extension ListenerCommand {
         var name: String
 
         @Argument(
-            help: ArgumentHelp("Options, as for create.", discussion: ListenerCommand.options, valueName: "name=value")
+            help: ArgumentHelp("Options, as for create.", discussion: options.text, valueName: "name=value"),
+            completion: options.settings
         )
         var words: [String] = []
 
-        @Option(help: ArgumentHelp("Reset this option to its default; can be repeated."))
+        @Option(help: ArgumentHelp("Reset this option to its default; can be repeated."), completion: options.names)
         var unset: [String] = []
 
         func validate() throws {
@@ -64,13 +66,14 @@ extension ServerCommand {
         @Argument(
             help: ArgumentHelp(
                 "Options as for add, with or without an address; also weight=N and state=ready|drain|maint.",
-                discussion: ServerCommand.options,
-                valueName: "word"
-            )
+                discussion: options.text,
+                valueName: "option"
+            ),
+            completion: options.settings
         )
         var words: [String] = []
 
-        @Option(help: ArgumentHelp("Remove this option; can be repeated."))
+        @Option(help: ArgumentHelp("Remove this option; can be repeated."), completion: options.names)
         var unset: [String] = []
 
         func validate() throws {

@@ -2,6 +2,7 @@ import AdminAPI
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import LoadBalancerModel
 
 /// `lb`.
@@ -46,16 +47,7 @@ struct ListenerCommand: ParsableCommand {
         subcommands: [Create.self, Set.self, Delete.self, Config.self]
     )
 
-    /// What can be said of a listener, as `name=value`.
-    static let options = """
-        bind, mode, balance, hash-type, allbackups, cookie, timeout-connect, timeout-client, timeout-server, \
-        timeout-http-request, timeout-http-keep-alive, timeout-tunnel, timeout-queue, timeout-check, retries, redispatch, retry-on, persist, \
-        http-reuse, accept-proxy, stick, stick-table, forwardfor, maxconn, fullconn, head-size, head-fields; \
-        httpchk, httpchk-host, expect-status, http-check, tcp-check, \
-        redis-check, mysql-check, pgsql-check, passive-check-factor; \
-        crt, crt-list, ssl-min-ver, ciphers, ciphersuites, alpn, verify, ca-file, crl-file, strict-sni, \
-        no-tls-tickets.
-        """
+    static let options: OptionHelp = OptionHelp(Listener.options.descriptions, page: "listener-options")
 
     /// `lb listener create`.
     struct Create: AgentCommand {
@@ -75,7 +67,10 @@ struct ListenerCommand: ParsableCommand {
         @Argument(help: "The listener name.")
         var name: String
 
-        @Argument(help: ArgumentHelp(ListenerCommand.options, valueName: "name=value"))
+        @Argument(
+            help: ArgumentHelp("The listener options.", discussion: options.text, valueName: "name=value"),
+            completion: options.settings
+        )
         var words: [String] = []
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -126,19 +121,7 @@ struct ServerCommand: ParsableCommand {
         subcommands: [Add.self, Remove.self, Set.self, Drain.self, Ready.self, Maint.self]
     )
 
-    /// What can be said of a server, in the words of haproxy.cfg.
-    static let options = """
-        ADDRESS:PORT, NAME:PORT or the path of a Unix socket, then check, inter TIME, fastinter TIME, downinter TIME, \
-        rise N, fall N, port N, addr ADDRESS, \
-        weight N, slowstart TIME, maxconn N, minconn N, maxqueue N, cookie VALUE, backup, disabled, \
-        track LISTENER/SERVER, resource NAME, node NAME, \
-        agent-check agent-port N agent-inter TIME, observe layer4|layer7, error-limit N, \
-        on-error fastinter|fail-check|sudden-death|mark-down, on-marked-down shutdown-sessions, \
-        on-marked-up shutdown-backup-sessions; \
-        ssl, verify required|none, sni NAME, verifyhost NAME, ca-file PATH, crl-file PATH, crt PATH, \
-        check-ssl, check-sni NAME; \
-        send-proxy, send-proxy-v2, check-send-proxy.
-        """
+    static let options: OptionHelp = OptionHelp(Server.options.descriptions, page: "server-options", separator: " ")
 
     /// `lb server add`.
     struct Add: AgentCommand {
@@ -149,7 +132,14 @@ struct ServerCommand: ParsableCommand {
 
         @OptionGroup var server: Which
 
-        @Argument(help: ArgumentHelp(ServerCommand.options, valueName: "word"))
+        @Argument(
+            help: ArgumentHelp(
+                "ADDRESS:PORT, HOST:PORT or the path of a Unix socket, then options.",
+                discussion: options.text,
+                valueName: "option"
+            ),
+            completion: options.settings
+        )
         var words: [String]
 
         func run(_ session: Session) throws(CommandFailure) {

@@ -2,6 +2,7 @@ import AdminAPI
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 
 /// `property`.
 struct PropertyCommand: ParsableCommand {
@@ -11,21 +12,19 @@ struct PropertyCommand: ParsableCommand {
         subcommands: [Set.self, Show.self]
     )
 
+    static let options: OptionHelp = OptionHelp(ClusterProperties.options.descriptions, page: "cluster-properties")
+
     /// `property set`.
     struct Set: AgentCommand {
         static let configuration = CommandConfiguration(
             abstract: "Set cluster properties; an empty value restores the default.",
-            discussion: """
-                arbiter=ADDRESS[,ADDRESS …] (4 at most) names machines outside of the cluster, such as the default gateway. It is for \
-                two voters with stonith-enabled=false: when the other node is silent, a node goes on alone only while one \
-                of the addresses answers its pings. A silent arbiter forbids it; an answer permits nothing by itself.
-
-                drain-timeout=TIME (default 30s, at most 4m) limits how long a planned stop waits for requests in flight; \
-                0 never waits.
-                """
+            discussion: "haven property set stonith-timeout=90s no-quorum-policy=stop"
         )
 
-        @Argument(help: ArgumentHelp("NAME=VALUE, such as stonith-enabled=false.", valueName: "name=value"))
+        @Argument(
+            help: ArgumentHelp("The properties.", discussion: options.text, valueName: "name=value"),
+            completion: options.settings
+        )
         var words: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -50,7 +49,7 @@ struct PropertyCommand: ParsableCommand {
     struct Show: AgentCommand {
         static let configuration = CommandConfiguration(abstract: "Show cluster properties.", aliases: ["config"])
 
-        @Argument(help: "The properties (default: all).")
+        @Argument(help: "The properties (default: all).", completion: options.names)
         var names: [String] = []
 
         @Flag(help: "Print JSON.")

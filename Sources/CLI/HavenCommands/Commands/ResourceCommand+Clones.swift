@@ -2,6 +2,7 @@ import AdminAPI
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 
 /// Resources that run on many nodes at once.
 extension ResourceCommand {
@@ -95,14 +96,15 @@ extension ResourceCommand {
 
 /// What is said of a clone behind its resource.
 struct CloneOptions: ParsableArguments {
+    static let help: OptionHelp = OptionHelp(ResourceClone.options.descriptions, page: "meta-attributes")
+
     @Argument(
         help: ArgumentHelp(
-            """
-            The clone name (default: RESOURCE-clone) and clone options, such as clone-max=N (the maximum number of \
-            instances) and notify=true (notify instances of actions on the others).
-            """,
+            "The clone name (default: RESOURCE-clone) and clone options.",
+            discussion: help.text,
             valueName: "name=value"
-        )
+        ),
+        completion: help.settings
     )
     var words: [String] = []
 }

@@ -2,10 +2,12 @@ import AdminAPI
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 
 extension ResourceCommand {
     /// `resource op`.
     struct Op: AgentCommand {
+        static let options: OptionHelp = OptionHelp(OperationSettings.options.descriptions, page: "operation-options")
         static let configuration = CommandConfiguration(
             abstract: "Change an operation of a resource; other options are kept.",
             discussion: """
@@ -13,23 +15,23 @@ extension ResourceCommand {
                 haven resource op Redis monitor role=Promoted interval=2s on-fail=demote
                 haven resource op Data stop on-fail=block
 
-                on-fail says what is done when the monitor fails: restart, ignore, block, stop, standby or fence, and demote \
-                of promotable clones; an empty value takes the one of haven resource defaults. late=2/5, the default, has a \
-                monitor fail that takes longer than its timeout when two of the newest five do; late=1 has each of them fail.
-
-                role=Promoted sets the monitor of promoted instances; what it does not set is as in the ordinary monitor \
-                (role=Unpromoted). start, promote and demote take on-fail too, by default restart; stop takes fence (the \
-                default), block, ignore or standby.
+                monitor role=Promoted selects the promoted monitor, which applies to promoted instances.
                 """
         )
 
         @Argument(help: "The resource.")
         var name: String
 
-        @Argument(help: "The operation: start, stop, promote, demote or monitor.")
+        @Argument(
+            help: "The operation: start, stop, promote, demote or monitor.",
+            completion: .list(OperationSettings.operationNames)
+        )
         var operation: String
 
-        @Argument(help: ArgumentHelp("The operation options.", valueName: "name=value"))
+        @Argument(
+            help: ArgumentHelp("The operation options.", discussion: options.text, valueName: "name=value"),
+            completion: options.settings
+        )
         var words: [String]
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -45,6 +47,10 @@ extension ResourceCommand {
 
     /// `resource defaults`.
     struct Defaults: AgentCommand {
+        static let options: OptionHelp = OptionHelp(
+            ClusterProperty.resourceDefaults.compactMap { ClusterProperties.options[$0] },
+            page: "cluster-properties"
+        )
         static let configuration = CommandConfiguration(
             abstract: "Show or set resource defaults.",
             discussion: """
@@ -56,9 +62,11 @@ extension ResourceCommand {
 
         @Argument(
             help: ArgumentHelp(
-                "\(ClusterProperty.resourceDefaults.joined(separator: ", ")); all are shown where none is given.",
+                "The defaults to set; without any, all are shown.",
+                discussion: options.text,
                 valueName: "name=value"
-            )
+            ),
+            completion: options.settings
         )
         var words: [String] = []
 

@@ -2,6 +2,7 @@ import AdminAPI
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 
 extension ResourceCommand {
     /// `resource update`.
@@ -49,6 +50,10 @@ extension ResourceCommand {
 
     /// `resource meta`.
     struct Meta: AgentCommand {
+        static let options: OptionHelp = OptionHelp(
+            Resource.metaAttributes.descriptions + ResourceClone.options.descriptions,
+            page: "meta-attributes"
+        )
         static let configuration = CommandConfiguration(
             abstract: "Set meta attributes of a resource, group or clone; an empty value removes one.",
             discussion: """
@@ -62,7 +67,10 @@ extension ResourceCommand {
         @Argument(help: "The resource, group or clone.")
         var name: String
 
-        @Argument(help: ArgumentHelp("The meta attributes.", valueName: "name=value"))
+        @Argument(
+            help: ArgumentHelp("The meta attributes.", discussion: options.text, valueName: "name=value"),
+            completion: options.settings
+        )
         var words: [String]
 
         func run(_ session: Session) throws(CommandFailure) {

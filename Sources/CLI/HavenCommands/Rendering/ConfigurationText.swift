@@ -1,5 +1,6 @@
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import LoadBalancerModel
 
 /// Parts of the configuration as text, in words that create them.

@@ -67,26 +67,16 @@ extension Lowering {
     mutating func properties(_ entry: SyntaxEntry, _ properties: inout ClusterProperties) {
         places.note(entry.keyPosition, .properties)
         var reader = MappingReader(entry.value, "\"properties\"", &diagnostics)
-        var configuration = ClusterConfiguration(name: "", nodes: [])
-        configuration.properties = properties
-        for name in ClusterProperty.names {
-            guard let text = optionalText(name, &reader) else { continue }
-            places.note(text.at, .properties, field: name)
-            if ["-timeout", "-interval", "-delay"].contains(where: name.hasSuffix) {
-                // Read for the unit alone: files name it, since seconds and milliseconds are both usual.
-                let time = attempt(at: text.at) { () throws(WordProblem) in
-                    // Nothing needs no unit.
-                    try Values.time(name, text.text == "0" ? "0s" : text.text, .refused)
+        for option in ClusterProperties.options.descriptions {
+            for name in [option.name] + option.aliases {
+                guard let text = optionalText(name, &reader) else { continue }
+                places.note(text.at, .properties, field: option.name)
+                let setting: Setting = Setting(name: name, value: text.text)
+                attempt(at: text.at) { () throws(WordProblem) in
+                    try ClusterProperties.options.apply(setting, to: &properties, bare: .refused)
                 }
-                if time == nil { continue }
-            }
-            do throws(EditError) {
-                configuration.set(try ClusterProperty(name: name, value: text.text))
-            } catch {
-                diagnostics.append(Diagnostic(text.at, "\(error)"))
             }
         }
-        properties = configuration.properties
         reader.finish("\"properties\"", &diagnostics)
     }
 
@@ -115,7 +105,7 @@ extension Lowering {
             places.note(entry.keyPosition, .clones, index, field: entry.key)
             guard let text = entry.value.text("\"\(entry.key)\"", &diagnostics) else { continue }
             attempt(at: entry.value.position) { () throws(WordProblem) in
-                try CloneWords.set(Setting(name: entry.key, value: text), of: &clone)
+                try ResourceClone.options.apply(Setting(name: entry.key, value: text), to: &clone, bare: .refused)
             }
         }
         return clone

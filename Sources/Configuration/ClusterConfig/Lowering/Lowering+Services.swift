@@ -26,7 +26,7 @@ extension Lowering {
         for entry in operations { lower(operation: entry, &resource, index) }
         for (entry, setting) in zip(meta, settings(meta)) {
             attempt(at: entry.value.position) { () throws(WordProblem) in
-                try ResourceWords.set(meta: setting, of: &resource, .refused)
+                try Resource.metaAttributes.apply(setting, to: &resource, bare: .refused)
             }
         }
         return resource

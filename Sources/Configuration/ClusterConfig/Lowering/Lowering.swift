@@ -1,5 +1,6 @@
 import ClusterModel
 import ConfigurationSchema
+import LoadBalancerModel
 
 /// Turns a tree of texts into a configuration, and keeps everything that is wrong on the way.
 struct Lowering {
@@ -103,7 +104,7 @@ struct Lowering {
             case .empty: return Setting(name: entry.key, value: "")
             case .sequence:
                 let texts = entry.value.texts("\"\(entry.key)\"", &diagnostics).map(\.text)
-                let separator = ["http-check", "tcp-check"].contains(entry.key) ? "\n" : ","
+                let separator: String = if case .rules = Listener.options[entry.key]?.values { "\n" } else { "," }
                 return Setting(name: entry.key, value: texts.joined(separator: separator))
             case .mapping:
                 let text = "\"\(entry.key)\" must be a string, not a mapping"

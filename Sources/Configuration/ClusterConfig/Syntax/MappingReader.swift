@@ -1,3 +1,4 @@
+import ConfigurationSchema
 import Primitives
 
 /// Takes the keys of one mapping out by name, and tells at the end which nobody took.

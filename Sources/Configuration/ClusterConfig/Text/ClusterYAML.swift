@@ -1,4 +1,5 @@
 public import ClusterModel
+import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
 

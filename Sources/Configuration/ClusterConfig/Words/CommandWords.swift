@@ -1,3 +1,5 @@
+public import ConfigurationSchema
+
 /// Cuts a command line into words as a shell does, without expanding anything.
 public enum CommandWords {
     /// The words of a command.

@@ -1,5 +1,5 @@
 public import ClusterModel
-import ConfigurationSchema
+public import ConfigurationSchema
 public import Primitives
 
 /// Where a secret comes from; never from a command line, which every user of the machine can read.

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import ConfigurationSchema
 
 /// What an order is about, in Pacemaker's words.
 public enum OrderWords {

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import ConfigurationSchema
 import Primitives
 
 extension ResourceWords {
@@ -53,64 +54,6 @@ extension ResourceWords {
         }
     }
 
-    /// No interval, no monitor: 0 needs no unit.
-    static func time(_ what: String, _ setting: Setting, _ bare: BareTime) throws(WordProblem) -> Milliseconds {
-        try Values.time(what, setting.value == "0" ? "0s" : setting.value, bare)
-    }
-
-    /// The attributes that this version understands.
-    static let knownMeta = [
-        "allow-unhealthy-nodes", "critical", "failure-timeout", "is-managed", "migration-threshold", "multiple-active",
-        "priority", "resource-stickiness", "requires", "target-role",
-    ]
-
-    static func set(
-        meta setting: Setting,
-        of resource: inout Resource,
-        _ bare: BareTime = .seconds
-    ) throws(WordProblem) {
-        let (name, value) = (setting.name, setting.value)
-        switch name {
-        case "allow-unhealthy-nodes":
-            resource.allowsUnhealthyNodes = try Values.boolean(name, value) ? true : nil
-        case "critical": resource.critical = try Values.boolean(name, value) ? nil : false
-        case "failure-timeout": resource.failureTimeout = try time(name, setting, bare)
-        case "migration-threshold":
-            guard let threshold = Int(failures: value) else {
-                let remedy = "give a number of failures, or 0 for no number"
-                throw WordProblem(name, "migration-threshold cannot be \"\(value)\"", remedy: remedy)
-            }
-            resource.migrationThreshold = threshold
-        case "is-managed": resource.managed = try Values.boolean(name, value)
-        case "multiple-active":
-            guard let policy = MultipleActive(rawValue: value) else {
-                let known = MultipleActive.allCases.map(\.rawValue).joined(separator: ", ")
-                throw WordProblem(name, "multiple-active cannot be \"\(value)\"", remedy: "give one of \(known)")
-            }
-            resource.multipleActive = policy
-        case "priority": resource.priority = try Values.score(name, value)
-        case "resource-stickiness": resource.stickiness = try Values.score(name, value)
-        case "requires":
-            guard let requirement = Requirement(rawValue: value) else {
-                let remedy =
-                    "give nothing, lease or fencing" + (value == "quorum" ? "; lease is nearest to quorum" : "")
-                throw WordProblem(name, "requires cannot be \"\(value)\"", remedy: remedy)
-            }
-            resource.requires = requirement
-        case "target-role":
-            let role = value.lowercased()
-            guard ["started", "promoted", "master", "stopped", "unpromoted", "slave"].contains(role) else {
-                let remedy = "give Started, Stopped, or Unpromoted of a promotable clone"
-                throw WordProblem(name, "target-role cannot be \"\(value)\"", remedy: remedy)
-            }
-            resource.enabled = role != "stopped"
-            resource.staysUnpromoted = ["unpromoted", "slave"].contains(role) ? true : nil
-        default:
-            let remedy = NearestName.remedy(name, among: knownMeta, what: "attributes")
-            throw WordProblem(name, "this version has no attribute \"\(name)\"", remedy: remedy)
-        }
-    }
-
     /// The parameters as `parse` reads them back.
     public static func parameters(_ kind: ResourceKind) -> [Setting] {
         switch kind {
@@ -128,32 +71,7 @@ extension ResourceWords {
     }
 
     /// The attributes that differ from the defaults.
-    public static func meta(_ resource: Resource) -> [Setting] {
-        var settings: [Setting] = []
-        if resource.allowsUnhealthyNodes == true {
-            settings.append(Setting(name: "allow-unhealthy-nodes", value: "true"))
-        }
-        if resource.critical == false { settings.append(Setting(name: "critical", value: "false")) }
-        if let timeout = resource.failureTimeout {
-            settings.append(Setting(name: "failure-timeout", value: "\(timeout)"))
-        }
-        if !resource.managed { settings.append(Setting(name: "is-managed", value: "false")) }
-        if let threshold = resource.migrationThreshold {
-            settings.append(Setting(name: "migration-threshold", value: "\(threshold)"))
-        }
-        if let policy = resource.multipleActive {
-            settings.append(Setting(name: "multiple-active", value: policy.rawValue))
-        }
-        if let priority = resource.priority { settings.append(Setting(name: "priority", value: "\(priority)")) }
-        if let stickiness = resource.stickiness {
-            settings.append(Setting(name: "resource-stickiness", value: "\(stickiness)"))
-        }
-        if let requires = resource.requires { settings.append(Setting(name: "requires", value: requires.rawValue)) }
-        if !resource.enabled || resource.staysUnpromoted == true {
-            settings.append(Setting(name: "target-role", value: resource.enabled ? "Unpromoted" : "Stopped"))
-        }
-        return settings
-    }
+    public static func meta(_ resource: Resource) -> [Setting] { Resource.metaAttributes.settings(of: resource) }
 
     static func sorted(_ values: [String: String]) -> [Setting] {
         values.sorted { $0.key < $1.key }.map { Setting(name: $0.key, value: $0.value) }

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import ConfigurationSchema
 public import Primitives
 
 extension ResourceWords {
@@ -35,9 +36,9 @@ extension ResourceWords {
         for setting in sections.meta {
             gathering.attempt { () throws(WordProblem) in
                 if setting.value.isEmpty {
-                    try reset(meta: setting.name, of: &changed)
+                    try Resource.metaAttributes.unset(setting.name, in: &changed)
                 } else {
-                    try set(meta: setting, of: &changed)
+                    try Resource.metaAttributes.apply(setting, to: &changed, bare: .seconds)
                 }
             }
         }
@@ -63,10 +64,10 @@ extension ResourceWords {
         var clone = known
         var rest = ["meta"]
         for word in words {
-            if clone != nil, let setting = Setting(word), CloneWords.isOption(setting.name) {
+            if clone != nil, let setting = Setting(word), ResourceClone.options[setting.name] != nil {
                 gathering.attempt { () throws(WordProblem) in
                     if var changed = clone {
-                        try CloneWords.set(setting, of: &changed)
+                        try ResourceClone.options.apply(setting, to: &changed, bare: .seconds)
                         clone = changed
                     }
                 }
@@ -82,22 +83,5 @@ extension ResourceWords {
         }
         if clone == known, changed.count == 1 { return .replaceResource(changed[0]) }
         return .replaceResources(changed, clone == known ? nil : clone)
-    }
-
-    private static func reset(meta name: String, of resource: inout Resource) throws(WordProblem) {
-        switch name {
-        case "allow-unhealthy-nodes": resource.allowsUnhealthyNodes = nil
-        case "critical": resource.critical = nil
-        case "failure-timeout": resource.failureTimeout = nil
-        case "is-managed": resource.managed = true
-        case "migration-threshold": resource.migrationThreshold = nil
-        case "multiple-active": resource.multipleActive = nil
-        case "priority": resource.priority = nil
-        case "resource-stickiness": resource.stickiness = nil
-        case "requires": resource.requires = nil
-        case "target-role": (resource.enabled, resource.staysUnpromoted) = (true, nil)
-        // Says that there is no such attribute.
-        default: try set(meta: Setting(name: name, value: ""), of: &resource)
-        }
     }
 }

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import ConfigurationSchema
 import Primitives
 
 /// The words of `resource create NAME AGENT …`, as pcs has them: parameters, then `op …` and `meta …`.
@@ -29,7 +30,9 @@ public enum ResourceWords {
             }
         }
         for setting in sections.meta {
-            gathering.attempt { () throws(WordProblem) in try set(meta: setting, of: &resource) }
+            gathering.attempt { () throws(WordProblem) in
+                try Resource.metaAttributes.apply(setting, to: &resource, bare: .seconds)
+            }
         }
         try gathering.finish()
         return resource

@@ -1,216 +1,130 @@
-import ConfigurationSchema
+public import ConfigurationSchema
 public import LoadBalancerModel
 import Primitives
 
-/// The words of a haproxy.cfg `server` line after `server NAME`.
+/// Reads and writes a server as a haproxy.cfg `server` line after `server NAME`, with `Server.options`.
 public enum ServerWords {
-    /// The words that this version understands.
-    static let known =
-        [
-            "check", "inter", "rise", "fall", "port", "weight", "slowstart", "maxconn", "minconn", "maxqueue",
-            "cookie", "backup", "disabled", "enabled",
-            "send-proxy", "send-proxy-v2", "check-send-proxy",
-        ] + ServerHealthWords.known + ServerTLSWords.known
-
-    /// HAProxy's other words, with what there is instead.
-    static let refused: [String: String] = [
-        "agent-addr": "the program is asked at the server's own address; give agent-port",
-        "agent-send": "nothing is sent to the program; give agent-check agent-port PORT",
-        "no-check-ssl": "leave it out; checks are encrypted where the server has check-ssl",
-        "alpn": "leave it out; http/1.1 is spoken",
-        "send-proxy-v2-ssl": "give send-proxy-v2, which tells addresses and ports alone",
-        "send-proxy-v2-ssl-cn": "give send-proxy-v2, which tells addresses and ports alone",
-        "proxy-v2-options": "give send-proxy-v2, which tells addresses and ports alone",
-        "set-proxy-v2-tlv-fmt": "give send-proxy-v2, which tells addresses and ports alone",
-        "init-addr": "leave it out; a name without an address stops its server alone, and last answers are kept",
-        "resolvers": "leave it out; each node asks its own resolver every 10 seconds",
-        "source": "leave it out",
-        "redir": "leave it out",
-    ]
-
-    /// Reads `ADDRESS:PORT word …`, `NAME:PORT word …` or `/PATH word …`.
+    /// Reads `ADDRESS:PORT option …`, `NAME:PORT option …` or `/PATH option …`.
     public static func parse(name: String, words: [String]) throws(WordProblems) -> Server {
-        var gathering = Gathering()
-        guard let first = words.first else {
-            gathering.add("", "server \"\(name)\" has no address", remedy: "give ADDRESS:PORT after its name")
-            throw WordProblems(problems: gathering.problems)
+        guard let address: String = words.first else {
+            let remedy: String = "add ADDRESS:PORT after its name"
+            throw WordProblems(problems: [WordProblem("", "server \"\(name)\" has no address", remedy: remedy)])
         }
-        let server = gathering.attempt { () throws(WordProblem) in try reached(name, at: first) }
-        // Where the address is unreadable, the rest is still read for its own problems.
-        var reading = Reading(server ?? Server(name: name, path: "/"), words.dropFirst())
-        while let word = reading.words.popFirst() {
-            gathering.attempt { () throws(WordProblem) in try reading.read(word) }
+        var gathering: Gathering = Gathering()
+        let reached: Server? = gathering.attempt { () throws(WordProblem) in try Self.server(name, at: address) }
+        // After an invalid address the options are still read, to report their problems too.
+        var server: Server = reached ?? Server(name: name, path: "/")
+        let given: [String] = read(words.dropFirst(), into: &server, &gathering)
+        // The options that refine "ssl" apply to checks alone if there is only "check-ssl".
+        let parents: [String] = given.contains("check-ssl") ? ["ssl"] : []
+        for problem in Server.options.missingParents(among: given + parents) { gathering.add(problem) }
+        if given.contains("agent-check"), !given.contains("agent-port") {
+            gathering.add("agent-check", "\"agent-check\" requires \"agent-port\"", remedy: "add agent-port PORT")
         }
-        gathering.attempt { () throws(WordProblem) in try reading.requireCheck() }
-        gathering.attempt { () throws(WordProblem) in try reading.health.finish(&reading.server) }
-        gathering.attempt { () throws(WordProblem) in try reading.tls.finish(&reading.server) }
+        gathering.attempt { () throws(WordProblem) in try finishTLS(of: &server, given) }
         try gathering.finish()
-        return reading.server
+        return server
+    }
+
+    /// The arguments that `parse` reads back; a drain has none.
+    public static func words(_ server: Server) -> [String] { [server.placeText] + settings(server).flatMap(words) }
+
+    static func words(_ setting: Setting) -> [String] {
+        Server.options[setting.name]?.values == .flag ? [setting.name] : [setting.name, setting.value]
+    }
+
+    static func settings(_ server: Server) -> [Setting] {
+        var settings: [Setting] = Server.options.settings(of: server)
+        if let own: ServerTLS = server.check?.tls?.settings,
+            let last: Int = settings.lastIndex(where: { $0.name == "check-ssl" || $0.name == "check-sni" })
+        {
+            settings.insert(contentsOf: ServerTLS.options.settings(of: own), at: last + 1)
+        }
+        return settings
+    }
+
+    /// Applies each option by itself, and returns their names.
+    static func read(_ words: ArraySlice<String>, into server: inout Server, _ gathering: inout Gathering) -> [String] {
+        var rest: ArraySlice<String> = words
+        var given: [String] = []
+        while let word: String = rest.popFirst() {
+            gathering.attempt { () throws(WordProblem) in
+                guard let option: OptionDescription = Server.options[word] else { throw unknown(word, &rest) }
+                if given.contains(option.name) { throw WordProblem(word, "\"\(option.name)\" is given twice") }
+                given.append(option.name)
+                let value: String = option.values == .flag ? "" : try Self.value(of: option, &rest)
+                try Server.options.apply(Setting(name: word, value: value), to: &server, bare: .milliseconds)
+            }
+        }
+        return given
+    }
+
+    /// Takes the next argument as a value, unless it is a keyword, which means that the value was forgotten.
+    private static func value(
+        of option: OptionDescription,
+        _ rest: inout ArraySlice<String>
+    ) throws(WordProblem) -> String {
+        // "node" was a valid value before it became a keyword.
+        if let next: String = rest.first,
+            Server.options[next] == nil || next == "node" || option.values == .name
+                || option.values.keywords.contains(next)
+        {
+            return rest.removeFirst()
+        }
+        let found: String = rest.first.map { ", but \"\($0)\" follows" } ?? ""
+        throw WordProblem(option.name, "\"\(option.name)\" needs a value\(found)")
+    }
+
+    /// Skips the value of an unsupported option, so that it is not reported as an option too.
+    private static func unknown(_ word: String, _ rest: inout ArraySlice<String>) -> WordProblem {
+        let unsupported: [String: String] = Server.options.unsupported
+        if unsupported[word] != nil, let next: String = rest.first, Server.options[next] == nil,
+            unsupported[next] == nil
+        {
+            rest.removeFirst()
+        }
+        return Server.options.unknown(word)
+    }
+
+    /// Moves the TLS settings to the check if only checks use TLS, and checks their combination.
+    private static func finishTLS(of server: inout Server, _ given: [String]) throws(WordProblem) {
+        if !given.contains("ssl") {
+            let settings: ServerTLS = server.tls ?? ServerTLS()
+            server.tls = nil
+            if given.contains("check-ssl") {
+                if settings.serverName != nil {
+                    throw WordProblem(
+                        "sni",
+                        "\"sni\" requires \"ssl\"",
+                        remedy: "use check-sni NAME for checks, or add ssl"
+                    )
+                }
+                server.check?.tls?.settings = settings
+            }
+        }
+        let inheritsTLS: Bool = server.tls != nil && server.check?.port == nil && server.check?.address == nil
+        if server.check?.tls != nil, !given.contains("check-ssl"), !inheritsTLS {
+            throw WordProblem("check-sni", "\"check-sni\" requires checks that use TLS", remedy: "add check-ssl")
+        }
+        if let problem: EncryptionProblem = server.tls?.problem ?? server.checkEncryptionProblem {
+            throw WordProblem(problem)
+        }
     }
 
     /// `ADDRESS:PORT`, `NAME:PORT`, or the path of a Unix socket, which HAProxy writes with or without `unix@`.
-    private static func reached(_ name: String, at text: String) throws(WordProblem) -> Server {
+    private static func server(_ name: String, at text: String) throws(WordProblem) -> Server {
         if text.hasPrefix("abns@") {
-            let remedy = "give the path of a socket, such as /run/app.sock"
-            throw WordProblem("address", "this version has no sockets without a path", remedy: remedy)
+            let remedy: String = "use the path of a socket, such as /run/app.sock"
+            throw WordProblem("address", "abstract sockets are not supported", remedy: remedy)
         }
-        let path = text.hasPrefix("unix@") ? String(text.dropFirst(5)) : text
+        let path: String = text.hasPrefix("unix@") ? String(text.dropFirst(5)) : text
         guard path.hasPrefix("/") || path != text else {
-            if let colon = text.lastIndex(of: ":"), String(text[..<colon]).isHostName {
-                let port = try Values.port("address", String(text[text.index(after: colon)...]))
+            if let colon: String.Index = text.lastIndex(of: ":"), String(text[..<colon]).isHostName {
+                let port: UInt16 = try Values.port("address", String(text[text.index(after: colon)...]))
                 return Server(name: name, host: text[..<colon].lowercased(), port: port)
             }
             return Server(name: name, endpoint: try Values.endpoint("address", text, wildcard: false))
         }
         return Server(name: name, path: try Values.path("address", path))
-    }
-
-    /// A server whose words are being read.
-    struct Reading {
-        var server: Server
-        var words: ArraySlice<String>
-        var health = ServerHealthWords()
-        var tls = ServerTLSWords()
-        private var check = ServerCheck()
-        private var checkWords: [String] = []
-        /// The words so far that are options.
-        private(set) var seen: Set<String> = []
-
-        init(_ server: Server, _ words: ArraySlice<String>) {
-            self.server = server
-            self.words = words
-        }
-
-        mutating func read(_ word: String) throws(WordProblem) {
-            if !seen.insert(word).inserted { throw WordProblem(word, "\"\(word)\" is given twice") }
-            switch word {
-            case "check": server.check = check
-            case "backup": server.isBackup = true
-            case "disabled": server.state = .maint
-            case "enabled": server.state = .ready
-            case "weight": server.weight = try Values.integer(word, try value(word), ConfigurationLimits.weight)
-            case "cookie": server.cookie = try value(word)
-            case "slowstart": server.slowStart = try slowStart(word)
-            case "maxconn": server.maxConnections = try limit(word, ConfigurationLimits.serverConnections)
-            case "minconn": server.minConnections = try limit(word, ConfigurationLimits.serverConnections)
-            case "maxqueue": server.maxQueue = try limit(word, ConfigurationLimits.serverQueue)
-            case "inter": check.inter = try Values.time(word, try checkValue(word), .milliseconds)
-            case "rise": check.rise = try Values.integer(word, try checkValue(word), ConfigurationLimits.checkCount)
-            case "fall": check.fall = try Values.integer(word, try checkValue(word), ConfigurationLimits.checkCount)
-            case "ssl": tls.readEncryption()
-            case "check-ssl":
-                checkWords.append(word)
-                tls.readCheckEncryption()
-            case _ where ServerTLSWords.valued.contains(word):
-                if word == "check-sni" { checkWords.append(word) }
-                let value = try value(word)
-                try tls.set(word, value)
-            case "send-proxy", "send-proxy-v2": try setHeader(word)
-            case "check-send-proxy":
-                checkWords.append(word)
-                check.sendsProxy = true
-            case "port": check.port = try Values.port(word, try checkValue(word))
-            case "fastinter", "downinter", "addr":
-                let value = try checkValue(word)
-                try ServerHealthWords.set(word, value, of: &check)
-            case "agent-check": health.readAgentCheck()
-            // Their values may be words themselves, such as fastinter.
-            case _ where ServerHealthWords.known.contains(word):
-                let value = try anyValue(word)
-                try health.set(word, value, of: &server)
-            default: try refuse(word)
-            }
-            if server.check != nil { server.check = check }
-        }
-
-        private mutating func setHeader(_ word: String) throws(WordProblem) {
-            if server.sendProxy != nil {
-                let text = "\"send-proxy\" and \"send-proxy-v2\" are both given"
-                throw WordProblem(word, text, remedy: "leave out the one that the server does not expect")
-            }
-            server.sendProxy = word == "send-proxy" ? .v1 : .v2
-        }
-
-        /// 0 is no limit, as without the word.
-        private mutating func limit(_ word: String, _ range: ClosedRange<Int>) throws(WordProblem) -> Int? {
-            let text = try value(word)
-            return try text == "0" ? nil : Values.integer(word, text, range)
-        }
-
-        /// 0 is at once, as without the word.
-        private mutating func slowStart(_ word: String) throws(WordProblem) -> Milliseconds? {
-            let text = try value(word)
-            return try text == "0" ? nil : Values.time(word, text, .milliseconds)
-        }
-
-        private mutating func checkValue(_ word: String) throws(WordProblem) -> String {
-            checkWords.append(word)
-            return try value(word)
-        }
-
-        /// The word after this one; a keyword there means that the value was forgotten, where HAProxy would take the
-        /// keyword for it.
-        private mutating func value(_ word: String) throws(WordProblem) -> String {
-            // "node" was a valid value before it became a keyword.
-            guard let next = words.first, next == "node" || !ServerWords.known.contains(next) else {
-                let found = words.first.map { ", but \"\($0)\" follows" } ?? ""
-                throw WordProblem(word, "\"\(word)\" needs a value\(found)", remedy: "give it right after \"\(word)\"")
-            }
-            words.removeFirst()
-            return next
-        }
-
-        private mutating func anyValue(_ word: String) throws(WordProblem) -> String {
-            guard let next = words.popFirst() else {
-                throw WordProblem(word, "\"\(word)\" needs a value", remedy: "give it right after \"\(word)\"")
-            }
-            return next
-        }
-
-        private mutating func refuse(_ word: String) throws(WordProblem) {
-            if let instead = ServerWords.refused[word] {
-                if let next = words.first, !ServerWords.known.contains(next), ServerWords.refused[next] == nil {
-                    words.removeFirst()
-                }
-                throw WordProblem(word, "this version has no \"\(word)\" for servers", remedy: instead)
-            }
-            let remedy = NearestName.remedy(word, among: ServerWords.known, what: "words")
-            throw WordProblem(word, "\"\(word)\" is no word of a server", remedy: remedy)
-        }
-
-        /// Without `check` HAProxy ignores the others and trusts the server for ever, which nobody means.
-        func requireCheck() throws(WordProblem) {
-            if server.check == nil, let word = checkWords.first {
-                throw WordProblem(word, "\"\(word)\" is given, but not \"check\"", remedy: "add the word check")
-            }
-        }
-    }
-
-    /// The words that `parse` reads back.
-    public static func words(_ server: Server) -> [String] {
-        var words = [server.placeText]
-        if let cookie = server.cookie { words += ["cookie", cookie] }
-        if let check = server.check {
-            let defaults = ServerCheck()
-            words.append("check")
-            if check.inter != defaults.inter { words += ["inter", "\(check.inter)"] }
-            if check.rise != defaults.rise { words += ["rise", "\(check.rise)"] }
-            if check.fall != defaults.fall { words += ["fall", "\(check.fall)"] }
-            if let port = check.port { words += ["port", "\(port)"] }
-            words += ServerHealthWords.words(check)
-            if check.sendsProxy == true { words.append("check-send-proxy") }
-        }
-        words += ServerHealthWords.words(server)
-        words += ServerTLSWords.words(server)
-        if let version = server.sendProxy { words.append(version == .v1 ? "send-proxy" : "send-proxy-v2") }
-        if server.isBackup { words.append("backup") }
-        if server.weight != 1 { words += ["weight", "\(server.weight)"] }
-        if let time = server.slowStart { words += ["slowstart", "\(time)"] }
-        if let limit = server.maxConnections { words += ["maxconn", "\(limit)"] }
-        if let limit = server.minConnections { words += ["minconn", "\(limit)"] }
-        if let limit = server.maxQueue { words += ["maxqueue", "\(limit)"] }
-        // HAProxy has no word for a drain; the state is shown, and kept apart from the words, in files.
-        if server.state == .maint { words.append("disabled") }
-        return words
     }
 }

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import ConfigurationSchema
 
 /// The sets of a constraint in pcs's words; those of an order have an action where those of a colocation have a role.
 public enum SetWords {

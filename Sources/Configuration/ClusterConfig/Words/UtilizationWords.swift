@@ -1,5 +1,5 @@
 import ClusterModel
-import ConfigurationSchema
+public import ConfigurationSchema
 
 /// How much room a node has or a resource needs, in words such as `memory=2048`.
 public enum UtilizationWords {

@@ -1,4 +1,5 @@
 import ClusterModel
+import ConfigurationSchema
 import Primitives
 
 /// The parameters of `IPaddr2`, on the command line and in cluster files.

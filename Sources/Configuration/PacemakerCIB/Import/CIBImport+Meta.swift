@@ -1,9 +1,24 @@
 import ClusterModel
+import ConfigurationSchema
 import Placement
 import Primitives
 import XML
 
 extension CIBImport {
+    /// The meta attributes that `apply` translates itself; `Resource.metaAttributes` reads all others.
+    private static let translated: Set<String> = [
+        "target-role", "is-managed", "resource-stickiness", "migration-threshold", "failure-timeout", "priority",
+        "requires",
+    ]
+
+    /// Sets a meta attribute by its table entry, and returns whether the value is valid.
+    private static func set(_ name: String, to value: String, of resource: inout Resource) -> Bool {
+        // For Pacemaker, every Boolean that is not true is false.
+        let text: String = Resource.metaAttributes[name]?.values == .boolean ? "\(Options.isTrue(value))" : value
+        return (try? Resource.metaAttributes.apply(Setting(name: name, value: text), to: &resource, bare: .seconds))
+            != nil
+    }
+
     /// Gives a resource what its attributes say; `options` are its own and those of its group.
     func apply(_ options: Options, to resource: inout Resource) {
         let all = options.over(resourceDefaults)
@@ -13,15 +28,15 @@ extension CIBImport {
         }
         resource.managed = all.flag("is-managed") ?? properties.flag("is-managed-default") ?? true
         if all.flag("maintenance") ?? false { resource.managed = false }
-        if all.flag("allow-unhealthy-nodes") ?? false { resource.allowsUnhealthyNodes = true }
-        if all.flag("critical") == false { resource.critical = false }
+        for (name, value) in all.values where !Self.translated.contains(name) {
+            _ = Self.set(name, to: value, of: &resource)
+        }
         // The default for all is the cluster's property.
         resource.stickiness = options["resource-stickiness"].flatMap { Score(pacemaker: $0) }
         resource.migrationThreshold = options["migration-threshold"].flatMap { Int(pacemakerFailures: $0) }
         resource.failureTimeout = options["failure-timeout"].flatMap { Milliseconds(pacemaker: $0) }
         let priority = all["priority"].flatMap { Score(pacemaker: $0) }
         resource.priority = priority == Score(0) ? nil : priority
-        resource.multipleActive = all["multiple-active"].flatMap { MultipleActive(rawValue: $0) }
         switch all["requires"]?.lowercased() {
         case "nothing": resource.requires = .nothing
         case "fencing", "unfencing":
@@ -41,7 +56,7 @@ extension CIBImport {
         let value = pair.value.lowercased()
         let isTrue = Options.isTrue(value)
         switch pair.name {
-        case "is-managed", "maintenance", "allow-unhealthy-nodes", "critical": break
+        case "maintenance": break
         case "target-role":
             let role = ResourceRole(pacemaker: value)
             let isCarriedOver = hasRoles ? role != nil : role == .started || role == .stopped
@@ -50,8 +65,6 @@ extension CIBImport {
             }
         case "resource-stickiness", "priority":
             if Score(pacemaker: value) == nil { tell(pair, of: owner, "it is not a valid score") }
-        case "multiple-active":
-            if MultipleActive(rawValue: pair.value) == nil { tell(pair, of: owner, "it is not a known policy") }
         case "requires": judge(requirement: pair, value, of: owner, kind)
         case "migration-threshold":
             if Int(pacemakerFailures: value) == nil { tell(pair, of: owner, "it is not a valid failure count") }
@@ -64,6 +77,9 @@ extension CIBImport {
         case "container", "remote-node", "remote-addr", "remote-port", "remote-connect-timeout":
             let remedy = "to run resources in a guest, add it as a node: haven node add NODE=ADDRESS --role satellite"
             tell(pair, of: owner, "guest nodes are not supported", remedy)
+        case let name where Resource.metaAttributes[name] != nil:
+            var scratch: Resource = Resource(name: owner, kind: kind ?? .process(ProcessSpecification(command: [])))
+            if !Self.set(name, to: pair.value, of: &scratch) { tell(pair, of: owner, "it is not a valid value") }
         default: tell(pair, of: owner, "this meta attribute is not supported")
         }
     }

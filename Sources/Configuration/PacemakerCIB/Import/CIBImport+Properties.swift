@@ -110,8 +110,7 @@ extension CIBImport {
         // The name was read before, and what concerns resources is applied to them.
         case "cluster-name", "default-action-timeout", "is-managed-default", "no-quorum-policy": break
         case "default-resource-stickiness": set("resource-stickiness", pair, Score(pacemaker: pair.value)?.description)
-        case "stonith-enabled", "maintenance-mode", "start-failure-is-fatal", "symmetric-cluster":
-            set(name, pair, pair.value)
+        case _ where ClusterProperties.options[name]?.values == .boolean: set(name, pair, pair.value)
         case "stonith-action":
             switch pair.value.lowercased() {
             case "reboot": break

@@ -145,11 +145,11 @@ public struct Node: Hashable, Codable, Sendable {
 /// Cluster-wide settings, with Pacemaker's names.
 public struct ClusterProperties: Hashable, Codable, Sendable {
     /// `stonith-enabled`: whether lost nodes are powered off before what `requires fencing` is recovered; default true.
-    public var stonithEnabled = true
+    @Defaulted<StoredDefaults.True> public var stonithEnabled: Bool
     /// `maintenance-mode`: whether the cluster starts, stops, monitors and powers off nothing; default false.
-    public var maintenanceMode = false
+    @Defaulted<StoredDefaults.False> public var maintenanceMode: Bool
     /// `stonith-timeout`: how long one fence may take in all; default 60 s; 5 s to 10 min.
-    public var stonithTimeout: Milliseconds = 60_000
+    @Defaulted<StoredDefaults.StonithTimeout> public var stonithTimeout: Milliseconds
     /// `stonith-action`: what becomes of a node after it was powered off and verified; nil: the default, it is powered on
     /// again.
     public var fencedNodes: FencedNodes?
@@ -162,7 +162,7 @@ public struct ClusterProperties: Hashable, Codable, Sendable {
     /// `stonith-check-interval`: how often each node asks every fence device for real; nil: the default, 60 s; 5 s to 1 h.
     public var checkInterval: Milliseconds?
     /// `resource-stickiness`: how much a running resource prefers to stay; default 100; 0 to INFINITY.
-    public var resourceStickiness = Score(100)
+    @Defaulted<StoredDefaults.Stickiness> public var resourceStickiness: Score
     /// `migration-threshold`: how many failures of a resource ban a node for it, where the resource does not say; 0 for no
     /// number, nil: the default, 3.
     public var migrationThreshold: Int?
@@ -219,40 +219,10 @@ public struct ClusterProperties: Hashable, Codable, Sendable {
     public var stonithCheckInterval: Milliseconds { checkInterval ?? Self.defaultCheckInterval }
 
     /// `profile`: how fast a silent node counts as lost; default `lan`.
-    public var profile = TimingProfile.lan
+    @Defaulted<StoredDefaults.Profile> public var profile: TimingProfile
 
     /// The defaults.
     public init() {}
-
-    /// Reads what an older version wrote too: what is missing has its default.
-    public init(from decoder: any Decoder) throws {
-        let container = try decoder.container(keyedBy: CodingKeys.self)
-        let defaults = ClusterProperties()
-        stonithEnabled = try container.decodeIfPresent(Bool.self, forKey: .stonithEnabled) ?? defaults.stonithEnabled
-        stonithTimeout =
-            try container.decodeIfPresent(Milliseconds.self, forKey: .stonithTimeout) ?? defaults.stonithTimeout
-        resourceStickiness =
-            try container.decodeIfPresent(Score.self, forKey: .resourceStickiness) ?? defaults.resourceStickiness
-        maintenanceMode =
-            try container.decodeIfPresent(Bool.self, forKey: .maintenanceMode) ?? defaults.maintenanceMode
-        profile = try container.decodeIfPresent(TimingProfile.self, forKey: .profile) ?? defaults.profile
-        selfFence = try container.decodeIfPresent(SelfFence.self, forKey: .selfFence)
-        watchdogTimeout = try container.decodeIfPresent(Milliseconds.self, forKey: .watchdogTimeout)
-        checkInterval = try container.decodeIfPresent(Milliseconds.self, forKey: .checkInterval)
-        arbiter = try container.decodeIfPresent([IPAddress].self, forKey: .arbiter)
-        fencedNodes = try container.decodeIfPresent(FencedNodes.self, forKey: .fencedNodes)
-        fencingLoopLimit = try container.decodeIfPresent(Int.self, forKey: .fencingLoopLimit)
-        priorityFencingDelay = try container.decodeIfPresent(Milliseconds.self, forKey: .priorityFencingDelay)
-        migrationThreshold = try container.decodeIfPresent(Int.self, forKey: .migrationThreshold)
-        failureTimeout = try container.decodeIfPresent(Milliseconds.self, forKey: .failureTimeout)
-        onFail = try container.decodeIfPresent(OnFail.self, forKey: .onFail)
-        startFailureIsFatal = try container.decodeIfPresent(Bool.self, forKey: .startFailureIsFatal)
-        placementStrategy = try container.decodeIfPresent(PlacementStrategy.self, forKey: .placementStrategy)
-        symmetricCluster = try container.decodeIfPresent(Bool.self, forKey: .symmetricCluster)
-        nodeHealth = try container.decodeIfPresent(NodeHealthPolicy.self, forKey: .nodeHealth)
-        withoutQuorum = try container.decodeIfPresent(WithoutQuorum.self, forKey: .withoutQuorum)
-        drainTimeout = try container.decodeIfPresent(Milliseconds.self, forKey: .drainTimeout)
-    }
 }
 
 /// What becomes of a node without a quorum: Pacemaker's `no-quorum-policy`, without `ignore`.

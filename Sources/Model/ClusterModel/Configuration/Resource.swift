@@ -11,7 +11,7 @@ public struct Resource: Hashable, Codable, Sendable {
     /// Pacemaker's target-role=Unpromoted: whether the copies of a promotable clone run and none is promoted; nil for no.
     public var staysUnpromoted: Bool?
     /// Pacemaker's is-managed: false leaves it to the operator; it is neither started, stopped nor monitored.
-    public var managed = true
+    @Defaulted<StoredDefaults.True> public var managed: Bool
     /// How much it prefers to stay where it runs; nil takes the cluster's `resource-stickiness`.
     public var stickiness: Score?
     /// Pacemaker's priority: what has more is placed first, and half of the voters that runs more of it may be given time
@@ -50,26 +50,11 @@ public struct Resource: Hashable, Codable, Sendable {
         requires = nil
         operations = kind.defaultOperations
     }
+}
 
-    /// Reads what an older version wrote too: what is missing has its default.
-    public init(from decoder: any Decoder) throws {
-        let container = try decoder.container(keyedBy: CodingKeys.self)
-        name = try container.decode(ResourceName.self, forKey: .name)
-        kind = try container.decode(ResourceKind.self, forKey: .kind)
-        enabled = try container.decode(Bool.self, forKey: .enabled)
-        managed = try container.decodeIfPresent(Bool.self, forKey: .managed) ?? true
-        stickiness = try container.decodeIfPresent(Score.self, forKey: .stickiness)
-        priority = try container.decodeIfPresent(Score.self, forKey: .priority)
-        requires = try container.decodeIfPresent(Requirement.self, forKey: .requires)
-        multipleActive = try container.decodeIfPresent(MultipleActive.self, forKey: .multipleActive)
-        migrationThreshold = try container.decodeIfPresent(Int.self, forKey: .migrationThreshold)
-        failureTimeout = try container.decodeIfPresent(Milliseconds.self, forKey: .failureTimeout)
-        utilization = try container.decodeIfPresent([String: Int].self, forKey: .utilization)
-        allowsUnhealthyNodes = try container.decodeIfPresent(Bool.self, forKey: .allowsUnhealthyNodes)
-        staysUnpromoted = try container.decodeIfPresent(Bool.self, forKey: .staysUnpromoted)
-        critical = try container.decodeIfPresent(Bool.self, forKey: .critical)
-        operations = try container.decode(OperationSettings.self, forKey: .operations)
-    }
+extension KeyedDecodingContainer {
+    /// The overload that the synthesized decoder of `Resource` selects: `copy` is derived, and never read from input.
+    fileprivate func decodeIfPresent(_ type: ResourceCopy.Type, forKey key: Key) throws -> ResourceCopy? { nil }
 }
 
 /// What is done about a resource that is found running on a node without having been ordered to, while it runs on, or was
@@ -161,7 +146,7 @@ public struct OperationSettings: Hashable, Codable, Sendable {
 }
 
 /// What must be true of a lost node before its resource may start elsewhere.
-public enum Requirement: String, Codable, Sendable, Comparable {
+public enum Requirement: String, Codable, Sendable, CaseIterable, Comparable {
     /// Nothing: it may run twice.
     case nothing
     /// The node's lease and grace are over.

@@ -9,6 +9,8 @@ public enum EditError: Error, Hashable, Sendable {
     case exists(Noun, String)
     /// A value cannot be read.
     case badValue(what: String, value: String, expected: String)
+    /// An option does not accept a value.
+    case badSetting(WordProblem)
     /// There is a constraint between the two already, under this id.
     case constraintExists(id: String)
     /// The file is for another cluster.
@@ -67,6 +69,7 @@ extension EditError: CustomStringConvertible {
             "\(noun.rawValue) \"\(name)\" already exists; choose another name, or delete it first"
         case .badValue(let what, let value, let expected):
             "\(what) cannot be \"\(value)\"; give \(expected)"
+        case .badSetting(let problem): problem.description
         case .constraintExists(let id):
             "the constraint \"\(id)\" already exists for these two; delete it first: haven constraint delete \(id)"
         case .levelExists(let node, let number):

@@ -31,7 +31,7 @@ extension ClusterConfiguration {
 
     private mutating func make(_ edit: ConfigurationEdit) throws(EditError) {
         switch edit {
-        case .setProperty(let property): set(property)
+        case .setProperty(let property): set(try property.checked())
         case .setStandby(let names, let standby): try setStandby(names, standby)
         case .setMaintenance(let names, let maintenance): try setMaintenance(names, maintenance)
         case .addNode(let node): try add(node)
@@ -98,43 +98,6 @@ extension ClusterConfiguration {
         case .undrainServers(let name, let listeners): try undrain(name, in: listeners)
         case .replaceAll(let configuration): self = try merging(configuration)
         }
-    }
-
-    /// Sets one property; `applying` checks the result as well.
-    public mutating func set(_ property: ClusterProperty) {
-        switch property {
-        case .stonithEnabled(let value): properties.stonithEnabled = value
-        case .maintenanceMode(let value): properties.maintenanceMode = value
-        case .stonithTimeout(let value): properties.stonithTimeout = value
-        case .resourceStickiness(let value): properties.resourceStickiness = value
-        case .migrationThreshold(let value): properties.migrationThreshold = value
-        case .drainTimeout(let value): properties.drainTimeout = value
-        case .failureTimeout(let value): properties.failureTimeout = value
-        case .onFail(let value): properties.onFail = value
-        case .startFailureIsFatal(let value): properties.startFailureIsFatal = value ? true : nil
-        case .withoutQuorum(let value): properties.withoutQuorum = value
-        case .selfFence(let value):
-            properties.selfFence = value
-            // Whoever says it anew has looked at watchdogs that failed.
-            for index in nodes.indices { nodes[index].watchdogFailed = nil }
-        case .fencedNodes(let value): properties.fencedNodes = value
-        case .fencingLoopLimit(let value): properties.fencingLoopLimit = value
-        case .priorityFencingDelay(let value): properties.priorityFencingDelay = value
-        case .checkInterval(let value): properties.checkInterval = value
-        case .watchdogTimeout(let value): properties.watchdogTimeout = value
-        case .profile(let value): properties.profile = value
-        case .arbiter(let value): properties.arbiter = value
-        case .placementStrategy(let value): properties.placementStrategy = value
-        case .symmetricCluster(let value): properties.symmetricCluster = value ? nil : false
-        case .nodeHealthStrategy(let value): setNodeHealth { $0.strategy = value }
-        case .nodeHealthScore(let name, let value): setNodeHealth { $0.scores[name] = value }
-        }
-    }
-
-    private mutating func setNodeHealth(_ change: (inout NodeHealthPolicy) -> Void) {
-        var policy = properties.nodeHealth ?? NodeHealthPolicy()
-        change(&policy)
-        properties.nodeHealth = policy == NodeHealthPolicy() ? nil : policy
     }
 
     private mutating func setStandby(_ names: [NodeName], _ standby: Bool) throws(EditError) {

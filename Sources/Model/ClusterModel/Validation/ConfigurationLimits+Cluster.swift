@@ -37,29 +37,12 @@ extension ConfigurationLimits {
     /// Addresses of the property `arbiter`; each is asked by both nodes again and again.
     public static let arbiterAddresses = 4
 
-    /// Time-outs of operations on resources.
-    public static let operationTimeout: ClosedRange<Milliseconds> = 100...86_400_000
-    /// Time between monitors, where there are any.
-    public static let monitorInterval: ClosedRange<Milliseconds> = 100...86_400_000
-    /// `migration-threshold`; 0 for no number.
-    public static let migrationThreshold: ClosedRange<Int> = 0...1_000_000
     /// `stonith-timeout`.
     public static let stonithTimeout: ClosedRange<Milliseconds> = 5000...600_000
-    /// `drain-timeout`. A move may drain twice, and has to end within the time that an operator's request may take.
-    public static let drainTimeout: ClosedRange<Milliseconds> = 0...240_000
-    /// `stonith-loop-limit`.
-    public static let fencingLoopLimit: ClosedRange<Int> = 1...100
     /// `pcmk_action_limit`, beside -1 for no limit.
     public static let actionLimit: ClosedRange<Int> = 1...256
     /// What a fence may wait before it begins: `pcmk_delay_base`, `pcmk_delay_max`, `priority-fencing-delay`.
     public static let fencingDelay: ClosedRange<Milliseconds> = 0...300_000
-    /// `stonith-check-interval`.
-    ///
-    /// Not 0: without checks an odd number of voters never becomes smaller, and a device that is broken is found out when
-    /// it is needed.
-    public static let stonithCheckInterval: ClosedRange<Milliseconds> = 5000...3_600_000
-    /// `stonith-watchdog-timeout`.
-    public static let watchdogTimeout: ClosedRange<Milliseconds> = 2000...300_000
     /// How long an order about the place of a resource may hold that ends by itself.
     public static let orderTime: ClosedRange<Milliseconds> = 1000...2_592_000_000
 }

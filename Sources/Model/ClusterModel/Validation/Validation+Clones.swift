@@ -21,13 +21,8 @@ extension ClusterConfiguration {
                     remedy: "choose another name"
                 )
             }
-            if let maximum = clone.maximum {
-                findings.checkRange(maximum, 1...ConfigurationLimits.nodes, "clone-max", place.at("clone-max"))
-            }
+            ResourceClone.options.validate(clone, at: place, &findings)
             let isGroup = groupNames.contains(clone.resource)
-            if let minimum = clone.minimum {
-                findings.checkRange(minimum, 1...ConfigurationLimits.nodes, "clone-min", place.at("clone-min"))
-            }
             checkDifference(of: clone, isGroup: isGroup, place, &findings)
             if clone.promoted != nil { checkPromotion(of: clone, isGroup: isGroup, place, &findings) }
             if clone.notify == true, !copiedResources(of: clone).contains(where: hasAgent) {
@@ -94,14 +89,12 @@ extension ClusterConfiguration {
         _ place: ConfigurationPlace,
         _ findings: inout Findings
     ) {
-        guard let limit = clone.copiesPerNode else {
+        guard clone.copiesPerNode != nil else {
             guard clone.maximumPerNode != nil else { return }
             let text = "more than one clone instance per node requires globally-unique=true"
             return findings.add(place.at("clone-node-max"), text)
         }
         let field = place.at("globally-unique")
-        let range = 1...ConfigurationLimits.nodes
-        findings.checkRange(limit, range, "clone-node-max", place.at("clone-node-max"))
         if isGroup {
             findings.add(field, "a cloned group cannot be globally unique", remedy: "clone a single resource")
         }
@@ -136,9 +129,6 @@ extension ClusterConfiguration {
         _ place: ConfigurationPlace,
         _ findings: inout Findings
     ) {
-        if let promoted = clone.promoted {
-            findings.checkRange(promoted, 1...ConfigurationLimits.nodes, "promoted-max", place.at("promoted-max"))
-        }
         if isGroup {
             findings.add(
                 place.at("promoted-max"),

@@ -52,24 +52,9 @@ extension Findings {
     /// Neither requires a promotable clone, because scripts create the resource first and make it promotable afterwards.
     mutating func checkOverrides(of resource: Resource, _ properties: ClusterProperties, _ place: ConfigurationPlace) {
         for operation in ["start", "stop", "promote", "demote"] {
-            guard let policy: OnFail = resource.operations.failurePolicies?[operation] else { continue }
-            let field: ConfigurationPlace = place.at("\(operation)-on-fail")
-            let choices: [OnFail] = ActionFailurePolicies.choices(for: operation)
-            if !choices.contains(policy) {
-                let remedy: String = "give one of \(choices.map(\.rawValue).joined(separator: ", "))"
-                add(field, "on-fail of \(operation) cannot be \(policy.rawValue)", remedy: remedy)
-            }
-            checkFence(policy, properties, field)
+            checkFence(resource.operations.failurePolicies?[operation], properties, place.at("\(operation)-on-fail"))
         }
         guard let monitor: RoleMonitor = resource.operations.promotedMonitor else { return }
-        if let timeout: Milliseconds = monitor.timeout {
-            let field: ConfigurationPlace = place.at("promoted-monitor-timeout")
-            checkRange(timeout, ConfigurationLimits.operationTimeout, "promoted monitor timeout", field)
-        }
-        if let interval: Milliseconds = monitor.interval, interval != 0 {
-            let field: ConfigurationPlace = place.at("promoted-monitor-interval")
-            checkRange(interval, ConfigurationLimits.monitorInterval, "promoted monitor interval", field)
-        }
         checkFence(monitor.onFail, properties, place.at("promoted-monitor-on-fail"))
         if case .ocf = resource.kind { return }
         add(place.at("promoted-monitor-role"), "only OCF resources can be promoted", remedy: "leave out role=Promoted")

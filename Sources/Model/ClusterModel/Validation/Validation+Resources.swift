@@ -14,7 +14,7 @@ extension ClusterConfiguration {
             let place = ConfigurationPlace(.resources, index: index, label: "resource \"\(resource.name)\"")
             findings.checkName(resource.name, place.at("name"))
             findings.checkUnique(resource.name, &names, place.at("name"))
-            findings.check(resource.operations, place)
+            OperationSettings.options.validate(resource.operations, at: place, &findings)
             switch resource.kind {
             case .virtualIP(let specification):
                 findings.check(specification, place)
@@ -33,7 +33,7 @@ extension ClusterConfiguration {
             }
             findings.checkOverrides(of: resource, properties, place)
             findings.checkLease(of: resource, properties, place)
-            findings.checkThreshold(resource.migrationThreshold, place)
+            Resource.metaAttributes.validate(resource, at: place, &findings)
             findings.checkUtilization(resource.utilization, place.at("utilization"))
             findings.checkFence(resource.operations.onFail, properties, place.at("monitor-on-fail"))
             if resource.operations.onFail == .demote, clone(of: resource.name)?.promoted == nil {
@@ -46,12 +46,6 @@ extension ClusterConfiguration {
 }
 
 extension Findings {
-    mutating func checkThreshold(_ threshold: Int?, _ place: ConfigurationPlace) {
-        guard let threshold else { return }
-        let field = place.at("migration-threshold")
-        checkRange(threshold, ConfigurationLimits.migrationThreshold, "migration-threshold", field)
-    }
-
     mutating func checkFence(_ onFail: OnFail?, _ properties: ClusterProperties, _ place: ConfigurationPlace) {
         guard onFail == .fence, !properties.stonithEnabled else { return }
         let remedy = "set stonith-enabled=true, or give another on-fail, such as standby"
@@ -72,20 +66,6 @@ extension Findings {
             remedy:
                 "set the property self-fence=watchdog, or self-fence=none if it may run twice on a node whose kernel hangs"
         )
-    }
-
-    fileprivate mutating func check(_ operations: OperationSettings, _ place: ConfigurationPlace) {
-        let limit = ConfigurationLimits.operationTimeout
-        checkRange(operations.startTimeout, limit, "start timeout", place.at("start-timeout"))
-        checkRange(operations.stopTimeout, limit, "stop timeout", place.at("stop-timeout"))
-        for (name, time) in [("promote", operations.promoteTimeout), ("demote", operations.demoteTimeout)] {
-            if let time { checkRange(time, limit, "\(name) timeout", place.at("\(name)-timeout")) }
-        }
-        checkRange(operations.monitorTimeout, limit, "monitor timeout", place.at("monitor-timeout"))
-        if operations.monitorInterval != 0 {
-            let field = place.at("monitor-interval")
-            checkRange(operations.monitorInterval, ConfigurationLimits.monitorInterval, "monitor interval", field)
-        }
     }
 
     fileprivate mutating func check(_ specification: VirtualIP, _ place: ConfigurationPlace) {

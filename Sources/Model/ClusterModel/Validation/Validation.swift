@@ -59,47 +59,16 @@ extension ClusterConfiguration {
 
     private func validateProperties(_ findings: inout Findings) {
         let place = ConfigurationPlace(.properties, label: "properties")
-        findings.checkRange(
-            properties.stonithTimeout,
-            ConfigurationLimits.stonithTimeout,
-            "stonith-timeout",
-            place.at("stonith-timeout")
-        )
-        if let time = properties.drainTimeout {
-            findings.checkRange(time, ConfigurationLimits.drainTimeout, "drain-timeout", place.at("drain-timeout"))
-        }
-        if let time = properties.checkInterval {
-            let field = place.at("stonith-check-interval")
-            findings.checkRange(time, ConfigurationLimits.stonithCheckInterval, "stonith-check-interval", field)
-        }
-        if let limit = properties.fencingLoopLimit {
-            let range = ConfigurationLimits.fencingLoopLimit
-            findings.checkRange(limit, range, "stonith-loop-limit", place.at("stonith-loop-limit"))
-        }
-        if let delay = properties.priorityFencingDelay {
-            let field = place.at("priority-fencing-delay")
-            findings.checkRange(delay, ConfigurationLimits.fencingDelay, "priority-fencing-delay", field)
-        }
-        if let time = properties.watchdogTimeout {
-            let field = place.at("stonith-watchdog-timeout")
-            findings.checkRange(time, ConfigurationLimits.watchdogTimeout, "stonith-watchdog-timeout", field)
-            if !time.count.isMultiple(of: 1000) {
-                findings.add(field, "stonith-watchdog-timeout \(time) is no whole number of seconds")
-            }
+        ClusterProperties.options.validate(properties, at: place, &findings)
+        if let time = properties.watchdogTimeout, !time.count.isMultiple(of: 1000) {
+            let text = "stonith-watchdog-timeout \(time) is not a whole number of seconds"
+            findings.add(place.at("stonith-watchdog-timeout"), text)
         }
         checkPolicy(place.at("no-quorum-policy"), &findings)
-        findings.checkThreshold(properties.migrationThreshold, place)
         findings.checkFence(properties.onFail, properties, place.at("on-fail"))
         if properties.onFail == .demote {
             let remedy = "say it of them alone: haven resource op NAME monitor on-fail=demote"
             findings.add(place.at("on-fail"), "on-fail=demote is about promotable clones", remedy: remedy)
-        }
-        if properties.resourceStickiness < Score(0) {
-            findings.add(
-                place.at("resource-stickiness"),
-                "resource-stickiness \(properties.resourceStickiness) is below 0",
-                remedy: "give 0 to INFINITY"
-            )
         }
         validateArbiter(&findings, place.at("arbiter"))
     }

@@ -23,24 +23,6 @@ extension ConfigurationLimits {
     public static let socketPath: Int = 107
     /// Bytes of a listener's socket path, which has a longer name until it is ready.
     public static let boundPath: Int = 103
-    /// The timeouts of a listener.
-    public static let listenerTimeout: ClosedRange<Milliseconds> = 1...Milliseconds.longest
-    /// The interval between health checks.
-    public static let checkInterval: ClosedRange<Milliseconds> = 10...86_400_000
-    /// `rise` and `fall`.
-    public static let checkCount: ClosedRange<Int> = 1...1000
-    /// How much longer check intervals are on nodes that hold no virtual IP of the listener.
-    public static let passiveCheckFactor: ClosedRange<Int> = 1...100
-    /// `head-size`.
-    public static let headSize: ClosedRange<Int> = 1024...65_536
-    /// `head-fields`.
-    public static let headFields: ClosedRange<Int> = 10...250
-    /// `error-limit`.
-    public static let errorLimit: ClosedRange<Int> = 1...1_000_000
-    /// `retries`.
-    public static let retries: ClosedRange<Int> = 0...100
-    /// `maxconn` and `fullconn` of a listener.
-    public static let maxConnections: ClosedRange<Int> = 1...1_000_000
     /// Which retry goes to another server.
     public static let redispatchInterval: ClosedRange<Int> = -100...100
     /// Domains of a cookie, and its additional attributes.
@@ -49,20 +31,12 @@ extension ConfigurationLimits {
     public static let cookieAttributeLength: Int = 128
     /// `maxidle` and `maxlife` of a cookie.
     public static let cookieAge: ClosedRange<Milliseconds> = 1000...Milliseconds.longest
-    /// `maxconn` and `minconn` of a server.
-    public static let serverConnections: ClosedRange<Int> = 1...1_000_000
-    /// `maxqueue` of a server.
-    public static let serverQueue: ClosedRange<Int> = 1...1_000_000
     /// `size` of a stick table; every agent holds all tables in memory.
     public static let stickTableSize: ClosedRange<Int> = 1...262_144
     /// `expire` of a stick table, well above the interval at which nodes exchange entries.
     public static let stickTableExpire: ClosedRange<Milliseconds> = 10_000...Milliseconds.longest
     /// The duration of a timed drain.
     public static let drainTime: ClosedRange<Milliseconds> = 1000...2_592_000_000
-    /// `slowstart` of a server.
-    public static let slowStart: ClosedRange<Milliseconds> = 1...86_400_000
-    /// `weight` of a server.
-    public static let weight: ClosedRange<Int> = 0...256
     /// HTTP status codes.
     public static let statusCode: ClosedRange<Int> = 100...599
 }

@@ -77,10 +77,6 @@ extension Findings {
 
     /// A check in a service's own protocol.
     mutating func checkService(_ listener: Listener, _ place: ConfigurationPlace) {
-        if let factor = listener.passiveCheckFactor {
-            let name = "passive-check-factor"
-            checkRange(factor, ConfigurationLimits.passiveCheckFactor, name, place.at(name))
-        }
         guard let service = listener.serviceCheck else { return }
         let at = place.at(service.word)
         if listener.httpCheck != nil {
@@ -134,9 +130,6 @@ extension Findings {
     /// What a server says about its health beside the plain check.
     mutating func checkHealth(_ server: Server, of listener: Listener, _ place: ConfigurationPlace) {
         if let check = server.check {
-            for (name, value) in [("fastinter", check.fastInter), ("downinter", check.downInter)] {
-                if let value { checkRange(value, ConfigurationLimits.checkInterval, name, place.at(name)) }
-            }
             if let address = check.address, address.bytes.allSatisfy({ $0 == 0 }) {
                 add(place.at("addr"), "\(address) is the unspecified address")
             }
@@ -144,10 +137,6 @@ extension Findings {
                 let remedy = "leave check out: the other server's checks count"
                 add(place.at("track"), "it has a check and tracks another server, too", remedy: remedy)
             }
-        }
-        if let agent = server.agent {
-            checkRange(agent.inter, ConfigurationLimits.checkInterval, "agent-inter", place.at("agent-inter"))
-            if agent.port == 0 { add(place.at("agent-port"), "port 0 is not within 1 to 65535") }
         }
         guard let observe = server.observe else { return }
         if server.check == nil {
@@ -159,9 +148,6 @@ extension Findings {
         }
         if observe.layer == .layer7, listener.mode != .http {
             add(place.at("observe"), "observe layer7 needs mode http", remedy: "give observe layer4")
-        }
-        if let limit = observe.errorLimit {
-            checkRange(limit, ConfigurationLimits.errorLimit, "error-limit", place.at("error-limit"))
         }
     }
 }

@@ -5,21 +5,18 @@ extension Findings {
     /// Checks everything about a listener that does not depend on the rest of the configuration.
     package mutating func check(_ listener: Listener, _ place: ConfigurationPlace) {
         for bind in listener.localBinds ?? [] { self.check(bind, of: listener, place.at("bind")) }
+        Listener.options.validate(listener, at: place, &self)
         checkHTTP(listener, place)
-        checkNumbers(listener, place)
         if let check = listener.httpCheck { self.check(check, place) }
         checkService(listener, place)
         checkStickiness(listener, place)
-        if let tls = listener.tls { self.check(tls, place) }
+        for problem in listener.tls?.problems ?? [] { add(problem, place) }
         checkCount(listener.servers.count, ConfigurationLimits.serversPerListener, place.at("servers"))
         checkServers(listener, place)
     }
 
     fileprivate mutating func checkHTTP(_ listener: Listener, _ place: ConfigurationPlace) {
         if let cookie = listener.cookie {
-            if listener.mode != .http {
-                add(place.at("cookie"), "a cookie needs mode http", remedy: "give mode=http or leave the cookie out")
-            }
             if !cookie.name.isToken || cookie.name.utf8.count > NameRule.longest {
                 add(place.at("cookie"), "\"\(cookie.name)\" is no cookie's name")
             }
@@ -27,39 +24,7 @@ extension Findings {
         }
         checkRetries(listener, place)
         if listener.balance == .uri, listener.mode != .http {
-            add(place.at("balance"), "balance uri needs mode http", remedy: "give balance=source, or mode=http")
-        }
-        if listener.forwardFor, listener.mode != .http {
-            add(place.at("forwardfor"), "forwardfor needs mode http", remedy: "give mode=http or leave it out")
-        }
-    }
-
-    fileprivate mutating func checkNumbers(_ listener: Listener, _ place: ConfigurationPlace) {
-        let timeouts = listener.timeouts
-        for (name, value) in [
-            ("timeout-connect", timeouts.connect), ("timeout-client", timeouts.client),
-            ("timeout-server", timeouts.server), ("timeout-http-request", timeouts.httpRequest),
-            ("timeout-check", timeouts.check ?? timeouts.connect),
-            ("timeout-http-keep-alive", timeouts.httpKeepAlive ?? timeouts.httpRequest),
-            ("timeout-tunnel", timeouts.tunnel ?? ListenerTimeouts.usualTunnel),
-            ("timeout-queue", timeouts.queue ?? timeouts.connect),
-        ] {
-            checkRange(value, ConfigurationLimits.listenerTimeout, name, place.at(name))
-        }
-        checkRange(listener.retries, ConfigurationLimits.retries, "retries", place.at("retries"))
-        checkRange(listener.maxConnections, ConfigurationLimits.maxConnections, "maxconn", place.at("maxconn"))
-        if let full = listener.fullConnections {
-            checkRange(full, ConfigurationLimits.maxConnections, "fullconn", place.at("fullconn"))
-        }
-        for (name, value, range) in [
-            ("head-size", listener.headSize, ConfigurationLimits.headSize),
-            ("head-fields", listener.headFields, ConfigurationLimits.headFields),
-        ] {
-            guard let value else { continue }
-            checkRange(value, range, name, place.at(name))
-            if listener.mode != .http {
-                add(place.at(name), "\(name) needs mode http", remedy: "give mode=http or leave it out")
-            }
+            add(place.at("balance"), "balance=uri requires mode=http", remedy: "use balance=source in TCP mode")
         }
     }
 
@@ -116,7 +81,7 @@ extension Findings {
                 let remedy = "let the service listen on each node's own address, not on the virtual IP"
                 add(own.at("address"), "\(server.endpoint) is where the listener itself listens", remedy: remedy)
             }
-            checkRange(server.weight, ConfigurationLimits.weight, "weight", own.at("weight"))
+            Server.options.validate(server, at: own, &self)
             if let cookie = server.cookie {
                 if listener.cookie == nil {
                     let remedy = "give the listener cookie='NAME insert indirect nocache' or leave the server's out"
@@ -127,44 +92,26 @@ extension Findings {
                 }
                 checkDelimiter(cookie, listener, own)
             }
-            if let time = server.slowStart {
-                checkRange(time, ConfigurationLimits.slowStart, "slowstart", own.at("slowstart"))
-            }
             checkQueue(server, own)
             if let drain = server.drain {
                 checkRange(drain.within, ConfigurationLimits.drainTime, "within", own.at("state"))
             }
-            if let check = server.check { self.check(check, own) }
             checkHealth(server, of: listener, own)
-            if let tls = server.tls { self.check(tls, own) }
-            checkEncryptedChecks(server, own)
+            checkTLS(of: server, own)
         }
     }
 
     private mutating func checkQueue(_ server: Server, _ place: ConfigurationPlace) {
-        if let limit = server.maxConnections {
-            checkRange(limit, ConfigurationLimits.serverConnections, "maxconn", place.at("maxconn"))
+        if let least = server.minConnections, least > server.maxConnections ?? 0 {
+            add(
+                place.at("minconn"),
+                "minconn \(least) requires a maxconn that is at least as high",
+                remedy: "set maxconn"
+            )
         }
-        if let least = server.minConnections {
-            checkRange(least, ConfigurationLimits.serverConnections, "minconn", place.at("minconn"))
-            if least > server.maxConnections ?? 0 {
-                let remedy = "give the server maxconn N with a higher number, which is its limit under load"
-                add(place.at("minconn"), "its limit would begin at minconn \(least) and not rise", remedy: remedy)
-            }
+        if server.maxQueue != nil, server.maxConnections == nil {
+            add(place.at("maxqueue"), "maxqueue requires maxconn", remedy: "add maxconn N, or remove maxqueue")
         }
-        guard let limit = server.maxQueue else { return }
-        checkRange(limit, ConfigurationLimits.serverQueue, "maxqueue", place.at("maxqueue"))
-        if server.maxConnections == nil {
-            let remedy = "give the server maxconn N, or leave maxqueue out"
-            add(place.at("maxqueue"), "nobody waits for a server without maxconn", remedy: remedy)
-        }
-    }
-
-    private mutating func check(_ check: ServerCheck, _ place: ConfigurationPlace) {
-        checkRange(check.inter, ConfigurationLimits.checkInterval, "inter", place.at("inter"))
-        checkRange(check.rise, ConfigurationLimits.checkCount, "rise", place.at("rise"))
-        checkRange(check.fall, ConfigurationLimits.checkCount, "fall", place.at("fall"))
-        if check.port == 0 { add(place.at("port"), "port 0 is not within 1 to 65535") }
     }
 }
 

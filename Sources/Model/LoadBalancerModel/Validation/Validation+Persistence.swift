@@ -58,12 +58,6 @@ extension Findings {
                 let remedy = "give mode=http, or conn-failure alone"
                 add(place.at("retry-on"), "in mode tcp only connections are tried again", remedy: remedy)
             }
-            if listener.reuse != nil {
-                add(place.at("http-reuse"), "http-reuse needs mode http", remedy: "give mode=http or leave it out")
-            }
-            if listener.persist == true {
-                add(place.at("persist"), "persist needs mode http", remedy: "give mode=http or leave it out")
-            }
         }
     }
 }

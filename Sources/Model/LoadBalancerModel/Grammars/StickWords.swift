@@ -1,5 +1,4 @@
 import ConfigurationSchema
-import LoadBalancerModel
 import Primitives
 
 /// The words of haproxy.cfg lines `stick on …` and `stick-table …`.
@@ -8,7 +7,7 @@ enum StickWords {
     static func setKey(_ text: String, of listener: inout Listener) throws(WordProblem) {
         let words = text.split(separator: " ").map(String.init)
         guard words.count == 2, words[0] == "on", let key = StickinessKey(rawValue: words[1]) else {
-            let remedy = "give 'on src' (each client stays with its server) or 'on dst' (all go to one server)"
+            let remedy = "use 'on src' (each client stays with its server) or 'on dst' (all go to one server)"
             throw WordProblem("stick", "stick cannot be \"\(text)\"", remedy: remedy)
         }
         listener.stick = Stickiness(key, size: listener.stick?.size, expire: listener.stick?.expire)
@@ -32,7 +31,7 @@ enum StickWords {
             case "expire": stick.expire = try expire(value, bare)
             default:
                 guard value == "ip" || value == "ipv6" else {
-                    let remedy = "leave type out, or give ip, which holds IPv6 as well"
+                    let remedy = "remove type, or use ip, which holds IPv6 as well"
                     throw WordProblem("stick-table", "type of the stick table cannot be \"\(value)\"", remedy: remedy)
                 }
             }
@@ -43,9 +42,9 @@ enum StickWords {
     private static func unknown(_ word: String) -> WordProblem {
         let remedy =
             word == "peers"
-            ? "leave it out; all nodes of the cluster share the table"
-            : "give 'size N expire TIME' or one of both"
-        return WordProblem("stick-table", "\"\(word)\" is no word of a stick table", remedy: remedy)
+            ? "remove it; all nodes of the cluster share the table"
+            : "use 'size N expire TIME' or one of both"
+        return WordProblem("stick-table", "unknown stick-table keyword \"\(word)\"", remedy: remedy)
     }
 
     /// `k` and `m` are HAProxy's, 1024 and 1024 times that.
@@ -56,7 +55,7 @@ enum StickWords {
         guard let number = Int(digits), let unit = units[text.dropFirst(digits.count).lowercased()],
             number <= limits.upperBound, limits.contains(number * unit)
         else {
-            let remedy = "give a number from \(limits.lowerBound) to \(limits.upperBound)"
+            let remedy = "use a number from \(limits.lowerBound) to \(limits.upperBound)"
             throw WordProblem("stick-table", "size of the stick table cannot be \"\(text)\"", remedy: remedy)
         }
         return number * unit
@@ -68,12 +67,11 @@ enum StickWords {
         } catch { throw WordProblem("stick-table", error.text, remedy: error.remedy) }
     }
 
-    /// The settings that the parsers read back.
-    static func settings(_ stick: Stickiness) -> [Setting] {
+    /// The text that `setTable` reads back.
+    static func table(_ stick: Stickiness) -> String {
         var table: [String] = []
         if let size = stick.size { table += ["size", "\(size)"] }
         if let expire = stick.expire { table += ["expire", "\(expire)"] }
-        let key = Setting(name: "stick", value: "on \(stick.key.rawValue)")
-        return table.isEmpty ? [key] : [key, Setting(name: "stick-table", value: table.joined(separator: " "))]
+        return table.joined(separator: " ")
     }
 }

@@ -1,4 +1,5 @@
 import Bytes
+import ConfigurationSchema
 import Primitives
 
 /// Rules of checks as text: words with HAProxy's quotes and escapes, one rule per line or between `;`.
@@ -52,8 +53,8 @@ enum RuleWords {
     /// Hexadecimal digits as bytes.
     static func bytes(_ option: String, _ text: String) throws(WordProblem) -> [UInt8] {
         if let bytes = Hex.decode(text) { return bytes }
-        let remedy = "give pairs of hexadecimal digits, such as 50494e470d0a"
-        throw WordProblem(option, "\"\(text)\" are no bytes", remedy: remedy)
+        let remedy = "use pairs of hexadecimal digits, such as 50494e470d0a"
+        throw WordProblem(option, "\"\(text)\" is not valid hexadecimal", remedy: remedy)
     }
 
     private struct Reading {
@@ -118,7 +119,7 @@ enum RuleWords {
 
         private mutating func readEscape() throws(WordProblem) {
             guard let scalar = rest.popFirst() else {
-                throw WordProblem(option, "\(option) ends in a backslash", remedy: "double it, or take it away")
+                throw WordProblem(option, "\(option) ends in a backslash", remedy: "double it, or remove it")
             }
             switch scalar {
             case "r": add("\r")
@@ -129,7 +130,7 @@ enum RuleWords {
                 let digits = String(String.UnicodeScalarView(rest.prefix(2)))
                 let isHex = digits.count == 2 && digits.allSatisfy(\.isHexDigit)
                 guard isHex, let value = UInt8(digits, radix: 16), value < 0x80 else {
-                    let remedy = "give \\x00 to \\x7f; send-binary and binary take any bytes"
+                    let remedy = "use \\x00 to \\x7f; send-binary and binary take any bytes"
                     throw WordProblem(option, "\(option) has \"\\x\(digits)\"", remedy: remedy)
                 }
                 rest = rest.dropFirst(2)
@@ -159,7 +160,7 @@ struct RuleReader {
     /// The word after `word`.
     mutating func value(of word: String) throws(WordProblem) -> String {
         guard let value = rest.popFirst() else {
-            throw WordProblem(option, "\"\(word)\" needs a value", remedy: "give it right after \"\(word)\"")
+            throw WordProblem(option, "\"\(word)\" needs a value")
         }
         return value
     }
@@ -179,11 +180,15 @@ struct RuleReader {
     /// Nothing may follow.
     func finish() throws(WordProblem) {
         guard let word = rest.first else { return }
-        throw WordProblem(option, "\"\(word)\" is too much in a rule of \(option)", remedy: "quote texts with blanks")
+        throw WordProblem(
+            option,
+            "\"\(word)\" is unexpected in a rule of \(option)",
+            remedy: "quote text that contains spaces"
+        )
     }
 
     func unknown(_ word: String, _ known: [String]) -> WordProblem {
-        let remedy = NearestName.remedy(word, among: known, what: "words")
-        return WordProblem(option, "this version has no \"\(word)\" in \(option)", remedy: remedy)
+        let remedy = NearestName.remedy(word, among: known, what: "keywords")
+        return WordProblem(option, "\"\(word)\" is not supported in \(option)", remedy: remedy)
     }
 }

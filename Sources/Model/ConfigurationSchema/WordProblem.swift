@@ -1,5 +1,3 @@
-import LoadBalancerModel
-
 /// One thing that is wrong with words of an operator.
 public struct WordProblem: Error, Hashable, Sendable, CustomStringConvertible {
     /// The option, parameter or word in question, for finding its place in a file; empty for the whole.
@@ -16,9 +14,6 @@ public struct WordProblem: Error, Hashable, Sendable, CustomStringConvertible {
         self.remedy = remedy
     }
 
-    /// A problem of encryption, by its word.
-    init(_ problem: EncryptionProblem) { self.init(problem.word, problem.text, remedy: problem.remedy) }
-
     /// What is wrong, and what to do.
     public var description: String { remedy.isEmpty ? text : "\(text); \(remedy)" }
 }
@@ -28,22 +23,27 @@ public struct WordProblems: Error, Hashable, Sendable, CustomStringConvertible {
     /// The problems.
     public var problems: [WordProblem]
 
+    /// Collects problems.
+    public init(problems: [WordProblem]) { self.problems = problems }
+
     /// One line each.
     public var description: String { problems.map(\.description).joined(separator: "\n") }
 }
 
 /// Gathers problems, so that all are told at once.
-struct Gathering {
-    private(set) var problems: [WordProblem] = []
+package struct Gathering {
+    package private(set) var problems: [WordProblem] = []
 
-    mutating func add(_ key: String, _ text: String, remedy: String = "") {
+    package init() {}
+
+    package mutating func add(_ key: String, _ text: String, remedy: String = "") {
         problems.append(WordProblem(key, text, remedy: remedy))
     }
 
-    mutating func add(_ problem: WordProblem) { problems.append(problem) }
+    package mutating func add(_ problem: WordProblem) { problems.append(problem) }
 
     /// What `body` returns, or nil with its problem kept.
-    mutating func attempt<Value>(_ body: () throws(WordProblem) -> Value) -> Value? {
+    package mutating func attempt<Value>(_ body: () throws(WordProblem) -> Value) -> Value? {
         do throws(WordProblem) {
             return try body()
         } catch {
@@ -52,7 +52,7 @@ struct Gathering {
         }
     }
 
-    func finish() throws(WordProblems) {
+    package func finish() throws(WordProblems) {
         if !problems.isEmpty { throw WordProblems(problems: problems) }
     }
 }

@@ -1,76 +1,47 @@
 import Bytes
 import ConfigurationSchema
-import LoadBalancerModel
 
-/// Listener options for checks in a service's own protocol, and for how often there are checks.
+/// The values of the listener options that check a service in its own protocol.
 enum ServiceCheckWords {
-    static let known = ["tcp-check", "redis-check", "mysql-check", "pgsql-check", "passive-check-factor"]
-
-    /// Sets an option; false where it is none of these.
-    static func set(_ setting: Setting, of listener: inout Listener) throws(WordProblem) -> Bool {
-        let (name, value) = (setting.name, setting.value)
-        if name == "passive-check-factor" {
-            listener.passiveCheckFactor = try Values.integer(name, value, ConfigurationLimits.passiveCheckFactor)
-            return true
-        }
-        guard let check = try service(name, value) else { return false }
-        if let other = listener.serviceCheck {
-            let remedy = "leave one of them out"
-            throw WordProblem(name, "there are \(other.word) and \(name), but one check", remedy: remedy)
-        }
-        listener.serviceCheck = check
-        return true
-    }
-
-    private static func service(_ name: String, _ value: String) throws(WordProblem) -> ServiceCheck? {
-        switch name {
-        case "tcp-check": return .script(try script(value))
-        case "redis-check": return try redis(value)
-        case "mysql-check": return .mysql(user: try mysql(value))
-        case "pgsql-check": return .postgres(user: try postgres(value))
-        default: return nil
-        }
-    }
-
     /// Nothing, or a role.
-    private static func redis(_ text: String) throws(WordProblem) -> ServiceCheck {
+    static func redis(_ text: String) throws(WordProblem) -> ServiceCheck {
         switch text {
         case "": return .redis(isMaster: false)
         case "master": return .redis(isMaster: true)
         case "replica": return .redisReplica
         default:
-            let remedy = "give redis-check= for PING, redis-check=master or redis-check=replica for a role"
+            let remedy = "use redis-check= for PING, redis-check=master or redis-check=replica for a role"
             throw WordProblem("redis-check", "redis-check cannot be \"\(text)\"", remedy: remedy)
         }
     }
 
     /// Nothing, or `user NAME [post-41]`.
-    private static func mysql(_ text: String) throws(WordProblem) -> String? {
+    static func mysql(_ text: String) throws(WordProblem) -> ServiceCheck {
         var words = try RuleWords.words("mysql-check", text)
-        if words.isEmpty { return nil }
+        if words.isEmpty { return .mysql(user: nil) }
         if words.count == 3, words[2] == "post-41" { words.removeLast() }
         guard words.count == 2, words[0] == "user" else {
-            let remedy = "give mysql-check= for the greeting, or mysql-check='user NAME' for a login"
+            let remedy = "use mysql-check= for the greeting, or mysql-check='user NAME' for a login"
             throw WordProblem("mysql-check", "mysql-check cannot be \"\(text)\"", remedy: remedy)
         }
-        return words[1]
+        return .mysql(user: words[1])
     }
 
     /// `user NAME`.
-    private static func postgres(_ text: String) throws(WordProblem) -> String {
+    static func postgres(_ text: String) throws(WordProblem) -> ServiceCheck {
         let words = try RuleWords.words("pgsql-check", text)
         guard words.count == 2, words[0] == "user" else {
             throw WordProblem(
                 "pgsql-check",
                 "pgsql-check cannot be \"\(text)\"",
-                remedy: "give pgsql-check='user NAME'"
+                remedy: "use pgsql-check='user NAME'"
             )
         }
-        return words[1]
+        return .postgres(user: words[1])
     }
 
     /// `connect …; send …; expect …`.
-    private static func script(_ text: String) throws(WordProblem) -> [TCPCheckRule] {
+    static func script(_ text: String) throws(WordProblem) -> ServiceCheck {
         var rules: [TCPCheckRule] = []
         for words in try RuleWords.split("tcp-check", text) {
             var reader = RuleReader("tcp-check", words)
@@ -84,7 +55,7 @@ enum ServiceCheckWords {
             }
             try reader.finish()
         }
-        return rules
+        return .script(rules)
     }
 
     private static func readConnect(_ reader: inout RuleReader) throws(WordProblem) -> TCPCheckRule {
@@ -105,24 +76,15 @@ enum ServiceCheckWords {
         }
     }
 
-    /// The settings that `set` reads back.
-    static func settings(_ listener: Listener) -> [Setting] {
-        var settings: [Setting] = []
-        if let check = listener.serviceCheck {
-            let value =
-                switch check {
-                case .script(let rules): RuleWords.join(rules.map(words))
-                case .redis(let isMaster): isMaster ? "master" : ""
-                case .redisReplica: "replica"
-                case .mysql(let user): user.map { "user \($0)" } ?? ""
-                case .postgres(let user): "user \(user)"
-                }
-            settings.append(Setting(name: check.word, value: value))
+    /// The text that the parser of the check's option reads back.
+    static func text(_ check: ServiceCheck) -> String {
+        switch check {
+        case .script(let rules): RuleWords.join(rules.map(words))
+        case .redis(let isMaster): isMaster ? "master" : ""
+        case .redisReplica: "replica"
+        case .mysql(let user): user.map { "user \($0)" } ?? ""
+        case .postgres(let user): "user \(user)"
         }
-        if let factor = listener.passiveCheckFactor {
-            settings.append(Setting(name: "passive-check-factor", value: "\(factor)"))
-        }
-        return settings
     }
 
     private static func words(_ rule: TCPCheckRule) -> [String] {

@@ -1,4 +1,4 @@
-import LoadBalancerModel
+import ConfigurationSchema
 
 /// `httpchk` and `http-check`: HAProxy's rules for HTTP checks.
 enum HTTPCheckWords {
@@ -15,7 +15,7 @@ enum HTTPCheckWords {
             check.uri = words[1]
             if words.count == 3 { try setVersion(words[2], of: &check) }
         default:
-            let remedy = "give httpchk='GET /healthcheck', and httpchk-host=NAME where a Host is needed"
+            let remedy = "use httpchk='GET /healthcheck', and httpchk-host=NAME where a Host is needed"
             throw WordProblem("httpchk", "\"\(text)\" has more than method, path and version", remedy: remedy)
         }
     }
@@ -27,8 +27,8 @@ enum HTTPCheckWords {
         check.version = try version("httpchk", lines.removeFirst())
         for line in lines where !line.isEmpty {
             guard let colon = line.firstIndex(of: ":") else {
-                let remedy = "give httpchk-host=NAME, or http-check='send hdr NAME VALUE'"
-                throw WordProblem("httpchk", "\"\(line)\" is no header", remedy: remedy)
+                let remedy = "use httpchk-host=NAME, or http-check='send hdr NAME VALUE'"
+                throw WordProblem("httpchk", "\"\(line)\" is not a valid header", remedy: remedy)
             }
             let value = line[line.index(after: colon)...].drop { $0 == " " }
             add(String(line[..<colon]), String(value), to: &check)
@@ -37,8 +37,8 @@ enum HTTPCheckWords {
 
     private static func version(_ option: String, _ text: String) throws(WordProblem) -> HTTPCheckVersion {
         guard let version = HTTPCheckVersion(rawValue: text) else {
-            let remedy = "give HTTP/1.0 or HTTP/1.1, and httpchk-host=NAME where a Host is needed"
-            throw WordProblem(option, "\"\(text)\" is no version", remedy: remedy)
+            let remedy = "use HTTP/1.0 or HTTP/1.1, and httpchk-host=NAME where a Host is needed"
+            throw WordProblem(option, "\"\(text)\" is not a valid HTTP version", remedy: remedy)
         }
         return version
     }
@@ -87,7 +87,7 @@ enum HTTPCheckWords {
         let value = try reader.value(of: kind)
         switch kind {
         case "status":
-            let ranges = try ListenerWords.statuses("http-check", value)
+            let ranges = try statuses("http-check", value)
             return HTTPExpectation(.status(ranges), isNegated: isNegated)
         case "rstatus": return HTTPExpectation(.statusPattern(value), isNegated: isNegated)
         case "string": return HTTPExpectation(.string(value), isNegated: isNegated)
@@ -96,21 +96,22 @@ enum HTTPCheckWords {
         }
     }
 
-    /// The settings that make this check, in the order of `ListenerWords.known`.
-    static func settings(_ check: HTTPCheck) -> [Setting] {
-        let version = check.version.map { " \($0.rawValue)" } ?? ""
-        var settings = [Setting(name: "httpchk", value: "\(check.method) \(check.uri)\(version)")]
-        if let host = check.host { settings.append(Setting(name: "httpchk-host", value: host)) }
-        if check.expectStatus != HTTPCheck().expectStatus {
-            let statuses = check.expectStatus.map(\.description).joined(separator: ",")
-            settings.append(Setting(name: "expect-status", value: statuses))
+    /// `200,300-302`, with or without HAProxy's leading `status`.
+    static func statuses(_ option: String, _ text: String) throws(WordProblem) -> [StatusRange] {
+        let list: Substring = text.dropFirst(text.hasPrefix("status ") ? "status ".count : 0)
+        return try list.split(separator: ",", omittingEmptySubsequences: false).map { part throws(WordProblem) in
+            let ends: [Int?] = part.split(separator: "-", omittingEmptySubsequences: false)
+                .map { Int($0.filter { $0 != " " }) }
+            guard (1...2).contains(ends.count), let first: Int = ends[0], let last: Int = ends[ends.count - 1] else {
+                let remedy: String = "use codes and ranges, such as 200,300-302"
+                throw WordProblem(option, "\"\(part)\" is not a status code", remedy: remedy)
+            }
+            return StatusRange(first, last)
         }
-        let rules = rules(check)
-        if !rules.isEmpty { settings.append(Setting(name: "http-check", value: RuleWords.join(rules))) }
-        return settings
     }
 
-    private static func rules(_ check: HTTPCheck) -> [[String]] {
+    /// The text that `setRules` reads back.
+    static func rules(_ check: HTTPCheck) -> String {
         var rules: [[String]] = []
         let headers = (check.headers ?? []).flatMap { ["hdr", $0.name, $0.value] }
         let body = check.body.map { ["body", $0] } ?? []
@@ -126,6 +127,6 @@ enum HTTPCheckWords {
             rules.append(["expect"] + (rule.isNegated ? ["!"] : []) + [kind, value])
         }
         if check.disableOn404 == true { rules.append(["disable-on-404"]) }
-        return rules
+        return RuleWords.join(rules)
     }
 }

@@ -1,5 +1,4 @@
 import ConfigurationSchema
-import LoadBalancerModel
 import Primitives
 
 /// The words of a haproxy.cfg `cookie` line after `cookie`.
@@ -13,7 +12,7 @@ enum CookieWords {
     static func parse(_ text: String) throws(WordProblem) -> CookiePersistence {
         var words = text.split(separator: " ").map(String.init)[...]
         guard let name = words.popFirst() else {
-            throw WordProblem("cookie", "the cookie has no name", remedy: "give cookie='NAME insert indirect nocache'")
+            throw WordProblem("cookie", "the cookie has no name", remedy: "use cookie='NAME insert indirect nocache'")
         }
         var cookie = CookiePersistence(name: name, indirect: false, noCache: false)
         cookie.mode = .passive
@@ -27,8 +26,8 @@ enum CookieWords {
         }
         let modes = ["insert", "rewrite", "prefix"].filter(seen.contains)
         if modes.count > 1 {
-            let what = "cookie modes \(modes.joined(separator: " and ")) exclude each other"
-            throw WordProblem("cookie", what, remedy: "give one of them")
+            let what = "cookie modes \(modes.joined(separator: " and ")) are mutually exclusive"
+            throw WordProblem("cookie", what, remedy: "use one of them")
         }
         return cookie
     }
@@ -55,15 +54,15 @@ enum CookieWords {
         case "maxidle": cookie.maxIdle = try time(word, &words)
         case "maxlife": cookie.maxLife = try time(word, &words)
         default:
-            let remedy = NearestName.remedy(word, among: known, what: "words")
-            throw WordProblem("cookie", "\"\(word)\" is no word of a cookie", remedy: remedy)
+            let remedy = NearestName.remedy(word, among: known, what: "keywords")
+            throw WordProblem("cookie", "unknown cookie keyword \"\(word)\"", remedy: remedy)
         }
     }
 
     private static func value(_ word: String, _ words: inout ArraySlice<String>) throws(WordProblem) -> String {
         guard let value = words.popFirst() else {
             let what = "\"\(word)\" of the cookie needs a value"
-            throw WordProblem("cookie", what, remedy: "give it right after \"\(word)\"")
+            throw WordProblem("cookie", what)
         }
         return value
     }
@@ -104,7 +103,7 @@ enum RetryWords {
         listener.redispatchInterval = nil
         if let number = Int(text) {
             guard ConfigurationLimits.redispatchInterval.contains(number) else {
-                let remedy = "give true, false, N for every Nth retry, or -N for the Nth before the end; N up to 100"
+                let remedy = "use true, false, N for every Nth retry, or -N for the Nth before the end; N up to 100"
                 throw WordProblem("redispatch", "redispatch cannot be \"\(text)\"", remedy: remedy)
             }
             listener.redispatch = number != 0
@@ -118,8 +117,8 @@ enum RetryWords {
         listener.redispatch ? listener.redispatchInterval.map(String.init) ?? "true" : "false"
     }
 
-    /// Words between spaces or commas; `none` alone is none, and nil is what is stored for the default.
-    static func retryOn(_ text: String) throws(WordProblem) -> [RetryWord]? {
+    /// Words between spaces or commas; `none` alone is the empty list.
+    static func retryOn(_ text: String) throws(WordProblem) -> [RetryWord] {
         let words = text.split(whereSeparator: { $0 == " " || $0 == "," }).map(String.init)
         if words == ["none"] { return [] }
         var causes: [RetryWord] = []
@@ -133,9 +132,9 @@ enum RetryWords {
             }
         }
         if causes.isEmpty {
-            throw WordProblem("retry-on", "retry-on names nothing", remedy: "give none, or words such as 503")
+            throw WordProblem("retry-on", "retry-on is empty", remedy: "use none, or keywords such as 503")
         }
-        return causes == [.connectionFailure] ? nil : causes
+        return causes
     }
 
     private static func unknown(_ word: String) -> WordProblem {
@@ -143,23 +142,23 @@ enum RetryWords {
         case "none":
             WordProblem(
                 "retry-on",
-                "retry-on has \"none\" beside other words",
-                remedy: "give it alone, or leave it out"
+                "retry-on has \"none\" beside other keywords",
+                remedy: "use it alone, or remove it"
             )
         case "0rtt-rejected":
             WordProblem(
                 "retry-on",
-                "this version has no \"0rtt-rejected\"",
-                remedy: "servers are sent no early data; leave it out"
+                "\"0rtt-rejected\" is not supported",
+                remedy: "servers are sent no early data; remove it"
             )
         default:
             WordProblem(
                 "retry-on",
-                "\"\(word)\" is no word of retry-on",
+                "unknown retry-on keyword \"\(word)\"",
                 remedy: NearestName.remedy(
                     word,
                     among: ["none", "all-retryable-errors"] + RetryWord.allCases.map(\.rawValue),
-                    what: "words"
+                    what: "keywords"
                 )
             )
         }
@@ -167,13 +166,5 @@ enum RetryWords {
 
     static func text(_ causes: [RetryWord]) -> String {
         causes.isEmpty ? "none" : causes.map(\.rawValue).joined(separator: " ")
-    }
-
-    static func reuse(_ text: String) throws(WordProblem) -> ReuseMode? {
-        guard let mode = ReuseMode(rawValue: text) else {
-            let names = ReuseMode.allCases.map(\.rawValue).joined(separator: ", ")
-            throw WordProblem("http-reuse", "http-reuse cannot be \"\(text)\"", remedy: "give one of \(names)")
-        }
-        return mode == .always ? nil : mode
     }
 }

@@ -1,0 +1,148 @@
+import ConfigurationSchema
+
+/// The TLS options of a listener: those of a `bind … ssl` line in haproxy.cfg.
+package enum ListenerTLSOptions {
+    /// Either of these enables TLS, and the others require one of them.
+    package static let certificateSources: Set<String> = ["crt", "crt-list"]
+    /// The names of all.
+    package static var names: [String] { entries.map(\.description.name) }
+
+    static let entries: [OptionEntry<Listener>] =
+        OptionPart(\Listener.tls, initial: ListenerTLS(certificates: []), level: 2).entries(own)
+
+    private static let own: [OptionEntry<ListenerTLS>] = [
+        .plain(
+            "crt",
+            \.certificates,
+            .paths(limit: ConfigurationLimits.certificatesPerListener),
+            default: [],
+            help: """
+                Terminate TLS on all binds with these certificates.
+                Each of up to \(ConfigurationLimits.certificatesPerListener) paths is a PEM file with certificate, chain
+                and key, or a directory of `.pem` and `.crt` files; the key may be in `FILE.key` instead. A listener has
+                at most 256 certificates. SNI selects the certificate, a wildcard covers one label, and the first
+                certificate is the default.
+
+                Each node's agent reads the files and checks them every 2s, so a renewed certificate needs no reload.
+                `haven status` names a file that cannot be used. The other TLS options require `crt` or `crt-list`, and
+                are unset with the last of the two.
+                """
+        )
+        .defaulting(to: "no TLS"),
+        .optional(
+            "crt-list",
+            \.lists,
+            .paths(limit: ConfigurationLimits.certificatesPerListener),
+            default: .text("none"),
+            level: 2,
+            help: """
+                Files in HAProxy's `crt-list` format, whose certificates follow those of `crt`.
+                Each line is `PATH [OPTIONS] NAME…`, with the options in brackets. The names replace those in the
+                certificate, and `!NAME` excludes one. A relative path starts at the directory of the list. The options
+                are `alpn`, `ca-file`, `ciphers`, `ciphersuites`, `crl-file`, `ssl-min-ver` and `verify`; the listener's
+                apply otherwise. They affect only the handshake: an admitted client can send requests for any Host.
+                """
+        ),
+        .optional(
+            "ssl-min-ver",
+            \.lowestVersion,
+            .choice(),
+            default: .value(.tls12),
+            level: 2,
+            help: "The lowest TLS version that is accepted."
+        ),
+        .optional(
+            "ciphers",
+            \.ciphers,
+            cipherList(example: "ECDHE+AESGCM:!aNULL"),
+            default: .text("OpenSSL's"),
+            level: 2,
+            help: "The ciphers for TLS 1.2, in OpenSSL's format."
+        ),
+        .optional(
+            "ciphersuites",
+            \.cipherSuites,
+            cipherList(example: "TLS_AES_256_GCM_SHA384"),
+            default: .text("OpenSSL's"),
+            level: 2,
+            help: "The cipher suites for TLS 1.3, in OpenSSL's format."
+        ),
+        .optional(
+            "alpn",
+            \.protocols,
+            .grammar(
+                "PROTOCOL[,…]",
+                examples: ["http/1.1"],
+                parse: { $0.split(separator: ",", omittingEmptySubsequences: false).map(String.init) },
+                render: { $0.joined(separator: ",") }
+            ),
+            default: .text("http/1.1 in HTTP mode, none in TCP mode"),
+            level: 2,
+            help: "The protocols for ALPN, the preferred one first. Up to 16; `h2` is refused."
+        ),
+        .optional(
+            "verify",
+            \.verify,
+            .choice(),
+            default: .value(ClientVerification.none),
+            level: 2,
+            help: """
+                Whether clients must present a certificate.
+                `optional` and `required` need `ca-file`. With both, an invalid certificate fails the handshake, and a
+                session can be resumed for two hours after the certificate was presented.
+                """
+        ),
+        .optional(
+            "ca-file",
+            \.authority,
+            .path,
+            default: .text("none"),
+            level: 2,
+            help: "The CAs for client certificates, in PEM. Requires `verify=optional` or `verify=required`."
+        ),
+        .optional(
+            "crl-file",
+            \.revocations,
+            .path,
+            default: .text("none"),
+            level: 2,
+            help: """
+                Certificate revocation lists in PEM, one per CA of a chain.
+                If a list is missing or expired, every certificate of that CA is rejected. Requires `verify=optional` or
+                `verify=required`.
+                """
+        ),
+        .optional(
+            "strict-sni",
+            \.isStrict,
+            .boolean,
+            default: .value(false),
+            level: 2,
+            help: "Reject a client whose SNI matches no certificate, instead of presenting the first one."
+        ),
+        .optional(
+            "no-tls-tickets",
+            \.hasNoTickets,
+            .boolean,
+            default: .omitted(false),
+            level: 2,
+            help: "Issue no session tickets, so that every connection makes a full handshake."
+        ),
+    ]
+
+    /// Only the characters are checked here; OpenSSL checks the names when the proxy loads them.
+    private static func cipherList(example: String) -> OptionType<String> {
+        OptionType(
+            .text(syntax: "LIST", examples: [example]),
+            parse: { setting, _ throws(WordProblem) in
+                let bytes: String.UTF8View = setting.value.utf8
+                guard (1...ConfigurationLimits.textLength).contains(bytes.count),
+                    bytes.allSatisfy({ $0 > 0x20 && $0 < 0x7F })
+                else { throw setting.refused(expected: "names as openssl ciphers prints them") }
+                return setting.value
+            },
+            render: { $0 },
+            validate: OptionType<String>.textViolation
+        )
+    }
+}
