@@ -188,6 +188,12 @@ soak: ground build
 	@"$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)/haven" lab soak --lab soak \
 	  --minutes $(or $(MINUTES),10) --priority $(or $(PRIORITY),both) $(if $(PAUSES),--pauses --seed $(or $(SEED),1))
 
+# Rewrites the generated pages of docs/reference from the option tables and the command tree.
+.PHONY: reference
+reference: ground
+	$(SWIFT) build --build-tests
+	HAVEN_WRITE_REFERENCE=1 .ci/tests --filter '\bReferenceTests/'
+
 format: toolchain
 	$(SWIFT) format --in-place --recursive --parallel $(SOURCES)
 

@@ -435,6 +435,14 @@ targets += group(
         program("manpages", [argumentParser]),
         tests("LabTests", ["Lab", "LinuxIO", "Primitives", "Processes", "TestSupport"]),
         tests("TourTests", ["AdminAPI", "Primitives", "Tour"]),
+        // Generates docs/reference, and checks that it is current.
+        tests(
+            "ReferenceTests",
+            [
+                "ClusterConfig", "ClusterModel", "ConfigurationSchema", "HavenCommands", "LoadBalancerModel",
+                "Primitives", "TestSupport", "manpages", argumentParser,
+            ]
+        ),
         tests(
             "SimulationTests",
             [

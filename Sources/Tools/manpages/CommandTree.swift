@@ -16,6 +16,16 @@ struct CommandTree: Decodable {
         /// The words that run it, such as `haven resource create`.
         var path: [String] { (superCommands ?? []) + [commandName] }
 
+        /// The arguments in a usage line.
+        var synopsis: [String] {
+            let words: [String] = visibleArguments.map { argument in
+                let usage: String = argument.term(names: argument.preferredName.map { [$0] })
+                let repeated: String = usage + (argument.isRepeating ? " ..." : "")
+                return argument.isOptional ? "[\(repeated)]" : repeated
+            }
+            return visibleSubcommands.isEmpty ? words : words + [defaultSubcommand == nil ? "<command>" : "[<command>]"]
+        }
+
         var visibleSubcommands: [Command] {
             (subcommands ?? []).filter { $0.shouldDisplay && $0.commandName != "help" }
         }
@@ -50,5 +60,22 @@ struct CommandTree: Decodable {
         let allValues: [String]?
         let abstract: String?
         let discussion: String?
+
+        var sentences: [String] {
+            var sentences: [String] = [abstract, discussion].compactMap { $0 }
+            if let allValues, !allValues.isEmpty { sentences.append("Values: \(allValues.joined(separator: ", ")).") }
+            if let defaultValue, !defaultValue.isEmpty { sentences.append("Default: \(defaultValue).") }
+            return sentences
+        }
+
+        func term(names: [Name]?) -> String {
+            let spellings: String = (names ?? []).map(\.spelling).joined(separator: ", ")
+            let value: String = "<\(valueName ?? "value")>"
+            switch kind {
+            case .positional: return value
+            case .option: return "\(spellings) \(value)"
+            case .flag: return spellings
+            }
+        }
     }
 }

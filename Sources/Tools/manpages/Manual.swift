@@ -70,15 +70,7 @@ struct Manual {
     }
 
     private func addSynopsis(of command: CommandTree.Command, to page: inout ManPage) {
-        var words: [String] = command.visibleArguments.map { argument in
-            let usage: String = term(argument, names: argument.preferredName.map { [$0] })
-            let repeated: String = usage + (argument.isRepeating ? " ..." : "")
-            return argument.isOptional ? "[\(repeated)]" : repeated
-        }
-        if !command.visibleSubcommands.isEmpty {
-            words.append(command.defaultSubcommand == nil ? "<command>" : "[<command>]")
-        }
-        page.synopsis(command: command.path.joined(separator: " "), arguments: words)
+        page.synopsis(command: command.path.joined(separator: " "), arguments: command.synopsis)
     }
 
     private func addDescription(of command: CommandTree.Command, to page: inout ManPage) {
@@ -92,22 +84,7 @@ struct Manual {
 
     private func addArguments(of command: CommandTree.Command, to page: inout ManPage) {
         for argument in command.visibleArguments {
-            var sentences: [String] = [argument.abstract, argument.discussion].compactMap { $0 }
-            if let values: [String] = argument.allValues, !values.isEmpty {
-                sentences.append("Values: \(values.joined(separator: ", ")).")
-            }
-            if let value: String = argument.defaultValue, !value.isEmpty { sentences.append("Default: \(value).") }
-            page.item(term(argument, names: argument.names), sentences.joined(separator: "\n"))
-        }
-    }
-
-    private func term(_ argument: CommandTree.Argument, names: [CommandTree.Argument.Name]?) -> String {
-        let spellings: String = (names ?? []).map(\.spelling).joined(separator: ", ")
-        let value: String = "<\(argument.valueName ?? "value")>"
-        switch argument.kind {
-        case .positional: return value
-        case .option: return "\(spellings) \(value)"
-        case .flag: return spellings
+            page.item(argument.term(names: argument.names), argument.sentences.joined(separator: "\n"))
         }
     }
 }

@@ -1,0 +1,371 @@
+import ClusterModel
+
+/// The reference page of the cluster file.
+///
+/// `ReferenceTests` compares its keys with the reader's and parses its examples.
+enum ClusterFilePage {
+    static let sections = [top, nodes] + resources + constraints + fencing + [listeners]
+
+    static func text() -> String {
+        var page = Markdown("The cluster file", source: "Tests/Tools/ReferenceTests/ClusterFilePage.swift")
+        page.code(
+            "haven plan -f cluster.yaml     # preview\nhaven apply -f cluster.yaml    # replace the configuration"
+        )
+        page.prose(
+            """
+            A cluster file describes the whole configuration in YAML. `haven apply` replaces the configuration
+            atomically, and deletes what the file leaves out. Unknown keys and YAML aliases are errors, and every error
+            is reported with its line and column. Times need a unit, such as `10s`, except in server lines and
+            parameters. A name has 1 to 64 letters, digits, `.`, `_` and `-`, and begins with a letter or digit. See
+            also the [limits](limits.md).
+            """
+        )
+        for section in sections {
+            page.heading(section.title, depth: section.depth)
+            page.prose(section.text)
+            page.code(section.example, language: "yaml")
+            page.table(["key", "meaning"], section.keys.map { ["`\($0.key)`", $0.value] })
+        }
+        return page.text
+    }
+
+    private static let top = ClusterFileSection(
+        title: "Top level",
+        text: "Only `cluster` is required.",
+        example: "cluster: openstack\nproperties:\n  stonith-timeout: 90s\n  resource-stickiness: 200",
+        keys: [
+            "cluster": "The name of the cluster, which must match the running one.",
+            "nodes": "A list of [nodes](#nodes).",
+            "properties": "A mapping of [cluster properties](cluster-properties.md).",
+            "resources": "A list of [resources](#resources).",
+            "groups": "A list of [groups](#groups).",
+            "clones": "A list of [clones](#clones).",
+            "constraints": "The [constraints](#constraints).",
+            "stonith": "A list of [fence devices](#fence-devices).",
+            "stonith-levels": "A list of [fencing levels](#fencing-levels).",
+            "listeners": "A list of the load balancer's [listeners](#listeners).",
+        ],
+        forms: ["?"]
+    )
+
+    private static let nodes = ClusterFileSection(
+        title: "Nodes",
+        text: """
+            Without `nodes`, the nodes stay as they are. With it, the file must name exactly the nodes of the cluster,
+            and attributes that it leaves out are removed. Attributes that resource agents set are not affected.
+            """,
+        example: """
+            nodes:
+              - name: controller1
+                addresses: [192.168.0.10, 10.0.0.10]
+                attributes: {rack: 7}
+                utilization: {cpu: 8, memory: 16384}
+              - name: controller2
+                addresses: [192.168.0.11, 10.0.0.11]
+                standby: true
+            """,
+        keys: [
+            "name": "Required.",
+            "addresses": "Required. The heartbeat address of each link.",
+            "id": "The node's number, 1 to 255. Default: its position in the list.",
+            "role":
+                "`member` (default), `witness` (votes, runs nothing) or `satellite` (runs resources, does not vote).",
+            "standby": "`true` moves all resources off the node.",
+            "maintenance": "`true` leaves the node and its resources unmanaged.",
+            "attributes": "Node attributes, for rules and node health.",
+            "utilization": "The node's capacity, as positive whole numbers by name.",
+        ],
+        forms: ["nodes: [{?}]"]
+    )
+
+    private static let resources = [
+        ClusterFileSection(
+            title: "Resources",
+            text: "Each entry of `operations` is a mapping; `monitor` may also be a list with one mapping per role.",
+            example: """
+                resources:
+                  - name: Redis
+                    agent: ocf:heartbeat:redis
+                    parameters: {port: 6379}
+                    operations:
+                      start: {timeout: 2m}
+                      monitor:
+                        - interval: 20s
+                        - {role: Promoted, interval: 2s}
+                    meta: {migration-threshold: 5}
+                    utilization: {memory: 4096}
+                """,
+            keys: [
+                "name": "Required.",
+                "agent": """
+                Required. `IPaddr2`, `process`, `systemd:UNIT` or `ocf:PROVIDER:TYPE`; `TYPE` alone means the provider
+                `heartbeat`.
+                """,
+                "parameters": "The parameters of the agent. A systemd unit has none.",
+                "operations": "[Operation options](operation-options.md) by operation.",
+                "meta": "[Meta attributes](meta-attributes.md).",
+                "utilization": "The capacity that the resource, or each clone instance, needs.",
+            ],
+            forms: ["resources: [{?}]"]
+        ),
+        ClusterFileSection(
+            title: "Virtual IP parameters",
+            depth: 3,
+            text: """
+                `haven resource create` takes the same parameters. Leaving out `cidr_netmask`, and every parameter from
+                `iflabel` to `arp_bg`, needs [protocol level](../guide/upgrades.md#protocol-levels) 3.
+                """,
+            example: """
+                resources:
+                  - name: VirtualIP
+                    agent: IPaddr2
+                    parameters: {ip: 192.168.0.30, cidr_netmask: 24, nic: eth0}
+                """,
+            keys: [
+                "ip": "Required. The IPv4 or IPv6 address; an address of a node is refused.",
+                "cidr_netmask":
+                    "A prefix length or dotted mask. Default: that of the node's own address in the subnet.",
+                "nic": "The interface. Default: the one with an address in the subnet. `eth0:0` also sets the label.",
+                "iflabel": "IPv4: the label is `INTERFACE:IFLABEL`, at most 15 bytes.",
+                "broadcast": "IPv4: an address, `+` (host bits set) or `-` (host bits cleared).",
+                "preferred_lft":
+                    "IPv6: seconds, or `forever`. Default: 0, so that it is not chosen as a source address.",
+                "nodad": "IPv6: `false` runs duplicate address detection.",
+                "noprefixroute": "`true` adds no route for the subnet.",
+                "arp_interval": "Milliseconds between announcements after a start, 1 to 60000.",
+                "arp_count": """
+                The number of announcements after a start, 1 to 1000. Without this and `arp_interval` they are sent
+                after 0, 50, 200, 500 and 1000 ms.
+                """,
+                "arp_count_refresh": "The number of announcements at each monitor, 0 to 1000.",
+                "arp_bg": "`false` makes a start wait for its last announcement.",
+                "native": """
+                `false` runs the distribution's `ocf:heartbeat:IPaddr2` with any of its parameters. The address then
+                moves from a lost node only after fencing, is not drained, and is no virtual IP to the load balancer.
+                """,
+            ],
+            acceptedKeys: ["ip", "native"] + VirtualIP.parameterNames
+        ),
+        ClusterFileSection(
+            title: "Process parameters",
+            depth: 3,
+            text: "The agent starts and supervises the program itself, without a shell.",
+            example: """
+                resources:
+                  - name: App
+                    agent: process
+                    parameters: {command: /usr/bin/app --serve, user: app, env.MODE: production}
+                """,
+            keys: [
+                "command": "Required. An absolute path and arguments, quoted as in a shell but not expanded.",
+                "directory": "The working directory. Default: `/`.",
+                "user": "Default: root.",
+                "env.NAME": "An environment variable.",
+            ],
+            forms: ["resources: [{name: r, agent: process, parameters: {?}}]"]
+        ),
+        ClusterFileSection(
+            title: "Groups",
+            text: "The members of a group run on one node, start in order and stop in reverse.",
+            example: "groups:\n  - name: Shop\n    resources: [Storage, Database, VirtualIP]",
+            keys: ["name": "Required.", "resources": "Required. The members; a resource can be in one group."],
+            forms: ["groups: [{?}]"]
+        ),
+        ClusterFileSection(
+            title: "Clones",
+            text: "Other keys are [clone options](meta-attributes.md#clones); `promoted-max` makes a clone promotable.",
+            example: "clones:\n  - resource: Redis\n    name: Redis-clone\n    promoted-max: 1\n    notify: true",
+            keys: ["resource": "Required. The resource or group to clone.", "name": "Default: `RESOURCE-clone`."]
+        ),
+    ]
+
+    private static let id = "The name of the constraint. Default: a generated one."
+
+    private static let constraints = [
+        ClusterFileSection(
+            title: "Constraints",
+            text: "A score is a whole number, `INFINITY` or `-INFINITY`. See the [guide](../guide/constraints.md).",
+            example: "constraints:\n  colocation:\n    - {resource: VirtualIP, with: API}",
+            keys: [
+                "location": "A list of [location constraints](#location-constraints).",
+                "colocation": "A list of [colocation constraints](#colocation-constraints).",
+                "order": "A list of [order constraints](#order-constraints).",
+            ],
+            forms: ["constraints: {?}"]
+        ),
+        ClusterFileSection(
+            title: "Location constraints",
+            depth: 3,
+            text: "A location constraint has either `node` or `rule`.",
+            example: """
+                constraints:
+                  location:
+                    - {resource: Database, node: controller1, score: 50}
+                    - {resource: Database, rule: defined ssd and rack gt 4, score: 200}
+                """,
+            keys: [
+                "resource": "Required.",
+                "node": "The node.",
+                "rule": "A rule over node attributes and dates, in the syntax of pcs.",
+                "score": "Default: `INFINITY`.",
+                "score-attribute": "With `rule`, in place of `score`: the node attribute that holds the score.",
+                "role": "With `rule`: `Promoted` applies the constraint to the promotion of a clone.",
+                "resource-discovery": """
+                `always` (default); `never` probes no such resource on the node, and requires `node` and `-INFINITY`;
+                `exclusive` probes and runs it only on the nodes of such constraints.
+                """,
+                "id": id,
+            ],
+            forms: ["constraints: {location: [{?}]}", "constraints: {location: [{rule: defined a, ?}]}"]
+        ),
+        ClusterFileSection(
+            title: "Colocation constraints",
+            depth: 3,
+            text: "A colocation constraint has `resource` and `with`, or `sets`, or `apart`.",
+            example: """
+                constraints:
+                  colocation:
+                    - {resource: VirtualIP, with: Redis, with-role: Promoted}
+                    - {apart: [Database, API], score: 500}
+                """,
+            keys: [
+                "resource": "The dependent resource.",
+                "with": "The primary resource.",
+                "role": "`Promoted` applies the constraint to the promoted instance of the dependent.",
+                "with-role": "`Promoted` or `Unpromoted`: the role of the primary.",
+                "influence":
+                    "`false` keeps the dependent from moving the primary. Default: the dependent's `critical`.",
+                "sets": "A list of [resource sets](#resource-sets); each is colocated with the next.",
+                "apart": "Resources of which no two share a node. A finite, positive `score` only spreads them.",
+                "score": "Default: `INFINITY`.",
+                "id": id,
+            ],
+            forms: ["", "sets: [[a]], ", "apart: [a], "].map { "constraints: {colocation: [{\($0)?}]}" }
+        ),
+        ClusterFileSection(
+            title: "Order constraints",
+            depth: 3,
+            text: "An order constraint has `first` and `then`, or `sets`.",
+            example: """
+                constraints:
+                  order:
+                    - {first: Database, then: API, kind: Optional}
+                    - {first: Redis, first-action: promote, then: API}
+                """,
+            keys: [
+                "first": "The resource whose action comes first.",
+                "first-action": "`start` (default), `stop`, `promote` or `demote`.",
+                "then": "The resource whose action follows.",
+                "then-action": "`start` (default), `stop`, `promote` or `demote`.",
+                "sets": "A list of [resource sets](#resource-sets), in order.",
+                "kind": "`Mandatory` (default), `Optional` or `Serialize`.",
+                "symmetrical": "`false` drops the reverse order of the opposite actions.",
+                "id": id,
+            ],
+            forms: ["", "sets: [[a]], "].map { "constraints: {order: [{\($0)?}]}" }
+        ),
+        ClusterFileSection(
+            title: "Resource sets",
+            depth: 3,
+            text: "A set is a list of resources, or a mapping.",
+            example: """
+                constraints:
+                  order:
+                    - sets:
+                        - {resources: [Storage, Database], sequential: false, require-all: false}
+                        - {resources: [API], action: start}
+                  colocation:
+                    - sets: [[VirtualIP], {resources: [Redis], role: Promoted}]
+                """,
+            keys: [
+                "resources": "The members.",
+                "sequential": "`false` drops the constraint between the members of the set.",
+                "require-all": "In an order: with `false`, one member is enough for the next set.",
+                "action": "In an order: `start` (default), `stop`, `promote` or `demote`.",
+                "role": "In a colocation: `Promoted`.",
+            ]
+        ),
+    ]
+
+    private static let fencing = [
+        ClusterFileSection(
+            title: "Fence devices",
+            text: """
+                `haven stonith create` takes the `pcmk_` keys beside the agent's parameters. In place of `nodes` it takes
+                `pcmk_host_list="NODE …"` or `pcmk_host_map="NODE:PLUG;…"`, and it accepts
+                `pcmk_host_check=static-list`. Other `pcmk_` attributes are refused.
+                """,
+            example: """
+                stonith:
+                  - name: ipmi-controller1
+                    agent: fence_haven_ipmi
+                    parameters: {ip: 10.0.0.11, username: haven}
+                    secrets: {password: "@/root/ipmi-controller1.password"}
+                    nodes: [controller1]
+                  - name: pdu-a
+                    agent: fence_apc
+                    parameters: {ip: 10.0.0.20}
+                    nodes: {controller1: 1, controller2: 2}
+                    pcmk_delay_max: 5s
+                """,
+            keys: [
+                "name": "Required.",
+                "agent": "Required. A fence agent.",
+                "parameters": "The agent's parameters, except secrets.",
+                "secrets": """
+                `"@FILE"` reads the first line of a file, and `"****"` keeps the stored value. A parameter is a secret if
+                its name contains `passw`, `secret`, `token`, `apikey`, `api_key`, `hexadecimal_kg` or `community`,
+                unless it ends in `_file`, `_path` or `_script`.
+                """,
+                "nodes": "Required. The nodes that the device can fence: a list, or a mapping to their plugs.",
+                "pcmk_delay_base": """
+                The delay before fencing that begins with this device, up to 5m. A node that returns meanwhile is
+                spared. Fencing that an operator requests is not delayed.
+                """,
+                "pcmk_delay_max": "The upper bound of a random delay, up to 5m.",
+                "pcmk_reboot_action": "`off` leaves a fenced node off; with `reboot`, `stonith-action` decides.",
+                "pcmk_action_limit":
+                    "Concurrent requests from one node to the device: 1 (default) to 256, or -1 for any.",
+                "disabled": "`true` keeps the cluster from using the device.",
+            ],
+            forms: ["stonith: [{?}]"]
+        ),
+        ClusterFileSection(
+            title: "Fencing levels",
+            text: "The fencing levels of a node are tried in order. Without any, each device is tried alone.",
+            example: "stonith-levels:\n  - {node: controller1, level: 1, devices: [pdu-a, pdu-b]}",
+            keys: [
+                "node": "Required.", "level": "Required. 1 to 9.",
+                "devices": "Required. The devices, all of which must succeed.",
+            ],
+            forms: ["stonith-levels: [{?}]"]
+        ),
+    ]
+
+    private static let listeners = ClusterFileSection(
+        title: "Listeners",
+        text: """
+            Other keys are [listener options](listener-options.md). An option that takes values between commas, and the
+            rules of `http-check` and `tcp-check`, may be given as a list.
+            """,
+        example: """
+            listeners:
+              - name: horizon
+                bind: [192.168.0.30:80, 192.168.0.30:8080]
+                mode: http
+                cookie: SERVERID insert indirect nocache
+                httpchk: GET /healthcheck
+                servers:
+                  - controller1 192.168.0.10:80 cookie controller1 check inter 1s
+                  - server: controller2 192.168.0.11:80 cookie controller2 check inter 1s
+                    state: drain
+            """,
+        keys: [
+            "name": "Required.",
+            "servers":
+                "A list of servers, each a line `NAME ADDRESS OPTION…` with [server options](server-options.md).",
+            "server": "In a server that is written as a mapping: its line.",
+            "state": "In a server that is written as a mapping: `ready`, `drain` or `maint`.",
+        ]
+    )
+}
