@@ -110,7 +110,7 @@ struct PlacementWordsTests {
                 "require-all=false applies only to the actions start and promote"
             ),
             ("set A action=demote set B", "A is not promotable"),
-            ("run A then B", "give start, stop, promote or demote"),
+            ("run A then B", "use start, stop, promote or demote"),
         ] {
             let result = cluster.run("constraint order \(line)")
             #expect(result.code != 0 && result.errors.contains(words), "\(result.errors)")
@@ -135,7 +135,7 @@ struct PlacementWordsTests {
         let read = try? ClusterDocument(yaml: yaml).configuration.colocationSets
         #expect(read == cluster.configuration.colocationSets)
         for (words, remedy) in [
-            ("A", "expected two or more resources"), ("A B score=-5", "give how much they are to be so"),
+            ("A", "expected two or more resources"), ("A B score=-5", "use a positive score"),
             ("A A", "A is listed twice"), ("A B with=C", "expected score= or id="),
         ] {
             let result = cluster.run("constraint colocation apart \(words)")
@@ -211,7 +211,7 @@ struct PlacementWordsTests {
         #expect(cluster.run("constraint order remove own").code == 0 && cluster.configuration.orderSets?.count == 2)
         for (line, words) in [
             ("order set A B require-all=maybe set C", "require-all cannot be \"maybe\""),
-            ("order set A B kind=Optional", "put it behind setoptions"), ("order set A set", "a set names no resource"),
+            ("order set A B kind=Optional", "put it after setoptions"), ("order set A set", "a set has no resources"),
             ("order set A B setoptions score=5", "unknown order option \"score\""),
             ("colocation set A role=Slave set B", "role cannot be \"Slave\""),
         ] {

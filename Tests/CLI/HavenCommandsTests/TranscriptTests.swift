@@ -87,7 +87,9 @@ struct TranscriptTests {
         #expect(cluster.run("resource op App monitor on-fail=pray").errors.contains("on-fail cannot be \"pray\""))
         #expect(cluster.run("property set stonith-enabled=false").code == 0)
         #expect(
-            cluster.run("resource op App monitor on-fail=fence").errors.contains("stonith-enabled=false forbids it")
+            cluster.run("resource op App monitor on-fail=fence").errors.contains(
+                "requires fencing, but stonith-enabled=false"
+            )
         )
     }
 

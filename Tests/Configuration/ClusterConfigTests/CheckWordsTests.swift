@@ -101,7 +101,7 @@ struct CheckWordsTests {
     @Test(arguments: [
         (["http-check=expect status 200"], "\"http-check\" requires \"httpchk\""),
         (["httpchk=", "http-check=expect status 2xx"], "\"2xx\" is not a status code"),
-        (["httpchk=", "http-check=expect status"], "\"status\" needs a value"),
+        (["httpchk=", "http-check=expect status"], "\"status\" requires a value"),
         (["httpchk=", "http-check=expect hdr x"], "\"hdr\" is not supported in http-check"),
         (["httpchk=", "http-check=sned"], "\"sned\" is not supported in http-check; did you mean \"send\"?"),
         (["httpchk=", "http-check=expect string a b"], "\"b\" is unexpected in a rule of http-check; quote text"),
@@ -116,7 +116,7 @@ struct CheckWordsTests {
         (["tcp-check=send-binary +1"], "\"+1\" is not valid hexadecimal"),
         (["tcp-check=connect ssl"], "\"ssl\" is not supported"),
         (["tcp-check=connect port 0"], "tcp-check cannot be \"0\""),
-        (["tcp-check=send \\xff"], "tcp-check has \"\\xff\""),
+        (["tcp-check=send \\xff"], "tcp-check has the invalid escape \"\\xff\""),
         (["tcp-check=send a", "redis-check="], "tcp-check and redis-check are mutually exclusive"),
         (["mysql-check=user u pre-41"], "mysql-check cannot be"), (["pgsql-check="], "pgsql-check cannot be \"\""),
         (["mode=http", "head-size=1"], "head-size cannot be \"1\"; use a number from 1024 to 65536"),
@@ -183,7 +183,7 @@ struct ServerHealthWordsTests {
         ("check observe layer5", "observe cannot be \"layer5\"; use layer4 or layer7"),
         ("check observe layer4 on-error die", "on-error cannot be \"die\"; use one of fastinter, fail-check"),
         ("on-marked-down x", "on-marked-down cannot be \"x\"; use shutdown-sessions"),
-        ("track s1", "track cannot be \"s1\"; use track LISTENER/SERVER"), ("track", "\"track\" needs a value"),
+        ("track s1", "track cannot be \"s1\"; use track LISTENER/SERVER"), ("track", "\"track\" requires a value"),
         ("agent-check agent-port 1 agent-send x", "server option \"agent-send\" is not supported"),
     ])
     func `What cannot be is told by name`(words: String, start: String) {

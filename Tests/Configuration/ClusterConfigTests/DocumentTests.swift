@@ -54,7 +54,7 @@ struct DocumentTests {
                 "12:7: the virtual IP has no parameter \"lvs_support\"; native=false runs the distribution's IPaddr2 "
                     + "agent, which has more parameters",
                 "14:27: monitor interval \"10\" has no unit; use ms, s, m, h or d, such as 10s",
-                "16:12: this version runs no lsb: resources (lsb:haproxy); use systemd:UNIT, process "
+                "16:12: lsb: resources are not supported (lsb:haproxy); use systemd:UNIT, process "
                     + "command=\"/path/to/program …\", or an OCF agent",
                 "17:1: unknown key \"listener\" in the file; did you mean \"listeners\"?",
             ]
@@ -92,7 +92,7 @@ struct DocumentTests {
                 "10:13: location constraint \"location-A-n3-5\": there is no node \"n3\"; nodes: n1, n2",
                 "15:5: fence device \"d\": there is no node \"n9\"; nodes: n1, n2",
                 "19:13: listener \"web\": cookie requires mode=http",
-                "22:9: listener \"web\", server \"b\": 10.0.0.1:80 is that of server \"a\" too",
+                "22:9: listener \"web\", server \"b\": 10.0.0.1:80 is also used by server \"a\"",
             ]
         )
     }

@@ -78,7 +78,7 @@ struct FailureWordsTests {
             Issue.record("it was taken")
         } catch {
             #expect(error.list.map(\.position.line) == [3, 5])
-            #expect(error.list.allSatisfy { "\($0)".contains("stonith-enabled=false forbids it") })
+            #expect(error.list.allSatisfy { "\($0)".contains("requires fencing, but stonith-enabled=false") })
         }
     }
 }

@@ -34,7 +34,9 @@ struct FenceDeviceWordsTests {
         } catch {
             #expect(error.problems.count == 1)
             #expect(
-                "\(error)".hasPrefix("password is a secret, and a command line is not; write it into a file of mode")
+                "\(error)".hasPrefix(
+                    "password is a secret and cannot be passed on the command line; write it to a file with mode"
+                )
             )
             #expect(!"\(error)".contains("hunter2"))
         }
@@ -144,7 +146,7 @@ struct FenceDeviceWordsTests {
             Issue.record("accepted")
         } catch {
             #expect(error.problems.count == 4, "\(error)")
-            #expect(error.problems[0].text == "this version has no \"pcmk_off_retries\"")
+            #expect(error.problems[0].text == "\"pcmk_off_retries\" is not supported")
         }
     }
 }

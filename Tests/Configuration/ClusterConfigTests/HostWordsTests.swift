@@ -19,6 +19,6 @@ struct HostWordsTests {
         #expect(configuration.level == 2)
         #expect(!configuration.validate().contains { $0.description.contains("server") })
         configuration.listeners[0].servers[1].host = "web1.example.org"
-        #expect(configuration.validate().contains { $0.description.contains("is that of server \"s\" too") })
+        #expect(configuration.validate().contains { $0.description.contains("is also used by server \"s\"") })
     }
 }

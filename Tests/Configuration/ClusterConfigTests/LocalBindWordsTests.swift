@@ -38,7 +38,7 @@ struct LocalBindWordsTests {
         ("unix@run/web.sock", "bind cannot be \"run/web.sock\"; use an absolute path"),
         ("unix@/run/web.sock mode 999", "mode cannot be \"999\"; use an octal mode"),
         ("unix@/run/web.sock uid 5", "unknown Unix socket keyword \"uid\"; use mode, user or group"),
-        ("unix@/run/web.sock mode", "\"mode\" of unix@/run/web.sock needs a value"),
+        ("unix@/run/web.sock mode", "\"mode\" of unix@/run/web.sock requires a value"),
         ("abns@web", "abstract sockets are not supported; use the path of a socket"),
     ])
     func `What cannot be is told by name`(bind: String, start: String) {

@@ -75,7 +75,7 @@ struct PersistenceWordsTests {
         ("cookie=S insert rewrite", "cookie modes insert and rewrite are mutually exclusive"),
         ("cookie=S insert maxidle 30", "maxidle \"30\" has no unit"),
         ("cookie=S insert maxlife soon", "maxlife \"soon\""),
-        ("cookie=S insert domain", "\"domain\" of the cookie needs a value"),
+        ("cookie=S insert domain", "cookie keyword \"domain\" requires a value"),
         ("cookie=S insert indirekt", "unknown cookie keyword \"indirekt\"; did you mean \"indirect\"?"),
         ("redispatch=101", "redispatch cannot be \"101\""), ("redispatch=maybe", "redispatch cannot be \"maybe\""),
         ("retry-on=", "retry-on is empty"), ("retry-on=503 none", "retry-on has \"none\" beside other keywords"),

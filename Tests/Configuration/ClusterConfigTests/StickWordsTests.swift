@@ -45,7 +45,7 @@ struct StickWordsTests {
         #expect(problems("stick=on src", "stick-table=size 99999999999999999m").count == 1)
         #expect(problems("stick=on src", "stick-table=size 0").count == 1)
         #expect(problems("stick=on src", "stick-table=size 5 peers p").first?.contains("share the table") == true)
-        #expect(problems("stick=on src", "stick-table=size").first?.contains("needs a value") == true)
+        #expect(problems("stick=on src", "stick-table=size").first?.contains("requires a value") == true)
         #expect(problems("stick=on src", "stick-table=type string").first?.contains("use ip") == true)
         #expect(problems("stick=on src", "stick-table=size 5 size 6").first?.contains("given twice") == true)
     }

@@ -57,7 +57,7 @@ struct WireWordsTests {
     @Test(arguments: [
         ("unix@run/app.sock", "address cannot be \"run/app.sock\"; use an absolute path"),
         ("abns@app", "abstract sockets are not supported; use the path of a socket"),
-        ("10.0.0.1:80 send-proxy send-proxy-v2", "\"send-proxy\" and \"send-proxy-v2\" are both given"),
+        ("10.0.0.1:80 send-proxy send-proxy-v2", "\"send-proxy\" and \"send-proxy-v2\" are mutually exclusive"),
         ("10.0.0.1:80 check-send-proxy", "\"check-send-proxy\" requires \"check\""),
         ("10.0.0.1:80 send-proxy-v2-ssl", "server option \"send-proxy-v2-ssl\" is not supported; use send-proxy-v2"),
     ])

@@ -43,7 +43,7 @@ struct ServerWordsTests {
         ("10.0.0.300:80", "\"10.0.0.300:80\" is not an address with a port"),
         ("web1:http", "address cannot be \"http\"; use a number from 1 to 65535"),
         ("10.0.0.1", "\"10.0.0.1\" is not an address with a port"),
-        ("10.0.0.1:80 cookie check", "\"cookie\" needs a value, but \"check\" follows"),
+        ("10.0.0.1:80 cookie check", "\"cookie\" requires a value, but \"check\" follows"),
         ("10.0.0.1:80 inter 1s", "\"inter\" requires \"check\"; add check"),
         ("10.0.0.1:80 check check", "\"check\" is given twice"),
         ("10.0.0.1:80 check inter soon", "inter \"soon\" is not a valid time"),
@@ -234,14 +234,14 @@ struct ResourceWordsTests {
 
     @Test(arguments: [
         ("IPaddr2", ["ip=10.0.0.1", "cidr_netmask=24", "mac=x"], "the virtual IP has no parameter \"mac\""),
-        ("IPaddr2", ["cidr_netmask=24"], "the virtual IP has no address; give ip=ADDRESS"),
+        ("IPaddr2", ["cidr_netmask=24"], "the virtual IP has no address; set ip=ADDRESS"),
         ("IPaddr2", ["ip=10.0.0.1", "cidr_netmask=255.0.255.0"], "cidr_netmask cannot be \"255.0.255.0\""),
-        ("lsb:haproxy", [], "this version runs no lsb: resources (lsb:haproxy); use systemd:UNIT, process command="),
+        ("lsb:haproxy", [], "lsb: resources are not supported (lsb:haproxy); use systemd:UNIT, process command="),
         ("systemd:a b", [], "\"a b\" is not a valid systemd unit name"),
         ("systemd:worker@", [], "\"worker@\" is a template; specify an instance, such as worker@1"),
-        ("systemd:nginx", ["port=80"], "a systemd unit has no parameter \"port\"; set it in the unit's own files"),
+        ("systemd:nginx", ["port=80"], "a systemd unit has no parameter \"port\"; set it in the unit file"),
         ("stonith:fence_x", [], "\"stonith:fence_x\" is a fence agent; use haven stonith create"),
-        ("ocf:x", [], "there is no agent \"ocf:x\"; give IPaddr2, process, systemd:UNIT or ocf:PROVIDER:TYPE"),
+        ("ocf:x", [], "there is no agent \"ocf:x\"; use IPaddr2, process, systemd:UNIT or ocf:PROVIDER:TYPE"),
         ("process", [], "the process has no command"),
         ("process", ["command='x"], "the command has no closing '; close the quote"),
         ("process", ["command=/x", "comand=y"], "a process has no parameter \"comand\"; did you mean \"command\"?"),
@@ -252,7 +252,7 @@ struct ResourceWordsTests {
             "Dummy", ["op", "monitor", "on-fail=pray"],
             "monitor on-fail cannot be \"pray\"; use one of restart, ignore, block"
         ),
-        ("Dummy", ["op", "timeout=1s"], "\"timeout=1s\" follows no operation; give op monitor timeout=1s"),
+        ("Dummy", ["op", "timeout=1s"], "\"timeout=1s\" must follow an operation name; use op monitor timeout=1s"),
         (
             "Dummy", ["meta", "migration-threshold=-1"],
             "migration-threshold cannot be \"-1\"; use a number of failures"
@@ -263,8 +263,11 @@ struct ResourceWordsTests {
             "Dummy", ["meta", "requires=quorum"],
             "requires cannot be \"quorum\"; use one of nothing, lease, fencing; lease is"
         ),
-        ("Dummy", ["clone"], "a resource's own words have no \"clone\"; afterwards: haven resource clone"),
-        ("Dummy", ["bundle"], "this version has no \"bundle\" resources"),
+        (
+            "Dummy", ["clone"],
+            "\"clone\" is not accepted among a resource's arguments; afterwards, run: haven resource clone"
+        ),
+        ("Dummy", ["bundle"], "\"bundle\" resources are not supported"),
         ("Dummy", ["a=1", "a=2"], "parameter \"a\" is given twice"),
     ])
     func `What cannot be is told by name`(agent: String, words: [String], start: String) {

@@ -360,7 +360,7 @@ struct ImportTests {
         #expect(
             cluster.told == [
                 "5 not carried over: cidr_netmask of primitive \"vip\": it is not a netmask",
-                "5 to be corrected: resource \"vip\": address 10.0.0.1 is that of node \"n1\" too",
+                "5 to be corrected: resource \"vip\": address 10.0.0.1 is also used by node \"n1\"",
                 """
                 9 to be corrected: colocation constraint "c2": it creates a cycle: a is already colocated with vip; delete one \
                 of them

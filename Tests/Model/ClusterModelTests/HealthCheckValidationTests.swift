@@ -36,10 +36,10 @@ struct HealthCheckValidationTests {
 
     private static var httpCases: [(change: (inout HTTPCheck) -> Void, text: String)] {
         [
-            ({ $0.version = .http11 }, "a check by HTTP/1.1 needs a Host; give httpchk-host=NAME"),
-            ({ $0.headers = [CheckHeader("a b", "c")] }, "\"a b\" is no header's name"),
-            ({ $0.headers = [CheckHeader("a", "c\r\nd")] }, "the value of header \"a\" holds more than visible ASCII"),
-            ({ $0.headers = [CheckHeader("Content-Length", "5")] }, "is written by the check itself; leave it out"),
+            ({ $0.version = .http11 }, "an HTTP/1.1 check requires a Host header; set httpchk-host=NAME"),
+            ({ $0.headers = [CheckHeader("a b", "c")] }, "\"a b\" is not a valid header name"),
+            ({ $0.headers = [CheckHeader("a", "c\r\nd")] }, "the value of header \"a\" may contain only visible ASCII"),
+            ({ $0.headers = [CheckHeader("Content-Length", "5")] }, "is set by the check itself; remove it"),
             ({ $0.headers = Array(repeating: CheckHeader("a", "b"), count: 17) }, "17 exceeds the limit of 16"),
             ({ $0.body = "\0" }, "the body contains a NUL byte"),
             ({ $0.expect = [HTTPExpectation(.pattern("a("))] }, "the regular expression \"a(\" has a \"(\" without"),
@@ -47,13 +47,16 @@ struct HealthCheckValidationTests {
                 { $0.expect = [HTTPExpectation(.statusPattern("\\b"))] },
                 "the regular expression \"\\b\" has the unsupported escape \\b"
             ),
-            ({ $0.expect = [HTTPExpectation(.string(""))] }, "an empty text is in every answer"),
-            ({ $0.expect = [HTTPExpectation(.status([StatusRange(1, 2)]))] }, "1-2 are no status codes"),
+            ({ $0.expect = [HTTPExpectation(.string(""))] }, "an empty string matches every response"),
+            (
+                { $0.expect = [HTTPExpectation(.status([StatusRange(1, 2)]))] },
+                "1-2 is not a valid range of status codes"
+            ),
             (
                 {
                     $0.method = "HEAD"
                     $0.expect = [HTTPExpectation(.string("x"))]
-                }, "an answer to HEAD has no body to look at; give httpchk='GET /'"
+                }, "a response to HEAD has no body to match; set httpchk='GET /'"
             ),
             ({ $0.method = "DELETE" }, "a check cannot use DELETE; use GET, HEAD, OPTIONS, POST or PUT"),
         ]
@@ -72,16 +75,17 @@ struct HealthCheckValidationTests {
     }
 
     @Test(arguments: [
-        (ServiceCheck.script([]), "the script is empty"),
-        (.script([.send("")]), "nothing would be sent"),
+        (ServiceCheck.script([]), "tcp-check has no rules"),
+        (.script([.send("")]), "send has no data"),
         (.script([.connect(port: 0)]), "port 0 is not within 1 to 65535"),
         (
             .script([.expect(TCPExpectation(.pattern("*")))]),
             "the regular expression \"*\" has a repetition with nothing to repeat"
         ),
-        (.script([.expect(TCPExpectation(.binary([])))]), "an empty text is in every answer"),
+        (.script([.expect(TCPExpectation(.binary([])))]), "an empty string matches every response"),
         (.script(Array(repeating: .send("x"), count: 33)), "33 exceeds the limit of 32"),
-        (.mysql(user: "a b"), "\"a b\" is no user's name"), (.postgres(user: ""), "\"\" is no user's name"),
+        (.mysql(user: "a b"), "\"a b\" is not a valid user name"),
+        (.postgres(user: ""), "\"\" is not a valid user name"),
     ])
     func `A service's check that cannot be is told`(check: ServiceCheck, text: String) {
         let found = problems { $0.listeners[0].serviceCheck = check }
@@ -94,7 +98,7 @@ struct HealthCheckValidationTests {
                 {
                     $0.serviceCheck = .redis(isMaster: false)
                     $0.httpCheck = HTTPCheck()
-                }, "by httpchk or by redis-check"
+                }, "httpchk and redis-check are mutually exclusive"
             ),
             ({ $0.passiveCheckFactor = 0 }, "passive-check-factor 0 is not within 1 to 100"),
             ({ $0.servers[0].check?.fastInter = 1 }, "fastinter 1ms is not within 10ms to 1d"),
@@ -106,7 +110,7 @@ struct HealthCheckValidationTests {
                 {
                     $0.servers[0].observe = Observation(.layer4)
                     $0.servers[0].check = nil
-                }, "observed, but not checked"
+                }, "observe requires check"
             ),
             (
                 {
@@ -115,24 +119,27 @@ struct HealthCheckValidationTests {
                     $0.forwardFor = false
                     for index in $0.servers.indices { $0.servers[index].cookie = nil }
                     $0.servers[0].observe = Observation(.layer7)
-                }, "observe layer7 needs mode http"
+                }, "observe layer7 requires mode=http"
             ),
-            ({ $0.servers[0].track = TrackedServer(listener: "horizon", server: "ctl2") }, "it has a check and tracks"),
+            (
+                { $0.servers[0].track = TrackedServer(listener: "horizon", server: "ctl2") },
+                "check and track are mutually exclusive"
+            ),
             (
                 {
                     $0.servers[0].check = nil
                     $0.servers[0].track = TrackedServer(listener: "x", server: "y")
                 },
-                "it tracks x/y, which there is not; give track LISTENER/SERVER"
+                "it tracks x/y, which does not exist; use track LISTENER/SERVER"
             ),
-            ({ $0.servers[0].resource = "Nova" }, "its service is resource Nova, which there is not"),
+            ({ $0.servers[0].resource = "Nova" }, "its resource Nova does not exist"),
             (
                 {
                     $0.servers[0].check = nil
                     $0.servers[1].check = nil
                     $0.servers[0].track = TrackedServer(listener: "horizon", server: "ctl2")
                 },
-                "it tracks horizon/ctl2, which is not checked itself"
+                "it tracks horizon/ctl2, which has no check of its own"
             ),
         ]
     }

@@ -43,8 +43,8 @@ struct PersistenceSettingsTests {
             $0.cookie?.maxIdle = 1000
         }
         #expect(found.count == 2, "\(found)")
-        let expected = "nocache is about cookies that the proxy makes, and mode \(mode.rawValue) makes none"
-        #expect(found.contains { $0.hasSuffix("\(expected); give insert or leave nocache out") }, "\(found)")
+        let expected = "nocache applies to cookies that the proxy inserts, and mode \(mode.rawValue) inserts none"
+        #expect(found.contains { $0.hasSuffix("\(expected); use insert or remove nocache") }, "\(found)")
     }
 
     @Test
@@ -53,13 +53,13 @@ struct PersistenceSettingsTests {
             $0.cookie = CookiePersistence(name: "S", indirect: true, noCache: false)
             $0.cookie?.mode = .rewrite
         }
-        #expect(rewriting.count == 1 && rewriting[0].contains("rewrite and indirect exclude each other"))
+        #expect(rewriting.count == 1 && rewriting[0].contains("rewrite and indirect are mutually exclusive"))
         let preserving = problems {
             $0.cookie = CookiePersistence(name: "S", indirect: false, noCache: false)
             $0.cookie?.mode = .prefix
             $0.cookie?.preserve = true
         }
-        #expect(preserving.count == 1 && preserving[0].contains("preserve needs insert or indirect"))
+        #expect(preserving.count == 1 && preserving[0].contains("preserve requires insert or indirect"))
         let odd = problems {
             $0.cookie?.maxLife = 10
             $0.cookie?.attributes = ["a;b", ""]

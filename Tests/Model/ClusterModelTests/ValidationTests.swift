@@ -27,7 +27,7 @@ struct ValidationTests {
             configuration.fenceDevices[0].targets = ["ctl9": ""]
         }
         #expect(found.count == 7, "\(found)")
-        #expect(found.contains("node \"ctl2\": address 192.168.0.10 is that of node \"ctl1\" too"))
+        #expect(found.contains("node \"ctl2\": address 192.168.0.10 is also used by node \"ctl1\""))
         #expect(found.contains("fence device \"ipmi\": there is no node \"ctl9\"; nodes: ctl1, ctl2"))
         let cookie = "listener \"horizon\": cookie requires mode=http"
         #expect(found.contains(cookie))
@@ -45,10 +45,10 @@ struct ValidationTests {
         }
         #expect(
             found == [
-                "node \"ctl2\": number 1 is that of node \"ctl1\" too",
-                "resource \"VIP2\": address 192.168.0.30 is that of resource \"VIP\" too",
-                "listener \"horizon\", server \"ctl2\": 192.168.0.10:80 is that of server \"ctl1\" too",
-                "listener \"other\": bind 192.168.0.30:80 is that of listener \"horizon\" too",
+                "node \"ctl2\": id 1 is also used by node \"ctl1\"",
+                "resource \"VIP2\": address 192.168.0.30 is also used by resource \"VIP\"",
+                "listener \"horizon\", server \"ctl2\": 192.168.0.10:80 is also used by server \"ctl1\"",
+                "listener \"other\": bind 192.168.0.30:80 is also used by listener \"horizon\"",
             ]
         )
     }
@@ -81,7 +81,7 @@ struct ValidationTests {
             let own = VirtualIP(address: address("192.168.0.10"), prefixLength: 24)
             configuration.resources[0].kind = .virtualIP(own)
         }
-        #expect(found == ["resource \"VIP\": address 192.168.0.10 is that of node \"ctl1\" too"])
+        #expect(found == ["resource \"VIP\": address 192.168.0.10 is also used by node \"ctl1\""])
     }
 
     @Test(arguments: [
@@ -130,7 +130,7 @@ struct ValidationTests {
         let found = problems { $0.listeners[0].servers[0].endpoint = endpoint("192.168.0.30:80") }
         #expect(found.count == 1)
         #expect(
-            found.first?.contains("where the listener itself listens; let the service listen on each node's") == true
+            found.first?.contains("the listener's own address; let the service listen on each node's") == true
         )
     }
 
@@ -158,8 +158,8 @@ struct ValidationTests {
             found == [
                 "listener \"horizon\": timeout-client 0ms is not within 1ms to 49d",
                 "listener \"horizon\": retries 101 is not within 0 to 100",
-                "listener \"horizon\": \"health\" is no request target; give a path such as /healthcheck",
-                "listener \"horizon\": 302-300 are no status codes; give 100 to 599, low end first",
+                "listener \"horizon\": \"health\" is not a valid request target; use a path such as /healthcheck",
+                "listener \"horizon\": 302-300 is not a valid range of status codes; use 100 to 599, lowest first",
                 "listener \"horizon\", server \"ctl1\": rise 0 is not within 1 to 1000",
                 "listener \"horizon\", server \"ctl1\": weight 257 is not within 0 to 256",
             ]
@@ -173,7 +173,7 @@ struct ValidationTests {
             configuration.fenceDevices[0].parameters = ["action": "off", "a b": "1", "password": "2"]
         }
         #expect(found.count == 5, "\(found)")
-        #expect(found[0] == "resource \"App\": \"app\" is not an absolute path; give the program's whole path")
+        #expect(found[0] == "resource \"App\": \"app\" is not an absolute path; use the program's full path")
     }
 
     @Test

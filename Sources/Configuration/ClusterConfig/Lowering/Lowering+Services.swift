@@ -121,7 +121,7 @@ extension Lowering {
         }
         if let state {
             guard let known = ServerAdminState(rawValue: state.text) else {
-                let remedy = "give ready, drain or maint"
+                let remedy = "use ready, drain or maint"
                 diagnostics.append(Diagnostic(state.at, "state cannot be \"\(state.text)\"", remedy: remedy))
                 return nil
             }

@@ -25,7 +25,7 @@ public enum CommandWords {
                     throw WordProblem(
                         "command",
                         "the command ends in a backslash",
-                        remedy: "double it, or take it away"
+                        remedy: "double it, or remove it"
                     )
                 }
                 let keepsBackslash = quote != nil && !["\"", "\\", "$", "`"].contains(next)

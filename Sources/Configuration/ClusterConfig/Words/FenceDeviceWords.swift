@@ -55,8 +55,8 @@ public enum FenceDeviceWords {
         var seen = Set<String>()
         for word in words {
             guard let setting = Setting(word) else {
-                let remedy = ["op", "meta"].contains(word) ? "leave it and what follows out" : "give NAME=VALUE"
-                gathering.add(word, "\"\(word)\" is no parameter", remedy: remedy)
+                let remedy = ["op", "meta"].contains(word) ? "remove it and everything after it" : "use NAME=VALUE"
+                gathering.add(word, "\"\(word)\" is not a parameter", remedy: remedy)
                 continue
             }
             gathering.attempt { () throws(WordProblem) in
@@ -67,8 +67,8 @@ public enum FenceDeviceWords {
             }
         }
         if draft.device.targets.isEmpty, !seen.contains(where: { $0.hasPrefix("pcmk_host_") }) {
-            let remedy = "give pcmk_host_list=\"NODE …\" or pcmk_host_map=\"NODE:PLUG;…\""
-            gathering.add("pcmk_host_list", "\"\(name)\" powers off no node", remedy: remedy)
+            let remedy = "set pcmk_host_list=\"NODE …\" or pcmk_host_map=\"NODE:PLUG;…\""
+            gathering.add("pcmk_host_list", "\"\(name)\" fences no node", remedy: remedy)
         }
         try gathering.finish()
         return draft
@@ -107,14 +107,14 @@ public enum FenceDeviceWords {
         switch name {
         case "pcmk_delay_base", "pcmk_delay_max":
             if value.contains(":") {
-                let remedy = "give each node a device of its own, or one time for all"
-                throw WordProblem(name, "this version has one \(name) for each device", remedy: remedy)
+                let remedy = "use a separate device for each node, or one delay for all"
+                throw WordProblem(name, "per-node values of \(name) are not supported", remedy: remedy)
             }
             let time = try Values.time(name, value, .seconds)
             if name == "pcmk_delay_base" { device.delay = time } else { device.longestDelay = time }
         case "pcmk_reboot_action":
             guard let wanted = FencedNodes(rawValue: value) else {
-                throw WordProblem(name, "\(name) cannot be \"\(value)\"", remedy: "give reboot or off")
+                throw WordProblem(name, "\(name) cannot be \"\(value)\"", remedy: "use reboot or off")
             }
             device.fencedNodes = wanted
         case "pcmk_action_limit":
@@ -150,23 +150,22 @@ public enum FenceDeviceWords {
         case "pcmk_host_map":
             for (node, word) in FenceDevice.targets(hostMap: value) {
                 guard let word else {
-                    let remedy = "give pcmk_host_map=\"node1:1;node2:2\""
-                    throw WordProblem(name, "\"\(node)\" is no NODE:PLUG", remedy: remedy)
+                    let remedy = "use pcmk_host_map=\"node1:1;node2:2\""
+                    throw WordProblem(name, "\"\(node)\" is not of the form NODE:PLUG", remedy: remedy)
                 }
                 draft.device.targets[node] = word
             }
         case "pcmk_host_check" where value == "static-list": break
         case _ where name.hasPrefix("pcmk_"):
             let remedy =
-                "there are pcmk_host_list, pcmk_host_map, pcmk_delay_base, pcmk_delay_max, pcmk_action_limit and "
-                + "pcmk_reboot_action; "
-                + "times come from the property stonith-timeout"
-            throw WordProblem(name, "this version has no \"\(name)\"", remedy: remedy)
+                "supported: pcmk_host_list, pcmk_host_map, pcmk_delay_base, pcmk_delay_max, pcmk_action_limit "
+                + "and pcmk_reboot_action; timeouts come from the property stonith-timeout"
+            throw WordProblem(name, "\"\(name)\" is not supported", remedy: remedy)
         case _ where Secret.isNamed(name):
             guard let source = SecretSource(value) else {
                 let remedy =
-                    "write it into a file of mode 0600 and give \(name)=@FILE, or give \(name)= to be asked for it"
-                throw WordProblem(name, "\(name) is a secret, and a command line is not", remedy: remedy)
+                    "write it to a file with mode 0600 and use \(name)=@FILE, or use \(name)= to be prompted for it"
+                throw WordProblem(name, "\(name) is a secret and cannot be passed on the command line", remedy: remedy)
             }
             draft.secrets[name] = source
         default: draft.device.parameters[name] = value

@@ -10,6 +10,6 @@ public enum OrderWords {
     /// - Throws: that there is none of that name.
     public static func action(_ text: String) throws(WordProblem) -> OrderAction {
         if let action = OrderAction(rawValue: text.lowercased()) { return action }
-        throw WordProblem("action", "action cannot be \"\(text)\"", remedy: "give start, stop, promote or demote")
+        throw WordProblem("action", "action cannot be \"\(text)\"", remedy: "use start, stop, promote or demote")
     }
 }

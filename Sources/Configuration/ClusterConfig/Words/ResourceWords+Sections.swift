@@ -24,12 +24,12 @@ extension ResourceWords {
                 case "meta": part = .meta
                 case "params": part = .parameters
                 case "clone", "promotable", "group", "--group":
-                    let remedy = "afterwards: haven resource \(word.hasSuffix("group") ? "group add" : word)"
-                    gathering.add(word, "a resource's own words have no \"\(word)\"", remedy: remedy)
+                    let remedy = "afterwards, run: haven resource \(word.hasSuffix("group") ? "group add" : word)"
+                    gathering.add(word, "\"\(word)\" is not accepted among a resource's arguments", remedy: remedy)
                 case "master", "bundle", "ms":
                     gathering.add(
                         word,
-                        "this version has no \"\(word)\" resources",
+                        "\"\(word)\" resources are not supported",
                         remedy: "see docs/guide/resources.md"
                     )
                 default: add(word, part, &gathering)
@@ -43,13 +43,13 @@ extension ResourceWords {
                 case .parameters: parameters.append(setting)
                 case .meta: meta.append(setting)
                 case .operations where operations.isEmpty:
-                    gathering.add(word, "\"\(word)\" follows no operation", remedy: "give op monitor \(word)")
+                    gathering.add(word, "\"\(word)\" must follow an operation name", remedy: "use op monitor \(word)")
                 case .operations: operations[operations.count - 1].settings.append(setting)
                 }
             } else if part == .operations {
                 operations.append((word, []))
             } else {
-                gathering.add(word, "\"\(word)\" is no parameter", remedy: "give NAME=VALUE")
+                gathering.add(word, "\"\(word)\" is not a parameter", remedy: "use NAME=VALUE")
             }
         }
     }

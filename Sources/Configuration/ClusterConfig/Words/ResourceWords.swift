@@ -100,13 +100,13 @@ public enum ResourceWords {
             case ("service", _), ("lsb", _), ("upstart", _):
                 let remedy =
                     "use systemd:UNIT, process command=\"/path/to/program …\", or an OCF agent"
-                throw WordProblem("agent", "this version runs no \(named[0]): resources (\(agent))", remedy: remedy)
+                throw WordProblem("agent", "\(named[0]): resources are not supported (\(agent))", remedy: remedy)
             case ("stonith", _):
                 throw WordProblem("agent", "\"\(agent)\" is a fence agent", remedy: "use haven stonith create")
             case (.some(let type), 1) where NameRule.violation(type) == nil:
                 self = .ocf(provider: "heartbeat", type: type)
             default:
-                let remedy = "give IPaddr2, process, systemd:UNIT or ocf:PROVIDER:TYPE"
+                let remedy = "use IPaddr2, process, systemd:UNIT or ocf:PROVIDER:TYPE"
                 throw WordProblem("agent", "there is no agent \"\(agent)\"", remedy: remedy)
             }
         }
@@ -118,7 +118,7 @@ public enum ResourceWords {
         _ gathering: inout Gathering
     ) -> ResourceKind {
         for name in values.keys.sorted() {
-            gathering.add(name, "a systemd unit has no parameter \"\(name)\"", remedy: "set it in the unit's own files")
+            gathering.add(name, "a systemd unit has no parameter \"\(name)\"", remedy: "set it in the unit file")
         }
         return .systemd(unit)
     }
@@ -135,7 +135,7 @@ public enum ResourceWords {
             }
         }
         guard let text = values["command"] else {
-            gathering.add("command", "the process has no command", remedy: "give command=\"/path/to/program …\"")
+            gathering.add("command", "the process has no command", remedy: "set command=\"/path/to/program …\"")
             return nil
         }
         guard let command = gathering.attempt({ () throws(WordProblem) in try CommandWords.split(text) }) else {

@@ -72,7 +72,7 @@ public enum ServerWords {
             return rest.removeFirst()
         }
         let found: String = rest.first.map { ", but \"\($0)\" follows" } ?? ""
-        throw WordProblem(option.name, "\"\(option.name)\" needs a value\(found)")
+        throw WordProblem(option.name, "\"\(option.name)\" requires a value\(found)")
     }
 
     /// Skips the value of an unsupported option, so that it is not reported as an option too.

@@ -20,8 +20,8 @@ public enum SetWords {
     public static func weight(_ text: String) throws(WordProblem) -> Score {
         let score = try Values.score("score", text)
         if score > Score(0) { return score }
-        let remedy = "give how much they are to be so, such as 100, or INFINITY"
-        throw WordProblem("score", "what is to be apart cannot be so by \(score)", remedy: remedy)
+        let remedy = "use a positive score, such as 100 or INFINITY"
+        throw WordProblem("score", "the score for keeping resources apart cannot be \(score)", remedy: remedy)
     }
 
     /// What a set says that differs from the defaults.
@@ -58,7 +58,7 @@ public enum SetWords {
                 gathering.attempt { () throws(WordProblem) in try Self.set(setting, of: &set, ofOrder: isOrder) }
             }
             if set.resources.isEmpty {
-                gathering.add("set", "a set names no resource", remedy: "give for example set Database Scheduler")
+                gathering.add("set", "a set has no resources", remedy: "for example: set Database Scheduler")
             }
             sets.append(set)
         }
@@ -67,7 +67,11 @@ public enum SetWords {
             if let setting = Setting(word) {
                 options.append(setting)
             } else {
-                gathering.add(word, "\"\(word)\" is no NAME=VALUE", remedy: "give resources before setoptions")
+                gathering.add(
+                    word,
+                    "\"\(word)\" is not of the form NAME=VALUE",
+                    remedy: "put resources before setoptions"
+                )
             }
         }
         try gathering.finish()
@@ -81,17 +85,19 @@ public enum SetWords {
         case "role" where !isOrder:
             set.role = ConstraintRole(word: value)
             if set.role != nil { return }
-            let remedy = "give Promoted, or say it of two: haven constraint colocation add A with Unpromoted B"
+            let remedy =
+                "use Promoted, or a constraint between two resources: haven constraint colocation add A with "
+                + "Unpromoted B"
             throw WordProblem(name, "role cannot be \"\(value)\" in a set", remedy: remedy)
         case "require-all" where isOrder:
             let isWanted = try Values.boolean(name, value)
             set.requireAll = isWanted ? nil : false
         case "action" where isOrder: set.action = try OrderWords.action(value)
         case "kind", "symmetrical", "score", "id":
-            throw WordProblem(name, "\(name) is about all sets", remedy: "put it behind setoptions")
+            throw WordProblem(name, "\(name) applies to the whole constraint", remedy: "put it after setoptions")
         default:
             let known = isOrder ? "sequential, require-all and action" : "sequential and role"
-            throw WordProblem(name, "a set has no \"\(name)\" here", remedy: "there are \(known)")
+            throw WordProblem(name, "the set option \"\(name)\" is not supported here", remedy: "supported: \(known)")
         }
     }
 }

@@ -32,7 +32,7 @@ enum VirtualIPWords {
 
     private static func address(_ values: [String: String], _ gathering: inout Gathering) -> VirtualIP? {
         guard let text: String = values["ip"] else {
-            gathering.add("ip", "the virtual IP has no address", remedy: "give ip=ADDRESS")
+            gathering.add("ip", "the virtual IP has no address", remedy: "set ip=ADDRESS")
             return nil
         }
         guard let address = gathering.attempt({ () throws(WordProblem) in try Values.address("ip", text) }) else {
@@ -42,7 +42,7 @@ enum VirtualIPWords {
         for name in VirtualIP.parameterNames {
             guard let value: String = values[name] else { continue }
             do throws(VirtualIPParameterError) { try result.set(parameter: name, to: value) } catch {
-                gathering.add(name, "\(name) cannot be \"\(value)\"", remedy: "give \(error.expected)")
+                gathering.add(name, "\(name) cannot be \"\(value)\"", remedy: "use \(error.expected)")
             }
         }
         return result

@@ -68,7 +68,7 @@ extension EditError: CustomStringConvertible {
         case .exists(let noun, let name):
             "\(noun.rawValue) \"\(name)\" already exists; choose another name, or delete it first"
         case .badValue(let what, let value, let expected):
-            "\(what) cannot be \"\(value)\"; give \(expected)"
+            "\(what) cannot be \"\(value)\"; use \(expected)"
         case .badSetting(let problem): problem.description
         case .constraintExists(let id):
             "the constraint \"\(id)\" already exists for these two; delete it first: haven constraint delete \(id)"

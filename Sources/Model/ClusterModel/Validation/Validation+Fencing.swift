@@ -23,7 +23,7 @@ extension ClusterConfiguration {
                 findings.add(
                     place.at("parameters"),
                     "\"action\" is set by the cluster for each call",
-                    remedy: "leave it out"
+                    remedy: "remove it"
                 )
             }
             if device.targets.isEmpty {

@@ -18,12 +18,12 @@ extension ClusterConfiguration {
             findings.checkName(listener.name, place.at("name"))
             findings.checkUnique(listener.name, &names, place.at("name"))
             if listener.places.isEmpty {
-                findings.add(place.at("bind"), "it listens nowhere", remedy: "give bind=ADDRESS:PORT")
+                findings.add(place.at("bind"), "it has no bind address", remedy: "set bind=ADDRESS:PORT")
             }
             findings.checkCount(listener.places.count, ConfigurationLimits.bindsPerListener, place.at("bind"))
             for bind in listener.places {
                 if let other = binds.updateValue(listener.name, forKey: bind) {
-                    let whose: String = other == listener.name ? "given twice" : "that of listener \"\(other)\" too"
+                    let whose: String = other == listener.name ? "listed twice" : "also used by listener \"\(other)\""
                     findings.add(place.at("bind"), "bind \(bind) is \(whose)")
                 }
             }
@@ -46,15 +46,15 @@ extension ClusterConfiguration {
                 var place: ConfigurationPlace = ConfigurationPlace(.listeners, index: index, label: label)
                 place.server = position
                 if let resource = server.resource, self.resource(named: resource) == nil {
-                    let text: String = "its service is resource \(resource), which there is not"
-                    let remedy: String = "give resource NAME of one that haven status shows"
+                    let text: String = "its resource \(resource) does not exist"
+                    let remedy: String = "set resource NAME to a resource that haven status shows"
                     findings.add(place.at("resource"), text, remedy: remedy)
                 }
                 if server.node != nil, server.path != nil {
-                    let text: String = "a server at a Unix socket runs on every node"
-                    findings.add(place.at("node"), text, remedy: "leave node out")
+                    let text: String = "a server on a Unix socket runs on every node"
+                    findings.add(place.at("node"), text, remedy: "remove node")
                 } else if let name = server.node, node(named: name) == nil {
-                    let remedy: String = "give one of \(nodes.map(\.name).joined(separator: ", "))"
+                    let remedy: String = "use one of \(nodes.map(\.name).joined(separator: ", "))"
                     findings.add(place.at("node"), "there is no node \"\(name)\"", remedy: remedy)
                 }
                 guard let track = server.track else { continue }
@@ -62,13 +62,13 @@ extension ClusterConfiguration {
                     listeners[tracked].servers.first { $0.name == track.server }
                 }
                 guard let other else {
-                    let text: String = "it tracks \(track.listener)/\(track.server), which there is not"
-                    findings.add(place.at("track"), text, remedy: "give track LISTENER/SERVER")
+                    let text: String = "it tracks \(track.listener)/\(track.server), which does not exist"
+                    findings.add(place.at("track"), text, remedy: "use track LISTENER/SERVER")
                     continue
                 }
                 if other.check == nil {
-                    let text: String = "it tracks \(track.listener)/\(track.server), which is not checked itself"
-                    findings.add(place.at("track"), text, remedy: "track a server that has the word check")
+                    let text: String = "it tracks \(track.listener)/\(track.server), which has no check of its own"
+                    findings.add(place.at("track"), text, remedy: "track a server that has check")
                 }
             }
         }

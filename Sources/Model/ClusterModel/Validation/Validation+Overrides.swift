@@ -57,7 +57,7 @@ extension Findings {
         guard let monitor: RoleMonitor = resource.operations.promotedMonitor else { return }
         checkFence(monitor.onFail, properties, place.at("promoted-monitor-on-fail"))
         if case .ocf = resource.kind { return }
-        add(place.at("promoted-monitor-role"), "only OCF resources can be promoted", remedy: "leave out role=Promoted")
+        add(place.at("promoted-monitor-role"), "only OCF resources can be promoted", remedy: "remove role=Promoted")
     }
 
     /// Checks the optional IPaddr2 parameters.
@@ -70,10 +70,14 @@ extension Findings {
             : [("iflabel", options.label != nil), ("broadcast", options.broadcast != nil)]
         for option in misplaced where option.isSet {
             let text: String = "\(option.name) applies only to \(isIPv4 ? "IPv6" : "IPv4") addresses"
-            add(place.at(option.name), text, remedy: "leave it out")
+            add(place.at(option.name), text, remedy: "remove it")
         }
         if case .address(let broadcast)? = options.broadcast, broadcast.family != .v4 {
-            add(place.at("broadcast"), "broadcast \(broadcast) is not an IPv4 address", remedy: "give one, + or -")
+            add(
+                place.at("broadcast"),
+                "broadcast \(broadcast) is not an IPv4 address",
+                remedy: "use an IPv4 address, + or -"
+            )
         }
         if let label: String = options.label { checkLabel(label, on: address.interface, place.at("iflabel")) }
         if let interval: Milliseconds = options.arpInterval {
@@ -96,7 +100,7 @@ extension Findings {
         if (interface?.utf8.count ?? 1) + 1 + label.utf8.count > ConfigurationLimits.addressLabel {
             let text: String =
                 "the label \(interface ?? "INTERFACE"):\(label) is longer than \(ConfigurationLimits.addressLabel) bytes"
-            add(place, text, remedy: "give a shorter iflabel")
+            add(place, text, remedy: "use a shorter iflabel")
         }
     }
 }

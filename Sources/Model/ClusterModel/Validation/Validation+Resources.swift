@@ -20,7 +20,7 @@ extension ClusterConfiguration {
                 findings.check(specification, place)
                 findings.checkOptions(of: specification, place)
                 if let other = addresses.updateValue("resource \"\(resource.name)\"", forKey: specification.address) {
-                    findings.add(place.at("ip"), "address \(specification.address) is that of \(other) too")
+                    findings.add(place.at("ip"), "address \(specification.address) is also used by \(other)")
                 }
             case .process(let specification): findings.check(specification, place)
             case .ocf(let specification): findings.check(specification, place)
@@ -29,7 +29,7 @@ extension ClusterConfiguration {
             }
             if resource.staysUnpromoted == true, clone(of: resource.name)?.promoted == nil {
                 let text = "\(resource.name) is not promotable, so target-role=Unpromoted does not apply"
-                findings.add(place.at("target-role"), text, remedy: "give Started or Stopped")
+                findings.add(place.at("target-role"), text, remedy: "use Started or Stopped")
             }
             findings.checkOverrides(of: resource, properties, place)
             findings.checkLease(of: resource, properties, place)
@@ -38,7 +38,7 @@ extension ClusterConfiguration {
             findings.checkFence(resource.operations.onFail, properties, place.at("monitor-on-fail"))
             if resource.operations.onFail == .demote, clone(of: resource.name)?.promoted == nil {
                 let text = "\(resource.name) is not promotable, so on-fail=demote does not apply"
-                let remedy = "give another on-fail, or say first: haven resource promotable \(resource.name)"
+                let remedy = "use another on-fail, or first run: haven resource promotable \(resource.name)"
                 findings.add(place.at("monitor-on-fail"), text, remedy: remedy)
             }
         }
@@ -48,8 +48,8 @@ extension ClusterConfiguration {
 extension Findings {
     mutating func checkFence(_ onFail: OnFail?, _ properties: ClusterProperties, _ place: ConfigurationPlace) {
         guard onFail == .fence, !properties.stonithEnabled else { return }
-        let remedy = "set stonith-enabled=true, or give another on-fail, such as standby"
-        add(place, "on-fail=fence powers off nodes, and stonith-enabled=false forbids it", remedy: remedy)
+        let remedy = "set stonith-enabled=true, or use another on-fail, such as standby"
+        add(place, "on-fail=fence requires fencing, but stonith-enabled=false", remedy: remedy)
     }
 
     /// The kernel ends an address with its lease; of everything else somebody has to say what does.
@@ -62,7 +62,7 @@ extension Findings {
         guard resource.requires == .lease, properties.selfFence == nil else { return }
         add(
             place.at("requires"),
-            "requires=lease needs something that ends it on a node that has lost its lease",
+            "requires=lease needs self-fencing, to stop the resource on a node that has lost its lease",
             remedy:
                 "set the property self-fence=watchdog, or self-fence=none if it may run twice on a node whose kernel hangs"
         )
@@ -73,7 +73,7 @@ extension Findings {
             add(
                 place.at("ip"),
                 "\(specification.address) is \(role)",
-                remedy: "give a free address of the clients' subnet"
+                remedy: "use a free address of the clients' subnet"
             )
         }
         let bits = specification.address.bits
@@ -82,7 +82,7 @@ extension Findings {
             // IFNAMSIZ less the terminating NUL; the kernel refuses "/" and white space (dev_valid_name).
             let refused = interface.unicodeScalars.contains { $0 == "/" || $0.value <= 0x20 || $0.value > 0x7E }
             if !(1...15).contains(interface.utf8.count) || refused {
-                add(place.at("nic"), "\"\(interface)\" is no interface's name")
+                add(place.at("nic"), "\"\(interface)\" is not a valid interface name")
             }
         }
     }
@@ -92,12 +92,12 @@ extension Findings {
         checkCount(specification.command.count, ConfigurationLimits.commandWords, command)
         if let program = specification.command.first {
             if !program.hasPrefix("/") {
-                add(command, "\"\(program)\" is not an absolute path", remedy: "give the program's whole path")
+                add(command, "\"\(program)\" is not an absolute path", remedy: "use the program's full path")
             }
         } else {
-            add(command, "the command is empty", remedy: "give command=\"/path/to/program arguments\"")
+            add(command, "the command is empty", remedy: "set command=\"/path/to/program arguments\"")
         }
-        for word in specification.command { checkText(word, "a word of the command", command) }
+        for word in specification.command { checkText(word, "an argument of the command", command) }
         if let directory = specification.directory {
             checkText(directory, "the directory", place.at("directory"))
             if !directory.hasPrefix("/") { add(place.at("directory"), "\"\(directory)\" is not an absolute path") }
@@ -106,7 +106,7 @@ extension Findings {
         checkCount(specification.environment.count, ConfigurationLimits.parameters, place.at("environment"))
         for (name, value) in specification.environment.sorted(by: { $0.key < $1.key }) {
             if name.isEmpty || name.utf8.contains(UInt8(ascii: "=")) || name.utf8.contains(0) {
-                add(place.at("environment"), "\"\(name)\" is no variable's name")
+                add(place.at("environment"), "\"\(name)\" is not a valid variable name")
             }
             checkText(value, "variable \"\(name)\"", place.at("environment"))
         }

@@ -23,9 +23,9 @@ extension ClusterConfiguration {
 
     private func validateNodes(_ findings: inout Findings) {
         let whole = ConfigurationPlace(.nodes, label: "nodes")
-        if nodes.isEmpty { findings.add(whole, "there are no nodes", remedy: "name at least one") }
+        if nodes.isEmpty { findings.add(whole, "there are no nodes", remedy: "add at least one") }
         if !nodes.isEmpty, voters.isEmpty {
-            findings.add(whole, "no node votes", remedy: "satellites need at least one member or witness")
+            findings.add(whole, "no node is a voter", remedy: "satellites require at least one member or witness")
         }
         findings.checkCount(nodes.count, ConfigurationLimits.nodes, whole)
         var names = Set<NodeName>()
@@ -35,12 +35,12 @@ extension ClusterConfiguration {
             let place = ConfigurationPlace(.nodes, index: index, label: "node \"\(node.name)\"")
             findings.checkName(node.name, place.at("name"))
             findings.checkUnique(node.name, &names, place.at("name"))
-            if node.id.rawValue == 0 { findings.add(place.at("id"), "number 0 is not within 1 to 255") }
+            if node.id.rawValue == 0 { findings.add(place.at("id"), "id 0 is not within 1 to 255") }
             if let other = numbers.updateValue(node.name, forKey: node.id) {
-                findings.add(place.at("id"), "number \(node.id.rawValue) is that of node \"\(other)\" too")
+                findings.add(place.at("id"), "id \(node.id.rawValue) is also used by node \"\(other)\"")
             }
             if node.addresses.isEmpty {
-                findings.add(place.at("addresses"), "it has no address", remedy: "give the address of its heartbeats")
+                findings.add(place.at("addresses"), "it has no address", remedy: "add the address for its heartbeats")
             }
             validateAttributes(node, place.at("attributes"), &findings)
             findings.checkUtilization(node.utilization, place.at("utilization"))
@@ -50,7 +50,7 @@ extension ClusterConfiguration {
                     findings.add(place.at("addresses"), "\(address) is \(role)")
                 }
                 if let other = owners.updateValue(node.name, forKey: address) {
-                    let whose = other == node.name ? "listed twice" : "that of node \"\(other)\" too"
+                    let whose = other == node.name ? "listed twice" : "also used by node \"\(other)\""
                     findings.add(place.at("addresses"), "address \(address) is \(whose)")
                 }
             }
@@ -67,8 +67,8 @@ extension ClusterConfiguration {
         checkPolicy(place.at("no-quorum-policy"), &findings)
         findings.checkFence(properties.onFail, properties, place.at("on-fail"))
         if properties.onFail == .demote {
-            let remedy = "say it of them alone: haven resource op NAME monitor on-fail=demote"
-            findings.add(place.at("on-fail"), "on-fail=demote is about promotable clones", remedy: remedy)
+            let remedy = "set it on each of them: haven resource op NAME monitor on-fail=demote"
+            findings.add(place.at("on-fail"), "on-fail=demote applies only to promotable clones", remedy: remedy)
         }
         validateArbiter(&findings, place.at("arbiter"))
     }
@@ -77,13 +77,14 @@ extension ClusterConfiguration {
         switch (properties.withoutQuorum, properties.selfFence) {
         case (.freeze, _) where !properties.stonithEnabled:
             // What runs on without a quorum goes elsewhere only once its node has no power.
-            let text = "with no-quorum-policy=freeze others wait for a power-off, and stonith-enabled=false forbids it"
+            let text = "no-quorum-policy=freeze requires fencing, but stonith-enabled=false"
             findings.add(place, text, remedy: "set stonith-enabled=true, or another no-quorum-policy")
         case (.freeze, .watchdog):
-            let text = "with self-fence=watchdog a node without a quorum resets itself, so nothing runs on there"
+            let text =
+                "with self-fence=watchdog a node without quorum resets itself, so its resources cannot keep running"
             findings.add(place, text, remedy: "set another self-fence, or no-quorum-policy=fence")
         case (.fence, nil), (.fence, .nothing):
-            let text = "with no-quorum-policy=fence a node without a quorum ends itself, and nothing says how"
+            let text = "no-quorum-policy=fence requires a self-fence method"
             findings.add(place, text, remedy: "set self-fence=watchdog, reboot or command first")
         default: break
         }

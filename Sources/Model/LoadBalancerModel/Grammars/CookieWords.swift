@@ -61,7 +61,7 @@ enum CookieWords {
 
     private static func value(_ word: String, _ words: inout ArraySlice<String>) throws(WordProblem) -> String {
         guard let value = words.popFirst() else {
-            let what = "\"\(word)\" of the cookie needs a value"
+            let what = "cookie keyword \"\(word)\" requires a value"
             throw WordProblem("cookie", what)
         }
         return value

@@ -29,7 +29,7 @@ enum LocalBindWords {
         var bind = LocalBind(path: try Values.path("bind", path))
         while let word = words.popFirst() {
             guard let value = words.popFirst().map(String.init) else {
-                throw WordProblem("bind", "\"\(word)\" of \(place) needs a value")
+                throw WordProblem("bind", "\"\(word)\" of \(place) requires a value")
             }
             switch word {
             case "mode": bind.mode = try mode(value)

@@ -131,7 +131,7 @@ enum RuleWords {
                 let isHex = digits.count == 2 && digits.allSatisfy(\.isHexDigit)
                 guard isHex, let value = UInt8(digits, radix: 16), value < 0x80 else {
                     let remedy = "use \\x00 to \\x7f; send-binary and binary take any bytes"
-                    throw WordProblem(option, "\(option) has \"\\x\(digits)\"", remedy: remedy)
+                    throw WordProblem(option, "\(option) has the invalid escape \"\\x\(digits)\"", remedy: remedy)
                 }
                 rest = rest.dropFirst(2)
                 add(Unicode.Scalar(value))
@@ -160,7 +160,7 @@ struct RuleReader {
     /// The word after `word`.
     mutating func value(of word: String) throws(WordProblem) -> String {
         guard let value = rest.popFirst() else {
-            throw WordProblem(option, "\"\(word)\" needs a value")
+            throw WordProblem(option, "\"\(word)\" requires a value")
         }
         return value
     }

@@ -24,7 +24,7 @@ enum StickWords {
             }
             guard ["type", "size", "expire"].contains(word) else { throw unknown(word) }
             guard let value = words.popFirst() else {
-                throw WordProblem("stick-table", "\"\(word)\" of the stick table needs a value")
+                throw WordProblem("stick-table", "stick-table keyword \"\(word)\" requires a value")
             }
             switch word {
             case "size": stick.size = try size(value)

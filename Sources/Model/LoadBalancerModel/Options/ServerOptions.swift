@@ -142,7 +142,7 @@ enum ServerOptions {
             isSet: { $0.sendProxy == version },
             parse: { _, _, server throws(WordProblem) in
                 guard server.sendProxy == nil else {
-                    let text: String = "\"send-proxy\" and \"send-proxy-v2\" are both given"
+                    let text: String = "\"send-proxy\" and \"send-proxy-v2\" are mutually exclusive"
                     throw WordProblem(name, text, remedy: "keep the one that the server expects")
                 }
                 server.sendProxy = version

@@ -10,20 +10,20 @@ extension Findings {
         checkCount(headers.count, ConfigurationLimits.checkHeaders, at)
         for header in headers {
             if !header.name.isToken || header.name.utf8.count > NameRule.longest {
-                add(at, "\"\(header.name)\" is no header's name")
+                add(at, "\"\(header.name)\" is not a valid header name")
             }
             if !header.value.utf8.allSatisfy({ (0x20...0x7E).contains($0) || $0 == 0x09 }) {
-                add(at, "the value of header \"\(header.name)\" holds more than visible ASCII and blanks")
+                add(at, "the value of header \"\(header.name)\" may contain only visible ASCII and blanks")
             }
             checkText(header.value, "the value of header \"\(header.name)\"", at)
             if ["content-length", "transfer-encoding", "connection"].contains(header.name.lowercased()) {
-                add(at, "header \"\(header.name)\" is written by the check itself", remedy: "leave it out")
+                add(at, "header \"\(header.name)\" is set by the check itself", remedy: "remove it")
             }
         }
         if let body = check.body { checkText(body, "the body", at) }
         let hasHost = check.host != nil || headers.contains { $0.name.lowercased() == "host" }
         if check.version == .http11, !hasHost {
-            add(place.at("httpchk"), "a check by HTTP/1.1 needs a Host", remedy: "give httpchk-host=NAME")
+            add(place.at("httpchk"), "an HTTP/1.1 check requires a Host header", remedy: "set httpchk-host=NAME")
         }
         checkExpectations(check, at)
     }
@@ -45,7 +45,7 @@ extension Findings {
             }
         }
         if looksAtBody, check.method == "HEAD" {
-            add(place, "an answer to HEAD has no body to look at", remedy: "give httpchk='GET \(check.uri)'")
+            add(place, "a response to HEAD has no body to match", remedy: "set httpchk='GET \(check.uri)'")
         }
     }
 
@@ -55,7 +55,7 @@ extension Findings {
         for range in ranges {
             let limits = ConfigurationLimits.statusCode
             if !limits.contains(range.first) || !limits.contains(range.last) || range.first > range.last {
-                add(place, "\(range) are no status codes", remedy: "give 100 to 599, low end first")
+                add(place, "\(range) is not a valid range of status codes", remedy: "use 100 to 599, lowest first")
             }
         }
     }
@@ -69,9 +69,9 @@ extension Findings {
     }
 
     private mutating func checkNeedle(_ bytes: [UInt8], _ place: ConfigurationPlace) {
-        if bytes.isEmpty { add(place, "an empty text is in every answer", remedy: "give what must be there") }
+        if bytes.isEmpty { add(place, "an empty string matches every response", remedy: "specify the expected string") }
         if bytes.count > ConfigurationLimits.textLength {
-            add(place, "what is expected is longer than \(ConfigurationLimits.textLength) bytes")
+            add(place, "the expected string is longer than \(ConfigurationLimits.textLength) bytes")
         }
     }
 
@@ -82,8 +82,8 @@ extension Findings {
         if listener.httpCheck != nil {
             add(
                 at,
-                "servers are checked by httpchk or by \(service.word), not by both",
-                remedy: "leave one of them out"
+                "httpchk and \(service.word) are mutually exclusive",
+                remedy: "remove one of them"
             )
         }
         switch service {
@@ -96,13 +96,13 @@ extension Findings {
 
     private mutating func checkUser(_ user: String, _ place: ConfigurationPlace) {
         if user.isEmpty || user.utf8.count > NameRule.longest || !user.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) {
-            add(place, "\"\(user)\" is no user's name")
+            add(place, "\"\(user)\" is not a valid user name")
         }
     }
 
     private mutating func checkScript(_ rules: [TCPCheckRule], _ place: ConfigurationPlace) {
         if rules.isEmpty {
-            add(place, "the script is empty", remedy: "give rules such as 'send PING; expect string PONG'")
+            add(place, "tcp-check has no rules", remedy: "add rules such as 'send PING; expect string PONG'")
         }
         checkCount(rules.count, ConfigurationLimits.checkRules, place)
         for rule in rules {
@@ -121,9 +121,9 @@ extension Findings {
     }
 
     private mutating func checkSent(_ count: Int, _ place: ConfigurationPlace) {
-        if count == 0 { add(place, "nothing would be sent", remedy: "give a text after send") }
+        if count == 0 { add(place, "send has no data", remedy: "add a string after send") }
         if count > ConfigurationLimits.textLength {
-            add(place, "what is sent is longer than \(ConfigurationLimits.textLength) bytes")
+            add(place, "the data to send is longer than \(ConfigurationLimits.textLength) bytes")
         }
     }
 
@@ -134,20 +134,20 @@ extension Findings {
                 add(place.at("addr"), "\(address) is the unspecified address")
             }
             if server.track != nil {
-                let remedy = "leave check out: the other server's checks count"
-                add(place.at("track"), "it has a check and tracks another server, too", remedy: remedy)
+                let remedy = "remove check: the tracked server's checks apply"
+                add(place.at("track"), "check and track are mutually exclusive", remedy: remedy)
             }
         }
         guard let observe = server.observe else { return }
         if server.check == nil {
             add(
                 place.at("observe"),
-                "it is observed, but not checked: nothing would bring it back",
+                "observe requires check, or nothing would mark the server up again",
                 remedy: "add check"
             )
         }
         if observe.layer == .layer7, listener.mode != .http {
-            add(place.at("observe"), "observe layer7 needs mode http", remedy: "give observe layer4")
+            add(place.at("observe"), "observe layer7 requires mode=http", remedy: "use observe layer4")
         }
     }
 }

@@ -18,7 +18,7 @@ extension Findings {
     fileprivate mutating func checkHTTP(_ listener: Listener, _ place: ConfigurationPlace) {
         if let cookie = listener.cookie {
             if !cookie.name.isToken || cookie.name.utf8.count > NameRule.longest {
-                add(place.at("cookie"), "\"\(cookie.name)\" is no cookie's name")
+                add(place.at("cookie"), "\"\(cookie.name)\" is not a valid cookie name")
             }
             check(cookie, place)
         }
@@ -42,15 +42,15 @@ extension Findings {
         {
             add(
                 place.at("httpchk"),
-                "\"\(check.uri)\" is no request target",
-                remedy: "give a path such as /healthcheck"
+                "\"\(check.uri)\" is not a valid request target",
+                remedy: "use a path such as /healthcheck"
             )
         }
         if let host = check.host, host.isEmpty || !host.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) {
-            add(place.at("httpchk"), "\"\(host)\" is no Host")
+            add(place.at("httpchk"), "\"\(host)\" is not a valid Host header")
         }
         if check.expectStatus.isEmpty {
-            add(place.at("expect-status"), "no status passes", remedy: "give codes such as 200,300-302")
+            add(place.at("expect-status"), "no status code is expected", remedy: "use codes such as 200,300-302")
         }
         checkStatus(check.expectStatus, place.at("expect-status"))
         checkRequest(check, place)
@@ -66,29 +66,30 @@ extension Findings {
             checkName(server.name, own.at("name"))
             checkUnique(server.name, &names, own.at("name"))
             if let other = places.updateValue(server.name, forKey: server.placeText) {
-                add(own.at("address"), "\(server.placeText) is that of server \"\(other)\" too")
+                add(own.at("address"), "\(server.placeText) is also used by server \"\(other)\"")
             }
             if let path = server.path {
                 checkLocal(server, path, of: listener, own)
             } else if let host = server.host {
                 if !host.isHostName || server.endpoint.port == 0 {
-                    add(own.at("address"), "\"\(server.placeText)\" is no name of a machine with a port")
+                    add(own.at("address"), "\"\(server.placeText)\" is not a valid host name and port")
                 }
             } else if server.endpoint.address.bytes.allSatisfy({ $0 == 0 }) {
                 add(own.at("address"), "\(server.endpoint.address) is the unspecified address")
             }
             if server.host == nil, listener.binds.contains(server.endpoint) {
                 let remedy = "let the service listen on each node's own address, not on the virtual IP"
-                add(own.at("address"), "\(server.endpoint) is where the listener itself listens", remedy: remedy)
+                add(own.at("address"), "\(server.endpoint) is the listener's own address", remedy: remedy)
             }
             Server.options.validate(server, at: own, &self)
             if let cookie = server.cookie {
                 if listener.cookie == nil {
-                    let remedy = "give the listener cookie='NAME insert indirect nocache' or leave the server's out"
+                    let remedy =
+                        "set cookie='NAME insert indirect nocache' on the listener, or remove the server's cookie"
                     add(own.at("cookie"), "it has a cookie but its listener has none", remedy: remedy)
                 }
                 if !cookie.isCookieValue || cookie.utf8.count > NameRule.longest {
-                    add(own.at("cookie"), "\"\(cookie)\" is no cookie's value")
+                    add(own.at("cookie"), "\"\(cookie)\" is not a valid cookie value")
                 }
                 checkDelimiter(cookie, listener, own)
             }

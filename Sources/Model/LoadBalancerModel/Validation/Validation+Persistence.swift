@@ -6,10 +6,10 @@ extension Findings {
         let field = place.at("cookie")
         let mode = cookie.mode ?? .insert
         if mode == .rewrite, cookie.indirect {
-            add(field, "cookie modes rewrite and indirect exclude each other", remedy: "leave out one of them")
+            add(field, "cookie modes rewrite and indirect are mutually exclusive", remedy: "remove one of them")
         }
         if cookie.preserve == true, mode != .insert, !cookie.indirect {
-            add(field, "preserve needs insert or indirect", remedy: "give one of them or leave preserve out")
+            add(field, "preserve requires insert or indirect", remedy: "add one of them or remove preserve")
         }
         for (word, isGiven) in [
             ("postonly", cookie.postOnly == true), ("nocache", cookie.noCache), ("httponly", cookie.httpOnly == true),
@@ -17,8 +17,8 @@ extension Findings {
             ("attr", cookie.attributes?.isEmpty == false), ("maxidle", cookie.maxIdle != nil),
             ("maxlife", cookie.maxLife != nil),
         ] where isGiven && mode != .insert {
-            let what = "\(word) is about cookies that the proxy makes, and mode \(mode.rawValue) makes none"
-            add(field, what, remedy: "give insert or leave \(word) out")
+            let what = "\(word) applies to cookies that the proxy inserts, and mode \(mode.rawValue) inserts none"
+            add(field, what, remedy: "use insert or remove \(word)")
         }
         for (name, time) in [("maxidle", cookie.maxIdle), ("maxlife", cookie.maxLife)] {
             if let time { checkRange(time, ConfigurationLimits.cookieAge, name, field) }
@@ -26,8 +26,8 @@ extension Findings {
         for (word, list) in [("domain", cookie.domains ?? []), ("attr", cookie.attributes ?? [])] {
             checkCount(list.count, ConfigurationLimits.cookieAttributes, field)
             for value in list where !Self.isAttribute(value) {
-                let remedy = "give up to \(ConfigurationLimits.cookieAttributeLength) visible characters without \";\""
-                add(field, "\(word) \"\(value.prefix(40))\" is no attribute of a cookie", remedy: remedy)
+                let remedy = "use up to \(ConfigurationLimits.cookieAttributeLength) visible characters without \";\""
+                add(field, "\(word) \"\(value.prefix(40))\" is not a valid cookie attribute", remedy: remedy)
             }
         }
     }
@@ -41,22 +41,25 @@ extension Findings {
     mutating func checkDelimiter(_ value: String, _ listener: Listener, _ place: ConfigurationPlace) {
         let delimiter: Character = listener.cookie?.mode == .prefix ? "~" : "|"
         if value.contains(delimiter) {
-            let what = "cookie \"\(value)\" holds \"\(delimiter)\", which ends the server's part of a cookie"
-            add(place.at("cookie"), what, remedy: "take another character")
+            let what =
+                "cookie \"\(value)\" contains \"\(delimiter)\", which is the delimiter after the server's cookie value"
+            add(place.at("cookie"), what, remedy: "use another character")
         }
     }
 
     mutating func checkRetries(_ listener: Listener, _ place: ConfigurationPlace) {
         if let interval = listener.redispatchInterval {
             checkRange(interval, ConfigurationLimits.redispatchInterval, "redispatch", place.at("redispatch"))
-            if interval == 0 { add(place.at("redispatch"), "every 0th retry is none", remedy: "give redispatch=false") }
+            if interval == 0 {
+                add(place.at("redispatch"), "the redispatch interval cannot be 0", remedy: "set redispatch=false")
+            }
         }
         let words = listener.retryOn ?? []
-        if Set(words).count != words.count { add(place.at("retry-on"), "retry-on names something twice") }
+        if Set(words).count != words.count { add(place.at("retry-on"), "retry-on lists a condition twice") }
         if listener.mode != .http {
             if words.contains(where: { $0 != .connectionFailure }) {
-                let remedy = "give mode=http, or conn-failure alone"
-                add(place.at("retry-on"), "in mode tcp only connections are tried again", remedy: remedy)
+                let remedy = "set mode=http, or use only conn-failure"
+                add(place.at("retry-on"), "in mode tcp only failed connections are retried", remedy: remedy)
             }
         }
     }

@@ -28,7 +28,7 @@ extension Findings {
         }
         if listener.cookie != nil {
             let what = "stick on dst sends all clients to one server, but cookies would send some to other servers"
-            add(field, what, remedy: "leave out one of them")
+            add(field, what, remedy: "remove one of them")
         }
         if let server = listener.servers.first(where: { $0.host != nil }) {
             let what =
@@ -42,7 +42,7 @@ extension Findings {
             own.server = index
             own.label = "\(place.label), server \"\(server.name)\""
             let what = "stick on dst requires check, or all clients would stay with this server after it fails"
-            add(own.at("check"), what, remedy: "add the word check")
+            add(own.at("check"), what, remedy: "add check")
         }
     }
 }
