@@ -48,7 +48,7 @@ struct ReaderTests {
             """
             <clone id="c"><primitive id="a"/><meta_attributes id="m"><nvpair id="1" name="clone-max" value="100000"/>
             </meta_attributes></clone>
-            """, "c has more than 1000 copies"
+            """, "c has more than 1000 instances"
         ),
     ])
     func `What cannot be is refused by name`(resources: String, reason: String) {
