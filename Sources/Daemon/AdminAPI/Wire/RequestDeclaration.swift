@@ -91,7 +91,7 @@ extension ConfigurationEdit {
     fileprivate var leadersLevel: UInt8 {
         switch self {
         case .setProperty(.drainTimeout): RequestDeclaration.drainLevel
-        case .setAddresses: 3
+        case .setAddresses, .setProperty(.named): 3
         case .drainServers, .undrainServers, .setAttributes, .addLocationRule, .setNodeUtilization,
             .setResourceUtilization, .addOrderSet, .addColocationSet, .replaceResources,
             .addColocation(_, _, _, _, _?, _, _), .addColocation(_, _, _, _, _, _?, _),

@@ -1,4 +1,5 @@
 import AdminAPI
+import ClusterModel
 import LoadBalancerModel
 import Primitives
 
@@ -129,6 +130,14 @@ private protocol SampledCollection {
 extension Array: SampledCollection where Element: Decodable {
     fileprivate static func sample(_ sampler: Sampler, key: String) throws -> Self {
         sampler.isMinimal ? [] : [try sampler.make(Element.self, key: key)]
+    }
+}
+
+extension Defaulted: SampledCollection {
+    fileprivate static func sample(_ sampler: Sampler, key: String) throws -> Self {
+        var field = Self()
+        field.wrappedValue = try sampler.make(Default.Value.self, key: key)
+        return field
     }
 }
 
