@@ -18,7 +18,7 @@ extension ConstraintCommand.Colocation {
                 """
         )
 
-        @Argument(help: ArgumentHelp("RESOURCE RESOURCE … [score=SCORE] [id=ID].", valueName: "word"))
+        @Argument(help: ArgumentHelp("RESOURCE RESOURCE … [score=SCORE] [id=ID].", valueName: "argument"))
         var words: [String]
 
         func run(_ session: Session) throws(CommandFailure) {

@@ -39,7 +39,7 @@ extension ConstraintCommand {
             @Argument(
                 help: ArgumentHelp(
                     "[ACTION] RESOURCE then [ACTION] RESOURCE [kind=KIND] [symmetrical=false] [id=ID].",
-                    valueName: "word"
+                    valueName: "argument"
                 )
             )
             var words: [String]

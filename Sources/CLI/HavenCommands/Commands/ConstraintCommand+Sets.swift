@@ -24,7 +24,7 @@ extension ConstraintCommand.Order {
         @Argument(
             help: ArgumentHelp(
                 "RESOURCE … [NAME=VALUE …] [set RESOURCE …] … [setoptions kind= symmetrical= id=].",
-                valueName: "word"
+                valueName: "argument"
             )
         )
         var words: [String]
@@ -69,7 +69,7 @@ extension ConstraintCommand.Colocation {
         @Argument(
             help: ArgumentHelp(
                 "RESOURCE … [sequential=false] [set RESOURCE … [role=Promoted]] … [setoptions score= id=].",
-                valueName: "word"
+                valueName: "argument"
             )
         )
         var words: [String]

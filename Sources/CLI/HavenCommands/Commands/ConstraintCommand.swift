@@ -39,7 +39,7 @@ struct ConstraintCommand: ParsableCommand {
                 parsing: .allUnrecognized,
                 help: ArgumentHelp(
                     "[ID] RESOURCE NODE SCORE [resource-discovery=always|never|exclusive].",
-                    valueName: "word"
+                    valueName: "argument"
                 )
             )
             var words: [String]
@@ -190,7 +190,7 @@ struct ConstraintCommand: ParsableCommand {
                 parsing: .allUnrecognized,
                 help: ArgumentHelp(
                     "[ROLE] RESOURCE with [ROLE] RESOURCE [score=SCORE] [influence=false] [id=ID].",
-                    valueName: "word"
+                    valueName: "argument"
                 )
             )
             var words: [String]

@@ -22,7 +22,7 @@ extension NodeCommand {
         @Argument(help: "The node (default: all).")
         var node: NodeName?
 
-        @Argument(help: "NAME=VALUE …; omit to show the attributes.")
+        @Argument(help: ArgumentHelp("NAME=VALUE …; omit to show the attributes.", valueName: "name=value"))
         var words: [String] = []
 
         @Flag(help: "Print JSON.")

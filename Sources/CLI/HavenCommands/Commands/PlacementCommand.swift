@@ -15,7 +15,7 @@ struct PlacementCommand: AgentCommand {
     @Argument(help: "The resource.")
     var resource: String
 
-    @Argument(help: "on NODE: show only that node.")
+    @Argument(help: ArgumentHelp("on NODE: show only that node.", valueName: "argument"))
     var words: [String] = []
 
     @Flag(help: "Print JSON.")

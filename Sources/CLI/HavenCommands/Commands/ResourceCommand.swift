@@ -175,7 +175,7 @@ struct ResourceCommand: ParsableCommand {
         @Argument(help: "The resource (default: all).")
         var name: String?
 
-        @Argument(help: "node=NAME: clear only the failures on that node.")
+        @Argument(help: ArgumentHelp("node=NAME: clear only the failures on that node.", valueName: "argument"))
         var words: [String] = []
 
         @Option(help: "The node (default: all).")

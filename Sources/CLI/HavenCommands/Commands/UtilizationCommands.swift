@@ -24,7 +24,7 @@ extension NodeCommand {
         @Argument(help: "The node (default: all).")
         var node: NodeName?
 
-        @Argument(help: "NAME=NUMBER …; omit to show the values.")
+        @Argument(help: ArgumentHelp("NAME=NUMBER …; omit to show the values.", valueName: "name=value"))
         var words: [String] = []
 
         @Flag(help: "Print JSON.")
@@ -74,7 +74,7 @@ extension ResourceCommand {
         @Argument(help: "The resource, or a clone for each of its instances (default: all).")
         var name: ResourceName?
 
-        @Argument(help: "NAME=NUMBER …; omit to show the values.")
+        @Argument(help: ArgumentHelp("NAME=NUMBER …; omit to show the values.", valueName: "name=value"))
         var words: [String] = []
 
         @Flag(help: "Print JSON.")
