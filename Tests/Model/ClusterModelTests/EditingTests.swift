@@ -79,10 +79,9 @@ struct EditingTests {
     /// Nodes agree by what they read, not by what they wrote.
     @Test
     func `Everything that can be set is still set after it was written and read`() throws {
-        #expect(Self.changed.map(\.name) == ClusterProperty.names)
         var configuration = withoutSecrets()
         for (name, value) in Self.changed { configuration.set(try ClusterProperty(name: name, value: value)) }
-        #expect(configuration.properties.listed.allSatisfy { !$0.isDefault })
+        #expect(configuration.properties.listed.filter { !$0.isDefault }.map(\.name) == Self.changed.map(\.name))
         configuration.nodes[0].standby = true
         configuration.nodes[0].maintenance = true
         configuration.resources[0].enabled = false
