@@ -124,7 +124,8 @@ extension IntegrationTests {
             let rule = "table inet fw { chain in { type filter hook input priority 0; udp dport 5480 drop; }; }"
             try cluster.shell("ctl1", "nft '\(rule)'")
             let errors = try cluster.refused(1, "ctl1", "cluster", "setup", "blocked", "ctl1", "ctl2")
-            #expect(errors.contains("no answer from 10.99.0.11:5480") && errors.contains("UDP port 5480"), "\(errors)")
+            #expect(errors.contains("no response from 10.99.0.11:5480"), "\(errors)")
+            #expect(errors.contains("UDP port 5480"), "\(errors)")
             #expect(try !cluster.run("ctl2", ["pgrep", "-f", "haven cluster [j]oin"]).isSuccess)
         }
     }
