@@ -71,7 +71,8 @@ extension NodeCore {
 
     /// Why a change is refused at the cluster's protocol level; nil if it is allowed.
     public func objection(to change: Change) -> String? {
-        faults.ignoreClusterLevel ? nil : ProtocolLevelGate.objection(to: change, clusterLevel: state.protocolLevel)
+        if faults.ignoreClusterLevel { return nil }
+        return ProtocolLevelGate.objection(to: change, current: state.configuration, clusterLevel: state.protocolLevel)
     }
 
     /// The latest known incarnation of a node, running or dead; 0 if none is known.

@@ -1,5 +1,6 @@
 import ClusterModel
 import Consensus
+import LoadBalancerModel
 import ReplicatedState
 
 /// Lets two adjacent versions share a cluster (docs/guide/upgrades.md).
@@ -53,10 +54,22 @@ struct ProtocolLevelGate: Sendable {
     }
 
     /// Why a change must not go into the log at the cluster's protocol level; nil if it may.
-    static func objection(to change: Change, clusterLevel: UInt8) -> String? {
-        guard change.level > clusterLevel else { return nil }
+    ///
+    /// `current` is the configuration that the change would replace.
+    static func objection(to change: Change, current: ClusterConfiguration, clusterLevel: UInt8) -> String? {
+        // This runs on the core thread, and checking every option of 10,000 servers takes tens of milliseconds.
+        guard clusterLevel < ProtocolLevel.newest else { return nil }
+        let needed: UInt8
+        if case .configure(_, var configuration) = change {
+            let admitted: [String: Listener] = Dictionary(current.listeners.map { ($0.name, $0) }) { first, _ in first }
+            configuration.listeners.removeAll { admitted[$0.name] == $0 }
+            needed = configuration.level
+        } else {
+            needed = change.level
+        }
+        guard needed > clusterLevel else { return nil }
         return
-            "this requires protocol level \(change.level), but the cluster is at protocol level "
+            "this requires protocol level \(needed), but the cluster is at protocol level "
             + "\(clusterLevel): upgrade every node first"
     }
 }
