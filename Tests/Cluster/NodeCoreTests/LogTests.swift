@@ -166,8 +166,27 @@ struct ProtocolLevelGateTests {
         #expect(gate.raise(from: 1, peerLevels: [3, nil]) == nil)
         #expect(gate.raise(from: 2, peerLevels: [3, 2]) == nil)
         let restart = Change.restart(resource: "web", node: nil)
-        #expect(ProtocolLevelGate.objection(to: restart, clusterLevel: 2) != nil)
-        #expect(ProtocolLevelGate.objection(to: restart, clusterLevel: 3) == nil)
+        let current = ClusterConfiguration(name: "c", nodes: [])
+        #expect(ProtocolLevelGate.objection(to: restart, current: current, clusterLevel: 2) != nil)
+        #expect(ProtocolLevelGate.objection(to: restart, current: current, clusterLevel: 3) == nil)
+    }
+
+    @Test
+    func `A changed or new listener is gated among unchanged ones, and so is the rest of a configuration`() {
+        var current = ClusterConfiguration(name: "c", nodes: [])
+        current.listeners = ["a", "b"].map { Listener(name: $0, binds: [], mode: .http) }
+        func isRefused(_ edit: (inout ClusterConfiguration) -> Void) -> Bool {
+            var wanted = current
+            edit(&wanted)
+            let change = Change.configure(expected: 1, wanted)
+            return ProtocolLevelGate.objection(to: change, current: current, clusterLevel: 1) != nil
+        }
+        var added = Listener(name: "c", binds: [], mode: .http)
+        added.headFields = 20
+        #expect(!isRefused { $0.listeners[1].retries = 5 })
+        #expect(isRefused { $0.listeners[1].headFields = 20 })
+        #expect(isRefused { $0.listeners.append(added) })
+        #expect(isRefused { $0.properties.migrationThreshold = 5 })
     }
 }
 
