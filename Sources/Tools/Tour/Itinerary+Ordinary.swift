@@ -12,10 +12,10 @@ extension Itinerary {
     private static let waitBeforeFault: Duration = .seconds(2)
     /// How long after the takeover a waiting client may still get its reset and count as late, not as hanging.
     private static let resetTimeout: Duration = .seconds(5)
+    /// The PID files of the clone instances, which do not follow the virtual IP.
+    static let cloneProcessFiles: [String] = [APIService.processFile, "/run/redis/redis-server.pid"]
     /// The processes that an election must leave alone.
-    private static let processFiles: [String] = [
-        Stage.soloProcessFile, APIService.processFile, "/run/shop.pid", "/run/redis/redis-server.pid",
-    ]
+    static let processFiles: [String] = cloneProcessFiles + [Stage.soloProcessFile, "/run/shop.pid"]
 
     mutating func standby() throws -> StepResult {
         let active: String = try activeHost()
@@ -154,14 +154,14 @@ extension Itinerary {
         return log
     }
 
-    private func pause(until end: Instant) throws {
+    func pause(until end: Instant) throws {
         while Clock.monotonic() < end {
             try stage.checkInterruption()
             Pause.until(min(end, Clock.monotonic() + Stage.lookInterval))
         }
     }
 
-    private func recover() throws {
+    func recover() throws {
         try clients.waitUntilAnswered(clients.serving, after: Clock.monotonic())
         _ = try stage.waitUntilHealthy()
     }
@@ -181,11 +181,11 @@ extension Itinerary {
     }
 
     /// One entry for each process that the cluster has started on the hosts.
-    private func processIDs(on hosts: [String]) throws -> Set<String> {
+    func processIDs(on hosts: [String], in files: [String] = processFiles) throws -> Set<String> {
         var entries: Set<String> = []
         for host in hosts {
             // grep fails for the files that only another host has.
-            let text: String = try stage.lab.host(host).run(["grep", "-s", "."] + Self.processFiles).output.text
+            let text: String = try stage.lab.host(host).run(["grep", "-s", "."] + files).output.text
             guard !text.isEmpty else { throw TourError("\(host) has no PID files") }
             entries.formUnion(text.split(separator: "\n").map { "\(host) \($0)" })
         }

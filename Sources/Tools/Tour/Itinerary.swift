@@ -16,6 +16,8 @@ struct Itinerary {
 
     /// How long a fence, and then the return of the fenced node, may take.
     private static let fencePatience = Duration.seconds(90)
+    /// Earlier steps make nodes flap, and such a node gets resources only once it is steady.
+    private static let moveTimeout: Duration = .seconds(120)
 
     init(stage: Stage, clients: Clients, previousEnd: Instant) {
         self.stage = stage
@@ -36,6 +38,7 @@ struct Itinerary {
         case .return: try nodeReturns()
         case .linkDown: try linkDown()
         case .hang: try hang()
+        case .blip: try blip()
         }
     }
 
@@ -231,7 +234,7 @@ struct Itinerary {
     }
 
     /// Makes the leader the active host, so that one fault meets both.
-    private func activeIsLeader() throws -> StatusView {
+    func activeIsLeader() throws -> StatusView {
         var view = try stage.waitUntilHealthy()
         guard let leader = view.quorum.leader else { throw TourError("the cluster has no leader") }
         for unit in [Stage.addressResource, Stage.redisMaster] where stage.place(of: unit, in: view) != leader {
@@ -245,7 +248,7 @@ struct Itinerary {
     func move(_ unit: String, to host: String) throws -> StatusView {
         try stage.type(["haven", "resource", "move", UnitName.resource(ofCopy: unit) ?? unit, host], on: host)
         let moment: Instant = Clock.monotonic()
-        try stage.wait(for: "\(unit) moves to \(host)", patience: .seconds(30)) {
+        try stage.wait(for: "\(unit) moves to \(host)", patience: Self.moveTimeout) {
             stage.place(of: unit, in: try stage.waitUntilHealthy()) == host
         }
         try clients.waitUntilAnswered(clients.serving, after: moment)

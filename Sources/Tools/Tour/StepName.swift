@@ -20,6 +20,8 @@ public enum StepName: String, CaseIterable, Codable, Sendable {
     case linkDown = "link-down"
     /// The active node's agent and proxy are stopped where they are, as if their machine hung.
     case hang
+    /// The active node, and then an idle one, is cut off for less than the fence grace.
+    case blip
 
     /// What is told when it begins.
     var title: String {
@@ -34,6 +36,7 @@ public enum StepName: String, CaseIterable, Codable, Sendable {
         case .return: "return of the node"
         case .linkDown: "the links of the active node are disconnected"
         case .hang: "the agent and proxy of the active node hang"
+        case .blip: "the active node, then an idle node, is cut off for 3 s"
         }
     }
 }

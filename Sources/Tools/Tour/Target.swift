@@ -20,6 +20,10 @@ public enum Target: String, CaseIterable, Sendable {
     case pause = "pause_ms"
     /// From the takeover until the last waiting client had its reset.
     case resetAfterTakeover = "reset_after_takeover_ms"
+    /// The longest gap of the process resource, which requires fencing.
+    case processOutage = "process_outage_ms"
+    /// Hosts that were power-cycled.
+    case fences
 
     /// The highest value that meets the target; nil where the step has no such target.
     ///
@@ -31,8 +35,11 @@ public enum Target: String, CaseIterable, Sendable {
         case (.carrierLoss, .outage): 300
         case (.switchReboot, .answerAfterCarrier), (.powerOff, .resetAfterTakeover): 1000
         case (.idleLeaderLoss, .pause) where profile != .wan: 400
-        // What the profile guarantees for a typical failover.
-        case (.powerOff, .outage) where profile != .wan: 1200
+        case (.blip, .fences), (.blip, .restarts): 0
+        case (.powerOff, .outage), (.linkDown, .outage), (.hang, .outage), (.blip, .outage): profile == .wan ? nil : 800
+        // A node that is off is fenced at once; one that is on gets the fence grace first.
+        case (.powerOff, .processOutage) where profile != .wan: 2200
+        case (.linkDown, .processOutage), (.hang, .processOutage): profile == .wan ? nil : 7500
         default: nil
         }
     }

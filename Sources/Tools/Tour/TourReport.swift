@@ -38,7 +38,13 @@ public struct StepResult: Hashable, Sendable {
     /// The outage that the step is about.
     public var outage: Double { step == .processDeath ? solo : web }
 
-    func figure(_ target: Target) -> Double? { target == .outage || target == .pause ? web : figures[target] }
+    func figure(_ target: Target) -> Double? {
+        switch target {
+        case .outage, .pause: web
+        case .processOutage: solo
+        default: figures[target]
+        }
+    }
 }
 
 /// All results of a tour, as a table and as a file.

@@ -81,11 +81,18 @@ struct TourReportTests {
         #expect(verdicts == [nil, nil, false, false, true])
     }
 
-    @Test(arguments: [
-        (StepName.standby, Target.failedRequests, 0.0), (.standby, .longestDelay, 3000), (.carrierLoss, .outage, 300),
-        (.switchReboot, .answerAfterCarrier, 1000), (.idleLeaderLoss, .restarts, 0),
-        (.idleLeaderLoss, .connectionsCut, 0), (.idleLeaderLoss, .pause, 400), (.powerOff, .resetAfterTakeover, 1000),
-    ])
+    @Test(
+        arguments: [
+            (StepName.standby, Target.failedRequests, 0.0), (.standby, .longestDelay, 3000),
+            (.carrierLoss, .outage, 300),
+            (.switchReboot, .answerAfterCarrier, 1000), (.idleLeaderLoss, .restarts, 0),
+            (.idleLeaderLoss, .connectionsCut, 0), (.idleLeaderLoss, .pause, 400),
+            (.powerOff, .resetAfterTakeover, 1000),
+            (.blip, .fences, 0), (.blip, .restarts, 0), (.blip, .outage, 800), (.powerOff, .outage, 800),
+            (.powerOff, .processOutage, 2200), (.linkDown, .outage, 800), (.linkDown, .processOutage, 7500),
+            (.hang, .outage, 800), (.hang, .processOutage, 7500),
+        ] as [(StepName, Target, Double)]
+    )
     func `A target is missed by its worst run`(step: StepName, target: Target, limit: Double) throws {
         func runs(_ value: Double) -> TourReport {
             var all = report()
@@ -94,6 +101,8 @@ struct TourReportTests {
                     guard result.step == step else { return }
                     if target == .outage || target == .pause {
                         result.web = value
+                    } else if target == .processOutage {
+                        result.solo = value
                     } else {
                         result.figures[target] = value
                     }
