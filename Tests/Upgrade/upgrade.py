@@ -226,6 +226,14 @@ def check_configuration(cluster, node, before):
     report("The configuration is whole")
 
 
+def check_protocol_level(cluster: Cluster, before: int) -> None:
+    """The cluster rises to the newest protocol level that the upgraded nodes offer."""
+    newest = max(peer.get("level", 0) for peer in cluster.query(NODES[0], "status")["nodes"])
+    for node in NODES:
+        wait_for(f"{node} is at protocol level {newest}", lambda: cluster.query(node, "status")["level"] == newest)
+    report(f"The cluster went from protocol level {before} to {newest}")
+
+
 def check_traffic(tallies):
     for port, tally in tallies.items():
         report(f"{PORTS[port]}: {tally['right']} right answers, {tally['wrong']} wrong, {tally['broken']} failed "
@@ -242,6 +250,7 @@ def check_traffic(tallies):
 def upgrade(cluster, old, new):
     set_up(cluster, old)
     configuration, boots = cluster.configuration("ctl1"), cluster.boots()
+    level = cluster.query("ctl1", "status")["level"]
     command = cluster.lab_command("exec", "client", "--", "python3", "-B", TRAFFIC, "load", VIP, *PORTS)
     steps = [("Upgrading", "ctl1", new), ("Downgrading", "ctl1", old)] + [("Upgrading", node, new) for node in NODES]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as clients:
@@ -250,6 +259,8 @@ def upgrade(cluster, old, new):
             replace_programs(cluster, node, programs)
             check_changes(cluster)
             check_no_fence(cluster, node, boots)
+        check_protocol_level(cluster, level)
+        check_changes(cluster)
         check_configuration(cluster, NODES[-1], configuration)
         # The node that was upgraded last has not served with its new agent yet.
         move_vip(cluster, NODES[-1])
