@@ -1,0 +1,1 @@
+"""The harness of `make endure` and `make endure-scale`."""

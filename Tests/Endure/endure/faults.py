@@ -1,0 +1,220 @@
+"""Injects the faults of one round, and records when each was in force."""
+
+import os
+import threading
+import time
+from collections import Counter
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from random import Random
+
+from . import cluster
+from .fences import Effect, Window
+from .lab import Lab, must
+from .ledger import STREAMS, Ledger
+from .plan import Fault
+
+SYNC_MILLISECONDS = (150, 300, 700, 1200, 2000)
+STALL_MILLISECONDS = 60_000
+# Seconds for which commands that undo a fault are repeated.
+UNDO_TIMEOUT = 90
+
+
+def drop_rules(table: str, **matches: str) -> str:
+    chains = (
+        f"chain {hook} {{ type filter hook {hook} priority 0; {match} drop; }};" for hook, match in matches.items()
+    )
+    return f"{table} {{ {' '.join(chains)} }}"
+
+
+class Round:
+    def __init__(self, lab: Lab, ledger: Ledger, faults: Sequence[Fault] = (), version: int = 0) -> None:
+        self._lab, self._ledger, self._version = lab, ledger, version
+        self.faults = faults
+        self.windows: list[Window] = []
+        # The times of the harness's own power-off commands.
+        self.power_cuts: list[Window] = []
+        self.signalled: Counter[tuple[str, str]] = Counter()
+        # Faults that had no effect, because their host was off or their command was refused.
+        self.missed: list[Fault] = []
+        self._undo: list[Callable[[], bool]] = []
+        self._sync_delays: dict[Fault, dict[str, int]] = {}
+        self._disk_lock = threading.Lock()
+        # The lab has one partition at a time.
+        self._partition_lock = threading.Lock()
+
+    def run(self, random: Random) -> None:
+        done = threading.Event()
+        with ThreadPoolExecutor(len(self.faults) + STREAMS) as pool:
+            streams = [pool.submit(self._ledger.stream, n, Random(random.random()), done) for n in range(STREAMS)]
+            try:
+                list(pool.map(self._inject, self.faults))
+                time.sleep(1)
+            finally:
+                done.set()
+            for stream in streams:
+                stream.result()
+        deadline = time.monotonic() + UNDO_TIMEOUT
+        while self._undo and time.monotonic() < deadline:
+            time.sleep(1)
+            self._undo = [step for step in self._undo if not step()]
+
+    def _inject(self, fault: Fault) -> None:
+        time.sleep(1 + fault.delay)
+        lab, target, other, random = self._lab, fault.target, fault.other, Random(fault.seed)
+        kind, _, variant = fault.kind.partition(":")
+        hosts = {"all": lab.hosts, "others": lab.others(target)}.get(variant, [target])
+        match kind, variant:
+            case "power", _:
+                self._cut_power(fault, hosts)
+            case "partition" | "blip", "all":
+                with self._partition_lock, self._window(Effect.CUT, hosts, hosts):
+                    self._partition(fault, [[host] for host in hosts])
+            case "partition", _:
+                side = [target, other][: random.randint(1, min(2, len(lab.hosts) // 2))]
+                with self._partition_lock, self._window(Effect.CUT, side, lab.others(*side)):
+                    self._partition(fault, [side, lab.others(*side)])
+            case "blip", "agent":
+                self._signal(fault, "STOP", "havend")
+            case "oneway", "peer":
+                with self._window(Effect.CUT, hosts, [other]):
+                    self._drop(fault, input=f"ip saddr {lab.heartbeat_address(other)}")
+            case "oneway" | "blip", _:
+                inbound, outbound = {"input": "iif eth1"}, {"output": "oif eth1"}
+                with self._window(Effect.CUT, hosts, lab.others(target)):
+                    self._drop(fault, **{"in": inbound, "out": outbound, "one": inbound | outbound}[variant])
+            case "loss", percent:
+                some = f"eth1 numgen random mod 100 < {percent}"
+                self._drop(fault, input="iif " + some, output="oif " + some)
+            case "slow-disk", _:
+                self._delay_syncs(fault, Effect.SLOW_DISK, hosts, random.choice(SYNC_MILLISECONDS))
+            case "stall", _:
+                effect = Effect.STALLED if variant == "one" else Effect.SLOW_DISK
+                self._delay_syncs(fault, effect, hosts, STALL_MILLISECONDS)
+            case "bmc", _:
+                self._disturb_bmc(fault, is_dead=variant == "dead")
+            case "KILL" | "STOP", program:
+                self._signal(fault, kind, program)
+            case "standby", _:
+                self._operate(fault, other, f"node standby {target}")
+                self._restore(lambda: self._succeeds(other, f"node unstandby {target}"))
+            case "move", _:
+                resource = random.choice(["VIP0", "Single", "Group", "State"])
+                self._operate(fault, target, f"resource move {resource} {other}")
+            case "stop", _:
+                self._stop(fault, hosts)
+            case "rollback", _:
+                self._ledger.roll_back(target, self._version)
+            case "remove", _:
+                self._remove(fault)
+            case _:
+                raise ValueError(f"unknown fault {fault.kind}")
+
+    @contextmanager
+    def _window(self, effect: Effect, hosts: list[str], peers: Sequence[str] = ()) -> Iterator[Window]:
+        window = Window(effect, hosts, time.time(), peers=tuple(peers))
+        self.windows.append(window)
+        yield window
+        window.end = time.time()
+
+    def _cut_power(self, fault: Fault, hosts: list[str]) -> None:
+        with ThreadPoolExecutor(len(hosts)) as pool, self._window(Effect.OFF, hosts) as window:
+            list(pool.map(lambda host: self._lab.control("power", "off", host), hosts))
+            self.power_cuts.append(Window(Effect.OFF, hosts, window.begin, time.time()))
+            time.sleep(fault.length)
+            list(pool.map(lambda host: self._lab.control("power", "on", host), hosts))
+
+    def _partition(self, fault: Fault, groups: list[list[str]]) -> None:
+        must(self._lab.control("partition", "/".join(map(",".join, groups))))
+        time.sleep(fault.length)
+        must(self._lab.control("heal"))
+
+    def _drop(self, fault: Fault, **matches: str) -> None:
+        table = f"table inet fault{fault.seed}"
+        self._hold(fault, f"nft '{drop_rules(table, **matches)}'", f"nft delete {table}")
+
+    def _hold(self, fault: Fault, begin: str, end: str) -> None:
+        """One script keeps a short fault short on a busy computer. A power-off ends the script and the fault."""
+        if not self._lab.on(fault.target, f"{begin} && echo begun; sleep {fault.length}; {end}", 60).stdout:
+            self.missed.append(fault)
+
+    def _signal(self, fault: Fault, name: str, program: str) -> None:
+        processes = self._lab.processes(fault.target, program)
+        self.signalled[fault.target, program] += len(processes)
+        ids = " ".join(processes)
+        silenced = [fault.target] if program == "havend" else []
+        with self._window(Effect.KILLED if name == "KILL" else Effect.FROZEN, silenced) as window:
+            if name == "STOP":
+                self._hold(fault, f"kill -STOP {ids}", f"kill -CONT {ids}")
+            elif self._lab.on(fault.target, f"kill -KILL {ids}").returncode:
+                self.missed.append(fault)
+        if not silenced:
+            self.windows.remove(window)
+
+    def _delay_syncs(self, fault: Fault, effect: Effect, hosts: list[str], milliseconds: int) -> None:
+        def apply(delays: dict[str, int]) -> None:
+            with self._disk_lock:
+                self._sync_delays[fault] = delays
+                for host in hosts:
+                    longest = max(each.get(host, 0) for each in self._sync_delays.values())
+                    os.truncate(cluster.delay_file(self._lab, host), longest)
+
+        if milliseconds != STALL_MILLISECONDS:
+            self._lab.report(f"  a sync takes {milliseconds} ms on {', '.join(hosts)}")
+        with self._window(effect, hosts):
+            apply(dict.fromkeys(hosts, milliseconds))
+            time.sleep(fault.length)
+            apply({})
+
+    def _disturb_bmc(self, fault: Fault, is_dead: bool) -> None:
+        table, address = f"table inet fault{fault.seed}", self._lab.bmc_address(fault.target)
+        packets = address if is_dead else f"{address} numgen random mod 100 < 25"
+        rules = drop_rules(table, input="ip daddr " + packets, output="ip saddr " + packets)
+        with self._window(Effect.BMC_DEAD if is_dead else Effect.BMC_LOSSY, [fault.target]):
+            must(self._lab.beside_bmcs("nft", rules))
+            time.sleep(fault.length)
+            must(self._lab.beside_bmcs("nft", f"delete {table}"))
+        # As the manual asks after a repair: failed device checks back off for minutes.
+        self._undo.append(lambda: self._succeeds(fault.other, "stonith check"))
+
+    def _succeeds(self, host: str, command: str) -> bool:
+        return self._lab.haven(host, command, 60).returncode == 0
+
+    def _operate(self, fault: Fault, host: str, command: str) -> None:
+        if not self._succeeds(host, command):
+            self.missed.append(fault)
+        time.sleep(fault.length)
+
+    def _restore(self, step: Callable[[], bool]) -> None:
+        """Runs the step now and after all faults, because the command that it reverses may take effect late."""
+        step()
+        self._undo.append(step)
+
+    def _stop(self, fault: Fault, hosts: list[str]) -> None:
+        def start() -> bool:
+            failed = [host for host in hosts if not self._succeeds(host, "cluster start")]
+            window.end = time.time()
+            return not failed
+
+        with self._window(Effect.LEFT, hosts) as window:
+            self._operate(fault, fault.target, "cluster stop --all" if len(hosts) > 1 else "cluster stop")
+            self._restore(start)
+
+    def _remove(self, fault: Fault) -> None:
+        def add_again() -> bool:
+            if not self._succeeds(fault.other, f"node remove {fault.target} --if-exists"):
+                return False
+            self._lab.haven(fault.target, "cluster destroy")
+            commands = (
+                f"node add {cluster.member(self._lab, fault.target)} --start",
+                f"stonith delete ipmi-{fault.target} --if-exists",
+                cluster.create_device(self._lab, fault.target),
+            )
+            is_back = all(self._succeeds(fault.other, command) for command in commands)
+            window.end = time.time()
+            return is_back
+
+        with self._window(Effect.LEFT, [fault.target]) as window:
+            self._operate(fault, fault.other, f"node remove {fault.target}")
+        self._undo.append(add_again)

@@ -1,0 +1,93 @@
+"""The checkers that examine the hosts after a round. Each yields its violations."""
+
+import json
+import re
+import time
+from collections import Counter
+from collections.abc import Iterator
+from typing import Any
+
+from .cluster import WRITERS
+from .lab import PROGRAMS, Lab, clock
+from .probes import VIPS
+
+# Warnings that outlast their cause by design. Fail counts have a checker of their own.
+LINGERING = re.compile(r"haven-proxy.*restarted|stalled|not scheduled|resource .* has failed on|slow disk|is flapping")
+EXITS = {"havend": "the agent ended", "haven-proxy": "haven-proxy: .*restarting", "haven-guard": "haven-guard ended"}
+# What a host may use beyond the first measurement.
+ALLOWANCE = {"KiB": 24_000, "descriptors": 30, "threads": 6, "processes": 1, "disk-KiB": 64_000}
+
+
+class Inspection:
+    def __init__(self, lab: Lab) -> None:
+        self._lab = lab
+        # As of the last health check.
+        self.status: dict[str, Any] = {}
+        self._baseline: dict[tuple[str, str], int] = {}
+
+    def check_health(self) -> Iterator[str]:
+        lab = self._lab
+        for host in lab.hosts:
+            verdict = lab.query(host, "status --check")
+            if verdict.get("counts", {}).get("nodesOnline") != len(lab.hosts):
+                yield f"{host}: {verdict.get('summary', 'is off')}"
+                return
+            yield from (f"{host}: {p['message']}" for p in verdict["problems"] if not LINGERING.search(p["message"]))
+        for name in (*WRITERS, "promoted"):
+            path = lab.directory / f"{name}.trace"
+            if not path.exists() or time.time() - path.stat().st_mtime > 1:
+                yield f"{name} runs nowhere"
+        for url in (f"{VIPS[0]}/", f"{VIPS[1]}:7000/", f"{VIPS[0]}:8404/"):
+            if lab.on("client", f"curl --noproxy '*' -fsm2 http://{url}").returncode:
+                yield f"{url} does not answer"
+        self.status = lab.query("ctl1", "status")
+        if len(self.status.get("quorum", {}).get("voters", [])) != len(lab.hosts):
+            yield "not every node votes"
+
+    def check_failures(self) -> Iterator[str]:
+        """No fault touches a resource, so none may fail."""
+        for resource in self.status["resources"]:
+            if resource.get("failures"):
+                yield f"{resource['name']}: {resource['failures']}"
+
+    def check_timeline(self) -> Iterator[str]:
+        """Events of the same millisecond may be listed in any order."""
+        timelines = {
+            host: {json.dumps(event, sort_keys=True) for event in self._lab.query(host, "history").get("events", [])}
+            for host in self._lab.hosts
+        }
+        for host, events in timelines.items():
+            if not events or events != timelines["ctl1"]:
+                yield f"{host} and ctl1 differ: {sorted(events ^ timelines['ctl1'])[:2]}"
+
+    def check_crashes(self, signalled: Counter[tuple[str, str]]) -> Iterator[str]:
+        while self._lab.crashed_commands:
+            yield self._lab.crashed_commands.pop()
+        for host in self._lab.hosts:
+            lines = self._lab.fetch_log(host)
+            yield from (f"{host}: {line}" for line in lines if re.search("Fatal error|Program crashed|MISUSE", line))
+            for program, pattern in EXITS.items():
+                exits = [line for line in lines if re.search(pattern, line)]
+                if len(exits) > signalled[host, program]:
+                    yield f"{host}: {exits}"
+
+    def check_growth(self) -> Iterator[str]:
+        for host in self._lab.hosts:
+            for (program, unit), value in self._usage(host).items():
+                first = self._baseline.setdefault((program, unit), value)
+                if value > first + ALLOWANCE[unit]:
+                    yield f"{program} on {host} grew from {first} to {value} {unit}"
+
+    def reset_baseline(self) -> None:
+        self._baseline.clear()
+
+    def _usage(self, host: str) -> Counter[tuple[str, str]]:
+        used = Counter({("store", "disk-KiB"): int(self._lab.on(host, "du -sk /var/lib/haven | cut -f1").stdout or 0)})
+        script = f"""ps -o pid=,comm=,rss=,nlwp=,args= -C {",".join(PROGRAMS)} | grep -v supervise |
+            while read pid name rss threads _; do echo $name $rss $(ls /proc/$pid/fd | wc -l) $threads 1; done"""
+        for program, *values in map(str.split, self._lab.on(host, script).stdout.splitlines()):
+            for unit, value in zip(("KiB", "descriptors", "threads", "processes"), values, strict=True):
+                used[program, unit] += int(value)
+        figures = " ".join(f"{program}.{unit}={value}" for (program, unit), value in sorted(used.items()))
+        self._lab.append("usage.log", f"{clock(time.time())} {host} {figures}")
+        return used

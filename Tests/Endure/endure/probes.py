@@ -1,0 +1,116 @@
+"""Runs inside the lab's hosts, and appends to traces beside this script's copy, which all hosts share.
+
+probes.py host | client | writer NAME
+"""
+
+import itertools
+import os
+import signal
+import socket
+import socketserver
+import sys
+import threading
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+
+VIPS = ("10.99.0.30", "10.99.0.31")
+ROLE_FILE = Path("/run/role")
+BASE_FILE = Path("/run/resource-agents/Dummy-Base.state")
+
+
+def record(name: str, *words: object, at: float = 0) -> None:
+    with open(Path(__file__).with_name(name + ".trace"), "a") as file:
+        file.write(" ".join(map(str, (f"{at or time.time():.4f}", *words))) + "\n")
+
+
+def background(work: Callable[..., object], *arguments: object) -> None:
+    threading.Thread(target=work, args=arguments, daemon=True).start()
+
+
+def probe_writer(name: str) -> None:
+    """A single-instance resource. It takes 0.3 s to stop, so that a start that does not wait for the stop shows."""
+    signal.signal(signal.SIGTERM, lambda *_: threading.Timer(0.3, os._exit, [0]).start())
+    instance = f"{socket.gethostname()}@{time.time():.3f}"
+    while True:
+        record(name, instance)
+        if name == "Member" and not BASE_FILE.exists():
+            record("baseless", instance)
+        time.sleep(0.025)
+
+
+def probe_host() -> None:
+    """Starts at boot: records the power and the promoted role, and echoes request lines as the listeners' server."""
+
+    class Echo(socketserver.BaseRequestHandler):
+        def handle(self) -> None:
+            with suppress(OSError):
+                line = self.request.recv(8192).split(b"\r")[0]
+                self.request.sendall(b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(line), line))
+
+    def promoted() -> bool:
+        with suppress(OSError):
+            return ROLE_FILE.read_text() == "Promoted\n"
+        return False
+
+    def report_power() -> None:
+        boot = f"{time.time():.3f}"
+        while True:
+            record("power", socket.gethostname(), boot)
+            time.sleep(0.1)
+
+    background(report_power)
+    socketserver.ThreadingTCPServer.request_queue_size = 128
+    background(socketserver.ThreadingTCPServer(("", 8080), Echo).serve_forever)
+    while True:
+        instance = f"{socket.gethostname()}@{time.time():.3f}"
+        # The role is read on both sides of the time, in case this process is delayed.
+        while promoted() and (now := time.time()) and promoted():
+            record("promoted", instance, at=now)
+            time.sleep(0.025)
+        time.sleep(0.025)
+
+
+def probe_client() -> None:
+    """Sends 13 requests a second, and numbered ARP probes: two replies with one number mean two holders."""
+
+    def load(name: str, address: tuple[str, int], path: str, pause: float) -> None:
+        for number in itertools.count():
+            line, verdict = f"GET {path.format(number)} HTTP/1.".encode(), "failed"
+            with suppress(OSError), socket.create_connection(address, 1) as connection:
+                connection.sendall(line + b"1\r\nHost: lab\r\nConnection: close\r\n\r\n")
+                answer = connection.makefile("rb").read()
+                if answer[9:12] == b"200":
+                    verdict = "ok" if name == "dashboard" or line in answer else "wrong"
+            record("requests", name, verdict)
+            time.sleep(pause)
+
+    def listen() -> None:
+        while frame := wire.recv(64):
+            if frame[21] == 2 and frame[32:34] == b"\x02\xee":
+                record("arp", socket.inet_ntoa(frame[28:32]), frame[34:38].hex(), frame[22:28].hex())
+
+    wire = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+    wire.bind(("eth0", 0x806))
+    # The probe's number is in the sender's hardware address, after 02:ee, and the reply repeats that address.
+    head = b"\xff" * 6 + wire.getsockname()[4] + bytes.fromhex("0806 0001 0800 0604 0001 02ee")
+    background(listen)
+    background(load, "http", (VIPS[0], 80), "/{}", 0.125)
+    background(load, "tcp", (VIPS[1], 7000), "/{}", 0.25)
+    background(load, "dashboard", (VIPS[0], 8404), "/metrics", 1)
+    for number in itertools.count():
+        wire.send(head + number.to_bytes(4) + bytes(10) + socket.inet_aton(VIPS[number % 2]))
+        time.sleep(0.0125)
+
+
+if __name__ == "__main__":
+    match sys.argv[1:]:
+        case ["host"]:
+            probe_host()
+        case ["client"]:
+            probe_client()
+        case ["writer", resource]:
+            probe_writer(resource)
+        case _:
+            sys.exit(__doc__)

@@ -1,0 +1,65 @@
+"""Shows that every checker can fail, by breaking each invariant on purpose."""
+
+import time
+
+from .cluster import probe
+from .lab import Lab, must
+from .ledger import SERVER
+from .plan import Fault
+from .probes import ROLE_FILE, VIPS
+from .traces import MILD_OUTAGE
+from .trial import Trial
+
+
+def break_invariants(lab: Lab) -> None:
+    # twice, order, restart
+    lab.on("client", probe(lab, "writer Member"), 2)
+    # failure
+    fails_once = f'/bin/sh -c "mkdir {lab.directory}/once || exec tail -f /dev/null"'
+    must(lab.haven("ctl1", f"resource create Once process command='{fails_once}' --disabled"))
+    must(lab.haven("ctl1", "constraint location Once avoids ctl3"))
+    must(lab.haven("ctl1", "resource enable Once"))
+    # promoted
+    for host in lab.hosts[:2]:
+        lab.on(host, f"role=$(cat {ROLE_FILE}); echo Promoted >{ROLE_FILE}; sleep 0.3; echo $role >{ROLE_FILE}")
+    # address
+    must(
+        lab.on(
+            "ctl2",
+            f"""set -e
+        ip netns add twin
+        ip link add twin link eth0 netns twin type macvlan
+        ip -n twin link set twin up
+        ip -n twin addr add {VIPS[0]}/24 dev twin
+        sleep 0.5
+        ip netns del twin""",
+        )
+    )
+    # changes
+    for command in SERVER:
+        must(lab.haven("ctl1", command.format(key="key0", port=1)))
+    # answer, outage
+    must(lab.haven("ctl1", "lb rule add web 'http-request set-path /other'"))
+    time.sleep(MILD_OUTAGE + 2)
+    must(lab.haven("ctl1", "lb rule remove web 'http-request set-path /other'"))
+    # crash, growth, fence
+    must(lab.on("ctl1", f"kill -KILL {lab.processes('ctl1', 'haven-guard')[0]}"))
+    must(lab.on("ctl1", "fallocate -l 80M /var/lib/haven/ballast"))
+    must(lab.haven("ctl1", "stonith fence ctl3"))
+
+
+def prove(trial: Trial) -> bool:
+    lab = trial.lab
+    trial.ledger.expected[0] = True
+    break_invariants(lab)
+    noticed = trial.judge("proof", trial.new_round([Fault("blip:one", "ctl1", "ctl2", delay=0, length=0)]))
+    must(lab.haven("ctl1", "property set maintenance-mode=true"))
+    must(lab.control("partition", "ctl1/" + ",".join(lab.others("ctl1"))))
+    time.sleep(4)
+    for name, check in (("timeline", trial.inspection.check_timeline), ("health", trial.inspection.check_health)):
+        if violation := next(check(), None):
+            lab.report(f"  VIOLATION {name}: {violation[:200]}")
+            noticed.add(name)
+    blind = sorted(trial.checkers - noticed)
+    lab.report(f"{len(noticed)} checkers noticed their planted violation; blind: {', '.join(blind) or 'none'}")
+    return not blind

@@ -1,0 +1,96 @@
+"""The checkers that read what the probes recorded during a round. Each yields its violations."""
+
+import itertools
+import math
+import time
+from collections.abc import Iterator
+
+from .cluster import WRITERS
+from .faults import Round
+from .fences import Effect, FenceJudge, Window
+from .lab import Lab, Sample, clock
+from .plan import MILD
+
+# Seconds. A host whose probe has been silent for so long is off.
+POWER_SILENCE = 3.0
+# How much earlier than a power-off the probe's last sample can be.
+POWER_PRECISION = 0.5
+# The longest time without an answer under a mild fault, beyond the length of a blip.
+MILD_OUTAGE = 4.0
+
+
+class Traces:
+    def __init__(self, lab: Lab, faults: Round, previous: "Traces | None") -> None:
+        self._lab, self._round = lab, faults
+        self.end = time.time()
+        names = (*WRITERS, "promoted", "baseless", "arp", "requests", "power")
+        self.samples: dict[str, list[Sample]] = {name: lab.trace(name) for name in names}
+        self._begin: float = previous.end if previous else self.end
+        # The last sample of each boot of each host.
+        self._running: dict[tuple[str, float], float] = dict(previous._running) if previous else {}
+        self.fences = sorted(self._find_fences(), key=lambda fence: fence.begin)
+
+    def _find_fences(self) -> Iterator[Window]:
+        """Every loss of power that the harness did not cause."""
+        self._running |= {(host, float(boot)): at for at, (host, boot) in self.samples["power"]}
+        boots = dict(self._running)
+        for (host, boot), last in boots.items():
+            back = min((later for name, later in boots if name == host and later > boot), default=math.inf)
+            if back == math.inf and self.end - last < POWER_SILENCE:
+                continue
+            del self._running[host, boot]
+            cuts = self._round.power_cuts
+            if not any(host in cut.hosts and cut.begin - POWER_PRECISION <= last <= cut.end for cut in cuts):
+                yield Window(Effect.FENCED, [host], last, min(back, self.end))
+
+    def longest_gap(self, client: str) -> float:
+        answers = [at for at, fields in self.samples["requests"] if fields == [client, "ok"]]
+        return max(b - a for a, b in itertools.pairwise(sorted([self._begin, *answers, self.end])))
+
+    def check_fences(self) -> Iterator[str]:
+        judge = FenceJudge(self._lab.hosts, self._round.windows + self.fences)
+        for fence in self.fences:
+            if objection := judge.objection(fence.hosts[0], fence.begin):
+                yield f"{fence.hosts[0]} was fenced at {clock(fence.begin)}, but {objection}"
+
+    def check_overlap(self, *names: str) -> Iterator[str]:
+        for name in names:
+            ended: set[str] = set()
+            for (_, (before,)), (at, (instance,)) in itertools.pairwise(self.samples[name]):
+                if instance in ended:
+                    yield f"{name}: {before} and {instance} at {clock(at)}"
+                    break
+                if instance != before:
+                    ended.add(before)
+
+    def check_order(self) -> Iterator[str]:
+        for at, (instance,) in self.samples["baseless"][:1]:
+            yield f"Member ({instance}) ran without the preceding group member at {clock(at)}"
+
+    def check_addresses(self) -> Iterator[str]:
+        first: dict[str, str] = {}
+        for at, (address, number, holder) in self.samples["arp"]:
+            if first.setdefault(number, holder) != holder:
+                yield f"{first[number]} and {holder} answered for {address} at {clock(at)}"
+                return
+
+    def check_answers(self) -> Iterator[str]:
+        for at, (client, verdict) in self.samples["requests"]:
+            if verdict == "wrong":
+                yield f"{client} got another request's answer at {clock(at)}"
+                return
+
+    def _is_mild(self) -> bool:
+        return len(self._round.faults) == 1 and bool(MILD.match(self._round.faults[0].kind))
+
+    def check_restarts(self) -> Iterator[str]:
+        for name in WRITERS:
+            instances = list(dict.fromkeys(fields[0] for _, fields in self.samples[name]))
+            if self._is_mild() and len(instances) > 1:
+                yield f"a mild fault restarted {name}: {', '.join(instances)}"
+
+    def check_outage(self) -> Iterator[str]:
+        limit = MILD_OUTAGE + sum(fault.length for fault in self._round.faults if fault.kind.startswith("blip"))
+        for client in ("http", "tcp"):
+            if self._is_mild() and (gap := self.longest_gap(client)) > limit:
+                yield f"a mild fault left the {client} client without an answer for {gap:.1f} s"
