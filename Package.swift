@@ -438,7 +438,7 @@ targets += group(
                 "Consensus", "Cryptography", "FenceProtocol", "Guard", "LinuxIO", "LoadBalancerModel", "NodeCore",
                 "OCF", "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState",
                 "ResourceRunner", "RuleLanguage", "Statistics", "Store", "TestSupport", "Timeline", "TransportCore",
-                logging,
+                "Alerting", logging,
             ]
         ),
     ]

@@ -42,7 +42,7 @@ struct OldSQLiteTests {
     func `The STRICT tables of aee1648 are replaced, and the content stays`() throws {
         let (original, replaced, fresh) = (try ScratchDirectory(), try ScratchDirectory(), try ScratchDirectory())
         for scratch in [original, replaced] {
-            try Fixture.unpack(into: scratch.state.path, ["--strip-components=3", "var/lib/haven"])
+            try Fixture.first.unpack(into: scratch.state.path, ["--strip-components=3", "var/lib/haven"])
         }
         try StrictTables.replace(at: replaced.state.path(of: .state))
         _ = try DurableStore.create(in: fresh.state)

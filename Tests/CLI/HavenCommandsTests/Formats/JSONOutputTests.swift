@@ -7,9 +7,9 @@ import Testing
 
 @testable import HavenCommands
 
-/// Every key path that a `--json` output had in aee1648 is still there, with the same type.
+/// Every key path that a `--json` output had in a release is still there, with the same type.
 ///
-/// The commands get the stored responses of an aee1648 agent, in which every optional field is filled.
+/// The commands get the stored responses of that release's agent, in which every optional field is filled.
 @Suite
 struct JSONOutputTests {
     struct Output: CustomTestStringConvertible {
@@ -54,8 +54,8 @@ struct JSONOutputTests {
     ]
 
     /// What the command prints for each stored response of its kind, without the indentation.
-    private func printed(_ output: Output) throws -> [String] {
-        let responses = try Fixture.lines("values/response.jsonl").filter { $0.hasPrefix("{\"\(output.response)\"") }
+    private func printed(_ output: Output, of release: Fixture) throws -> [String] {
+        let responses = try release.lines("values/response.jsonl").filter { $0.hasPrefix("{\"\(output.response)\"") }
         return try responses.map { line in
             let response = try AdminCodec.decodeResponse(Data(line.utf8))
             let harness = CommandLineHarness()
@@ -67,26 +67,26 @@ struct JSONOutputTests {
         }
     }
 
-    @Test(arguments: outputs)
-    func `No key is gone or has another type`(output: Output) throws {
-        let current = try printed(output)
-        try Fixture.record(output.file) { current }
-        let stored = try Fixture.lines(output.file)
+    @Test(arguments: outputs, Fixture.allCases)
+    func `No key is gone or has another type`(output: Output, release: Fixture) throws {
+        let current = try printed(output, of: release)
+        try release.record(output.file) { current }
+        let stored = try release.lines(output.file)
         try #require(!stored.isEmpty && stored.count == current.count)
         for (old, new) in zip(stored, current) {
             #expect(try JSONValue(old).shape().subtracting(JSONValue(new).shape()) == [])
         }
     }
 
-    @Test
-    func `The status of a lab keeps its keys`() throws {
-        let stored = try Fixture.text("output/lab-status.json")
+    @Test(arguments: Fixture.allCases)
+    func `The status of a lab keeps its keys`(release: Fixture) throws {
+        let stored = try release.text("output/lab-status.json")
         let status = try JSONDecoder().decode(LabStatus.self, from: Data(stored.utf8))
         #expect(try JSONValue(stored).losses(in: JSONValue(AdminCodec.text(status))) == [])
     }
 
-    @Test
-    func `Every command that had --json still has it, and is checked here`() throws {
+    @Test(arguments: Fixture.allCases)
+    func `Every command that had --json still has it`(release: Fixture) throws {
         func commands(below parent: any ParsableCommand.Type, path: [String]) -> [String] {
             parent.configuration.subcommands.flatMap { command in
                 let words = path + [command._commandName]
@@ -95,10 +95,30 @@ struct JSONOutputTests {
             }
         }
         let current = commands(below: HavenCommand.self, path: [])
-        try Fixture.record("output/commands.txt") { current }
-        let stored = Set(try Fixture.lines("output/commands.txt"))
+        try release.record("output/commands.txt") { current }
+        let stored = Set(try release.lines("output/commands.txt"))
         // The lab's commands are in haven-lab.
-        #expect(stored.subtracting(current) == ["lab status"])
-        #expect(stored == Set(Self.outputs.map(\.command) + ["lab status"]))
+        #expect(stored.subtracting(current) == (release == .first ? ["lab status"] : []))
+        if release == .first { #expect(stored == Set(Self.outputs.map(\.command) + ["lab status"])) }
+    }
+
+    /// Many commands of 2f510368 need a consistent configuration, which the sampled responses are not.
+    @Test
+    func `The outputs for the example cluster keep their keys`() throws {
+        let harness: CommandLineHarness = try JSONReferenceTests.harness()
+        func printed(_ command: String) -> String {
+            harness.run("\(command) --json").output.split(separator: "\n").map { $0.drop { $0 == " " } }.joined()
+        }
+        try Fixture.second.record("output/example-cluster.tsv") {
+            ListedCommand.all.filter { $0.options.contains("--json") }.map(\.path)
+                .filter { $0 != "plan" && !JSONReferenceTests.testedElsewhere.contains(where: $0.hasPrefix) }
+                .map { path in JSONReferenceTests.arguments[path].map { "\(path) \($0)" } ?? path }
+                .map { "\($0)\t\(printed($0))" }
+        }
+        for line in try Fixture.second.lines("output/example-cluster.tsv") {
+            let fields: [String] = line.components(separatedBy: "\t")
+            let current: Set<String> = try JSONValue(printed(fields[0])).shape()
+            #expect(try JSONValue(fields[1]).shape().subtracting(current) == [], "\(fields[0])")
+        }
     }
 }

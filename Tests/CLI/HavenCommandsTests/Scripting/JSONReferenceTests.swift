@@ -29,7 +29,7 @@ struct JSONReferenceTests {
         row[0].matches(of: /`haven ([^`]+)`/).map { String($0.1) }
     }
 
-    private func harness() throws -> CommandLineHarness {
+    static func harness() throws -> CommandLineHarness {
         let harness = try CommandLineHarness.populated()
         harness.files["decision.json"] = try exampleDecision().text()
         harness.answer = { request in
@@ -73,7 +73,7 @@ struct JSONReferenceTests {
 
     @Test
     func `The documented keys are those of the output`() throws {
-        let harness = try harness()
+        let harness = try Self.harness()
         for row in try Self.rows() where row.count == 4 {
             let keys = row[2].matches(of: /`(\w+)`(\??)/)
             let (documented, required) = (Set(keys.map { String($0.1) }), keys.filter(\.2.isEmpty).map { String($0.1) })
@@ -91,8 +91,8 @@ struct JSONReferenceTests {
 
     @Test
     func `Only the outputs of the first release have synthesized keys`() throws {
-        let harness = try harness()
-        let old = Set(try Fixture.lines("output/commands.txt") + ["lb pool config"])
+        let harness = try Self.harness()
+        let old = Set(try Fixture.first.lines("output/commands.txt") + ["lb pool config"])
         for command in ListedCommand.all where command.options.contains("--json") && !old.contains(command.path) {
             if Self.testedElsewhere.contains(where: command.path.hasPrefix) { continue }
             let result = harness.run("\(command.path) \(Self.arguments[command.path] ?? "") --output-format=json")

@@ -8,7 +8,7 @@ import TransportCore
 
 @testable import SealedTransport
 
-/// Datagrams that aee1648 sealed are opened today, so framing and key derivation are unchanged.
+/// Datagrams that a release sealed are opened today, so framing and key derivation are unchanged.
 @Suite
 struct SealedFormatTests {
     private static func token() throws -> JoinToken {
@@ -16,14 +16,14 @@ struct SealedFormatTests {
         return try #require(JoinToken(secret: Array(1...32), endpoints: endpoints, clusterName: "openstack"))
     }
 
-    private static func datagram(_ file: String) throws -> [UInt8] {
-        let line = try #require(Fixture.lines(file).first)
+    private static func datagram(_ file: String, of release: Fixture) throws -> [UInt8] {
+        let line = try #require(release.lines(file).first)
         return try #require(Hex.decode(line))
     }
 
-    @Test
-    func `A hello is answered`() throws {
-        try Fixture.record("hello.txt") {
+    @Test(arguments: Fixture.allCases)
+    func `A hello is answered`(release: Fixture) throws {
+        try release.record("hello.txt") {
             let fleet = Fleet()
             try fleet.start(1, peers: [2])
             fleet.run(for: .milliseconds(200))
@@ -31,45 +31,45 @@ struct SealedFormatTests {
         }
         let fleet = Fleet()
         try fleet.start(2, peers: [1])
-        let hello = try Self.datagram("hello.txt")
+        let hello = try Self.datagram("hello.txt", of: release)
         fleet.deliver(Travelling(bytes: hello, from: try Fleet.endpoint(1), to: try Fleet.endpoint(2)))
         #expect(fleet.recorded.first?.bytes[1] == DatagramKind.answer.rawValue)
     }
 
-    @Test
-    func `A join token is read and written as before`() throws {
+    @Test(arguments: Fixture.allCases)
+    func `A join token is read and written as before`(release: Fixture) throws {
         let token = try Self.token()
-        try Fixture.record("join-token.txt") { [token.text] }
-        #expect(try JoinToken(text: Fixture.text("join-token.txt")) == token)
-        #expect(try [token.text] == Fixture.lines("join-token.txt"))
+        try release.record("join-token.txt") { [token.text] }
+        #expect(try JoinToken(text: release.text("join-token.txt")) == token)
+        #expect(try [token.text] == release.lines("join-token.txt"))
     }
 
-    @Test
-    func `A join request is opened`() throws {
+    @Test(arguments: Fixture.allCases)
+    func `A join request is opened`(release: Fixture) throws {
         let token = try Self.token()
-        try Fixture.record("join-request.txt") {
+        try release.record("join-request.txt") {
             var client = try JoinClient(token, payload: LevelOffer().joining, now: .zero, deadline: .zero + .seconds(1))
             return client.tick(now: .zero).prefix(1).map { Hex.encode($0.bytes) }
         }
-        var bytes = try Self.datagram("join-request.txt")
+        var bytes = try Self.datagram("join-request.txt", of: release)
         let header = try JoinHeader(parsing: bytes.span.bytes)
         #expect(try header.token == JoinKeys.name(of: SecretBytes(token.secret)))
         let keys = try JoinKeys(secret: SecretBytes(token.secret), attempt: header.attempt)
         let range = try keys.requests.opened(header, &bytes, count: bytes.count)
         let content = try JoinRequestContent(parsing: bytes.span.bytes.extracting(range))
-        #expect(content == JoinRequestContent(part: 0, payload: [1, 2]))
+        #expect(content == JoinRequestContent(part: 0, payload: [1, release.protocolLevel]))
     }
 
-    @Test
-    func `A join response is sealed as before`() throws {
+    @Test(arguments: Fixture.allCases)
+    func `A join response is sealed as before`(release: Fixture) throws {
         let attempt = Random128(high: 3, low: 4)
         let name = Random128(high: 1, low: 2)
         let header = JoinHeader(kind: .joinResponse, token: name, attempt: attempt, counter: 5, salt: 6)
         let keys = try JoinKeys(secret: SecretBytes(Self.token().secret), attempt: attempt)
         let content = try #require(JoinResponseContent(document: Array("identity".utf8), part: 0))
         let sealed = try keys.responses.sealed(header) { content.encode(into: &$0) }
-        try Fixture.record("join-response.txt") { [Hex.encode(sealed)] }
-        var bytes = try Self.datagram("join-response.txt")
+        try release.record("join-response.txt") { [Hex.encode(sealed)] }
+        var bytes = try Self.datagram("join-response.txt", of: release)
         #expect(bytes == sealed)
         let range = try keys.responses.opened(header, &bytes, count: bytes.count)
         #expect(try JoinResponseContent(parsing: bytes.span.bytes.extracting(range)) == content)

@@ -14,7 +14,7 @@ import Testing
 @testable import ClusterAgent
 @testable import Consensus
 
-/// Messages between agents and to their helper programs, and the facts in the store, have the bytes of aee1648.
+/// Messages between agents and to their helper programs, and the facts in the store, have the bytes of each release.
 @Suite
 struct BinaryFormatTests {
     private static let voters = VoterSet([
@@ -96,88 +96,103 @@ struct BinaryFormatTests {
         }
     }
 
-    private static func smallest<Value: Decodable>(_ name: String) throws -> Value {
-        let line = try #require(Fixture.lines("values/\(name).jsonl").last)
+    private static func smallest<Value: Decodable>(_ name: String, _ release: Fixture) throws -> Value {
+        let line = try #require(release.lines("values/\(name).jsonl").last)
         return try WireJSON.decode(Value.self, from: Array(line.utf8))
     }
 
     /// A fixture with one name and its bytes in hexadecimal on each line.
-    private static func table(_ file: String, recording rows: [(String, [UInt8])]) throws -> [String: [UInt8]] {
-        try Fixture.record(file) { rows.map { "\($0) \(Hex.encode($1))" } }
+    private static func table(
+        _ file: String,
+        of release: Fixture,
+        recording rows: [(String, [UInt8])]
+    ) throws -> [String: [UInt8]] {
+        try release.record(file) { rows.map { "\($0) \(Hex.encode($1))" } }
         var table: [String: [UInt8]] = [:]
-        for words in try Fixture.lines(file).map({ $0.split(separator: " ").map(String.init) }) {
+        for words in try release.lines(file).map({ $0.split(separator: " ").map(String.init) }) {
             table[words[0]] = Hex.decode(words[1])
         }
         return table
     }
 
-    @Test
-    func `Every peer message is read and written as before`() throws {
+    @Test(arguments: Fixture.allCases)
+    func `Every peer message is read and written as before`(release: Fixture) throws {
         let id = Random128(high: 41, low: 42)
         let version = StickVersion(epoch: 54, count: 55)
         let record = StickRecord(key: StickKey(high: 51, low: 52), server: 53, version: version, age: 56)
-        let envelopes: [PeerEnvelope] =
+        var envelopes: [PeerEnvelope] =
             Self.consensus.map { .core(.consensus($0)) } + [
-                .core(.sheet(try Self.smallest("peer-actions"))), .core(.report(try Self.smallest("peer-report"))),
-                .core(.contacts(try Self.smallest("peer-contacts"))),
+                .core(.sheet(try Self.smallest("peer-actions", release))),
+                .core(.report(try Self.smallest("peer-report", release))),
+                .core(.contacts(try Self.smallest("peer-contacts", release))),
                 .request(id, .edit(.deleteResource("App"), expected: 43), uid: 44),
                 .answer(id, .done(version: 45, notes: ["note"])),
                 .sticks(StickBatch(listener: "galera", upTo: 57, records: [record])),
                 .sticksTaken("galera", upTo: 57), .stalled(58),
             ]
-        let rows = try envelopes.map { (Self.name($0), try $0.encoded(level: 2)) }
-        let stored = try Self.table("peer-messages.txt", recording: rows)
+        if release.protocolLevel >= 3 { envelopes += [.timeline([59]), .alerts([60])] }
+        let rows = try envelopes.map { (Self.name($0), try $0.encoded(level: release.protocolLevel)) }
+        let stored = try Self.table("peer-messages.txt", of: release, recording: rows)
         #expect(Set(stored.keys) == Set(rows.map(\.0)))
         for (envelope, (name, written)) in zip(envelopes, rows) {
             let bytes = try #require(stored[name])
             #expect(Hex.encode(written) == Hex.encode(bytes), "\(name)")
-            #expect("\(try PeerEnvelope(parsing: bytes, level: 2))" == "\(envelope)")
+            #expect("\(try PeerEnvelope(parsing: bytes, level: release.protocolLevel))" == "\(envelope)")
         }
     }
 
-    @Test
-    func `The facts and voter entries of a store are read and written as before`() throws {
+    @Test(arguments: Fixture.allCases)
+    func `The facts and voter entries of a store are read and written as before`(release: Fixture) throws {
         var writes = DurableWrites()
         let listed = ListedVoters(index: 9, set: Self.voters)
         writes.snapshot = Snapshot(lastIndex: 17, lastTerm: 5, data: [], voters: listed)
         (writes.committedVoters, writes.deaths, writes.endsNewcomer) = (9, Self.heartbeat.deaths, true)
         writes.branch = DurableBranch(mark: Self.mark)
         let written = VoterFacts.facts(in: writes).compactMapValues { $0 }
-        let stored = try Self.table("store-facts.txt", recording: written.sorted { $0.key < $1.key }.map { ($0, $1) })
+        let rows: [(String, [UInt8])] = written.sorted { $0.key < $1.key }.map { ($0, $1) }
+        let stored = try Self.table("store-facts.txt", of: release, recording: rows)
         #expect(written == stored)
         let facts = try #require(VoterFacts(stored))
         #expect(facts.snapshotVoters == listed && facts.committedVoters == 9 && facts.wasListed)
         #expect(facts.deaths == Self.heartbeat.deaths && facts.branch?.mark == Self.mark)
     }
 
-    @Test
-    func `Every frame between agent and proxy keeps its header`() throws {
-        let kinds: [(String, ControlFrame.Kind)] = [
+    @Test(arguments: Fixture.allCases)
+    func `Every frame between agent and proxy keeps its header`(release: Fixture) throws {
+        var kinds: [(String, ControlFrame.Kind)] = [
             ("hello", .hello), ("sockets", .sockets), ("plan", .plan), ("result", .result),
             ("status-request", .statusRequest), ("status", .status), ("ping", .ping), ("pong", .pong),
             ("exchanges-request", .exchangesRequest), ("exchanges", .exchanges), ("stick-update", .stickUpdate),
             ("stick-news", .stickNews), ("sockets-request", .socketsRequest), ("leave", .leave),
             ("plan-change", .planChange),
         ]
+        if release.protocolLevel >= 3 {
+            kinds += [
+                ("drain-request", .drainQuery), ("drain", .drainReport), ("log-lines-request", .logLinesRequest),
+                ("log-lines", .logLines), ("log-file", .logFile), ("statistics-request", .statisticsRequest),
+                ("statistics", .statistics), ("earlier-statistics", .earlierStatistics),
+                ("shutdown-sessions", .shutdownSessions), ("feed", .feed),
+            ]
+        }
         let rows = try kinds.map { ($0, try ControlFrame($1, [7], descriptorCount: 2).encoded) }
-        let stored = try Self.table("proxy-frames.txt", recording: rows)
+        let stored = try Self.table("proxy-frames.txt", of: release, recording: rows)
         #expect(stored == Dictionary(uniqueKeysWithValues: rows))
         for (name, kind) in kinds {
             var bytes = try #require(stored[name])
             let frame = try #require(try ControlFrame.take(from: &bytes))
             #expect(frame.kind == kind && frame.descriptorCount == 2 && frame.payload == Array("[7]".utf8))
         }
-        // The proxy of aee1648 has version 7, and outlives its agent.
+        // The proxy of both releases has version 7, and outlives its agent.
         #expect((ProxyHello.oldestVersion...ProxyHello.currentVersion).contains(7))
     }
 
-    @Test
-    func `The list that an agent leaves for its guard is read`() throws {
+    @Test(arguments: Fixture.allCases)
+    func `The list that an agent leaves for its guard is read`(release: Fixture) throws {
         var list = GuardList(session: "5e55", agent: ProcessIdentity(pid: 61, startTicks: 62))
         list.addresses = Set([IPAddress("192.0.2.7"), IPAddress("2001:db8::7")].compactMap { $0 })
         (list.leased, list.others, list.selfFence) = (["App"], ["Web:0"], .watchdog)
         (list.endsWithoutQuorum, list.watchdogSeconds, list.version) = (true, 63, 64)
-        try Fixture.record("guard-list.txt") { [String(decoding: list.encoded.dropLast(), as: UTF8.self)] }
-        #expect(GuardList(parsing: Array(try Fixture.text("guard-list.txt").utf8)) == list)
+        try release.record("guard-list.txt") { [String(decoding: list.encoded.dropLast(), as: UTF8.self)] }
+        #expect(GuardList(parsing: Array(try release.text("guard-list.txt").utf8)) == list)
     }
 }

@@ -1,4 +1,5 @@
 import AdminAPI
+import Alerting
 import ClusterSetup
 import Foundation
 import LoadBalancerModel
@@ -7,10 +8,11 @@ import ProxyControl
 import ReplicatedState
 import TestSupport
 import Testing
+import Timeline
 
 @testable import ClusterAgent
 
-/// What aee1648 stored or sent as JSON is read today, and nothing of it is lost when it is written again.
+/// What a release stored or sent as JSON is read today, and nothing of it is lost when it is written again.
 @Suite
 struct JSONFormatTests {
     struct Format: CustomTestStringConvertible, Sendable {
@@ -33,7 +35,7 @@ struct JSONFormatTests {
         }
     }
 
-    static let formats = [
+    private static let firstFormats: [Format] = [
         Format("log-entry", Command.self, isExact: true),
         Format("snapshot", ClusterState.self, isExact: true),
         Format("identity", Identity.self),
@@ -57,10 +59,28 @@ struct JSONFormatTests {
         Format("proxy-leave", ProxyLeave.self),
     ]
 
-    @Test(arguments: formats)
-    func `Every value is read and written again without loss`(format: Format) throws {
-        try Fixture.record(format.file, format.samples)
-        let lines = try Fixture.lines(format.file)
+    private static let secondFormats: [Format] = [
+        Format("peer-timeline", TimelineMessage.self),
+        Format("peer-alerts", AlertMessage.self),
+        Format("proxy-drain-request", DrainQuery.self),
+        Format("proxy-drain", DrainReport.self),
+        Format("proxy-log-lines-request", LogLineQuery.self),
+        Format("proxy-log-lines", LogLineReport.self),
+        Format("proxy-log-file", LogFileOffer.self),
+        Format("proxy-shutdown-sessions", SessionShutdown.self),
+    ]
+
+    static func formats(of release: Fixture) -> [Format] {
+        switch release {
+        case .first: firstFormats
+        case .second: firstFormats + secondFormats
+        }
+    }
+
+    @Test(arguments: Fixture.allCases.flatMap { release in formats(of: release).map { (release, $0) } })
+    func `Every value is read and written again without loss`(release: Fixture, format: Format) throws {
+        try release.record(format.file, format.samples)
+        let lines = try release.lines(format.file)
         try #require(lines.count >= 2)
         for (index, line) in lines.enumerated() {
             let place: Comment = "\(format.file):\(index + 1)"
@@ -71,30 +91,30 @@ struct JSONFormatTests {
         }
     }
 
-    @Test
-    func `Every file of values is checked`() throws {
-        let files = try FileManager.default.contentsOfDirectory(atPath: Fixture.directory + "/values")
-        #expect(Set(files.map { "values/\($0)" }) == Set(Self.formats.map(\.file)))
+    @Test(arguments: Fixture.allCases)
+    func `Every file of values is checked`(release: Fixture) throws {
+        let files = try FileManager.default.contentsOfDirectory(atPath: release.directory + "/values")
+        #expect(Set(files.map { "values/\($0)" }) == Set(Self.formats(of: release).map(\.file)))
     }
 
-    @Test
-    func `Every kind of log entry up to protocol level 2 is among the fixtures`() throws {
+    @Test(arguments: Fixture.allCases)
+    func `Every kind of log entry of a release is among its fixtures`(release: Fixture) throws {
         func kind(_ command: Command) -> Substring { "\(command.change)".prefix { $0 != "(" } }
-        let stored = try Fixture.lines("values/log-entry.jsonl").map {
+        let stored = try release.lines("values/log-entry.jsonl").map {
             try #require(WireCodec.codec.decodeCommand(Array($0.utf8)))
         }
-        let current = try Sampler.samples(of: Command.self).filter { $0.change.level <= 2 }
-        #expect(Set(stored.map(kind)).count == 25)
+        let current = try Sampler.samples(of: Command.self).filter { $0.change.level <= release.protocolLevel }
+        #expect(Set(stored.map(kind)).count == (release == .first ? 25 : 30))
         #expect(Set(current.map(kind)).subtracting(stored.map(kind)) == [], "a new kind needs a new protocol level")
     }
 
-    @Test
-    func `The digests that nodes compare are those of aee1648`() throws {
-        let digests = try Fixture.lines("values/snapshot.jsonl").map { line in
+    @Test(arguments: Fixture.allCases)
+    func `The digests that nodes compare are those of the release`(release: Fixture) throws {
+        let digests = try release.lines("values/snapshot.jsonl").map { line in
             String(WireCodec.digest(try #require(WireCodec.codec.decodeState(Array(line.utf8)))), radix: 16)
         }
-        try Fixture.record("digests.txt") { digests }
-        #expect(try digests == Fixture.lines("digests.txt"))
+        try release.record("digests.txt") { digests }
+        #expect(try digests == release.lines("digests.txt"))
     }
 
     @Test

@@ -23,7 +23,7 @@ final class StoredNodeTests {
     private var paths: AgentPaths { AgentPaths(state: root + "/var/lib/haven", run: root + "/run/haven") }
     private var directory: StateDirectory { StateDirectory(path: paths.state) }
 
-    init() throws { try Fixture.unpack(into: root) }
+    init() throws { try Fixture.first.unpack(into: root) }
 
     deinit { try? FileManager.default.removeItem(atPath: root) }
 

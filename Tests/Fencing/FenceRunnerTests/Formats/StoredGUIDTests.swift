@@ -7,11 +7,11 @@ import Testing
 
 @Suite
 struct StoredGUIDTests {
-    @Test
-    func `The GUIDs of BMCs that aee1648 saw are read`() throws {
+    @Test(arguments: Fixture.allCases)
+    func `The GUIDs of BMCs that a release saw are read`(release: Fixture) throws {
         let root = FileManager.default.temporaryDirectory.path + "/haven-node-\(UUID().uuidString)"
         defer { try? FileManager.default.removeItem(atPath: root) }
-        try Fixture.unpack(into: root)
+        try release.unpack(into: root)
         let memory = ControllerMemory(path: root + "/var/lib/haven/controllers")
         let guid = memory.guid(of: "bmc2", at: try #require(Endpoint("10.99.2.202:623")))
         #expect(guid?.description == "6861766e6c616200000000000000000c")

@@ -6,13 +6,15 @@ import Testing
 
 @Suite
 struct StoredProcessTests {
-    @Test
-    func `The record of a process that aee1648 started is read`() throws {
+    @Test(arguments: [
+        (Fixture.first, ProcessRecord.Identity(pid: 377, startTime: 130143)),
+        (.second, ProcessRecord.Identity(pid: 315, startTime: 238894)),
+    ])
+    func `The record of a process is read`(release: Fixture, process: ProcessRecord.Identity) throws {
         let root = FileManager.default.temporaryDirectory.path + "/haven-node-\(UUID().uuidString)"
         defer { try? FileManager.default.removeItem(atPath: root) }
-        try Fixture.unpack(into: root)
+        try release.unpack(into: root)
         let records = ProcessRecords(directory: root + "/run/haven/resources", kind: "process")
-        let process = ProcessRecord.Identity(pid: 377, startTime: 130143)
         #expect(records.find("Worker") == .record(ProcessRecord(resource: "Worker", process: process)))
     }
 }

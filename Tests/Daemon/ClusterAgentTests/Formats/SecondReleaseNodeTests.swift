@@ -1,0 +1,74 @@
+import AdminAPI
+import ClusterModel
+import ClusterSetup
+import Consensus
+import Foundation
+import Guard
+import LinuxIO
+import LoadBalancerModel
+import NodeCore
+import Primitives
+import ReplicatedState
+import Store
+import TestSupport
+import Testing
+import Timeline
+
+@testable import ClusterAgent
+
+/// The files of a node of 2f510368, with the values that Tests/Fixtures/2f510368/made-by.sh gave them.
+@Suite
+final class SecondReleaseNodeTests {
+    private let root: String = FileManager.default.temporaryDirectory.path + "/haven-node-\(UUID().uuidString)"
+    private var paths: AgentPaths { AgentPaths(state: root + "/var/lib/haven", run: root + "/run/haven") }
+
+    init() throws { try Fixture.second.unpack(into: root) }
+
+    deinit { try? FileManager.default.removeItem(atPath: root) }
+
+    @Test
+    func `Snapshot and log give the cluster that the release reported`() throws {
+        let directory = StateDirectory(path: paths.state)
+        let recovered = try DurableStore.open(in: directory).recover()
+        let durable = try #require(DurableState(recovered, StoreSeal.load(from: directory, for: recovered)))
+        let snapshot = try #require(durable.snapshot)
+        var state: ClusterState = try #require(WireCodec.codec.decodeState(snapshot.data))
+        #expect(durable.violation() == nil && WireCodec.encode(state) == snapshot.data)
+        for entry in durable.log where entry.index > snapshot.lastIndex {
+            guard case .command(let bytes) = entry.payload else { continue }
+            let command: Command = try #require(WireCodec.codec.decodeCommand(bytes))
+            #expect(WireCodec.encode(command) == bytes)
+            _ = state.apply(command)
+        }
+        let status = try JSONDecoder().decode(StatusView.self, from: Data(Fixture.second.text("status.json").utf8))
+        #expect(WireCodec.digest(state) == UInt64(status.digest, radix: 16))
+        #expect(state.version == status.version && state.protocolLevel == 3)
+        #expect(state.configuration.listeners.map(\.name) == ["public", "page", "api"])
+        #expect(state.assignments["Worker"]?.node == NodeID(1))
+        #expect(state.fences[NodeID(3)]?.outcome == .verified)
+        #expect(state.keptVersions?.entries.map(\.version).max() == status.version)
+    }
+
+    @Test
+    func `Every event and every decision is read`() throws {
+        let directory: String = paths.state + "/timeline"
+        let name: String = try #require(FileManager.default.contentsOfDirectory(atPath: directory).first)
+        let lines: Int = try String(contentsOfFile: "\(directory)/\(name)", encoding: .utf8).count { $0 == "\n" }
+        var timeline = TimelineFile(directory: directory, name: name)
+        let records: [TimelineRecord] = timeline.load()
+        #expect(lines > 0 && records.count == lines)
+        let store = DecisionStore(paths.decisions)
+        let files: Int = try FileManager.default.contentsOfDirectory(atPath: paths.decisions).count
+        #expect(files > 0 && store.entries().compactMap { store.decision($0.number) }.count == files)
+    }
+
+    @Test
+    func `The identity, the lease and the guard's list are read`() throws {
+        #expect(try Data(Identity.load(paths.identity).encoded()) == Data(contentsOf: URL(filePath: paths.identity)))
+        let lease = try LeaseWord.open(path: paths.lease)
+        #expect(lease.end?.nanoseconds == 2_446_058_882_898 && lease.lastPass.nanoseconds == 2_444_372_156_178)
+        #expect(lease.retention?.nanoseconds == 2_456_058_882_898)
+        guard case .list(let list) = GuardList.read(paths.guardList) else { throw CocoaError(.fileReadCorruptFile) }
+        #expect(list.addresses.map(\.description) == ["10.99.0.40"] && list.others.contains("Worker"))
+    }
+}
