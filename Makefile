@@ -29,7 +29,7 @@ build: build-dependencies
 # make package, make install
 include packaging/package.mk
 
-# Rolling upgrade of a three-node lab cluster from the last release to the working tree, under client load. Needs root.
+# Rolling upgrade of a three-node lab cluster from each release to the working tree, under client load. Needs root.
 upgrade-test: ground
 	Tests/Upgrade/run
 
@@ -51,11 +51,36 @@ lab: ground build
 	@"$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
 	  $(if $(KEEP),--keep) --report lab-report.json
 
+# Random, overlapping faults against a lab cluster of NODES (3) for MINUTES (30), judged from outside. Needs root.
+# SEED=n repeats a plan, and HAVEN_BIN=directory tests those programs without a build. See docs/internals/endurance.md.
+.PHONY: endure endure-scale endure-prove
+ENDURE = HAVEN_BIN="$(or $(HAVEN_BIN),$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path))" \
+  Tests/Endure/run $(if $(NODES),--nodes $(NODES))
+endure endure-scale endure-prove: ground $(if $(HAVEN_BIN),,build)
+endure:
+	$(ENDURE) faults $(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED)) $(ARGS)
+
+# With 400 listeners and 300 resources, a standby must delay no client by more than 3 s, and a killed agent must not be
+# fenced.
+endure-scale:
+	$(ENDURE) scale $(ARGS)
+
+# Breaks each invariant on purpose; every checker of `make endure` must notice.
+endure-prove:
+	$(ENDURE) prove
+
+# Checks the models of the quorum, lease and retention rules. See docs/internals/models.md.
+.PHONY: model
+model:
+	@.ci/system-packages model
+	Tests/ModelChecking/run
+
 # Runs all tests in parallel; FILTER=regex selects tests, JOBS=n limits the concurrent suites. See
 # docs/internals/testing.md.
 test: ground
 	$(SWIFT) build --build-tests
 	@cd .ci && /usr/bin/python3 -B -m unittest --quiet testrunner.selftest
+	@cd Tests/Endure && /usr/bin/python3 -B -m unittest --quiet endure.selftest
 	HAVEN_SUSHY_EMULATOR="$$(.ci/sushy-emulator)" .ci/tests $(if $(FILTER),--filter '$(FILTER)') $(if $(JOBS),--jobs $(JOBS))
 
 # The randomized tests at full length; `make test` runs short versions. SEED=n selects other faults.
@@ -207,9 +232,10 @@ format: toolchain
 lint: toolchain
 	$(SWIFT) format lint --strict --recursive --parallel $(SOURCES)
 
-# What CI lints: the Swift files added since the first release.
+# What CI lints: the Swift files added since the first release, and the Python and shell files added since the second.
 lint-new: toolchain
 	@.ci/lint-new
+	@.ci/lint-scripts
 
 clean:
 	rm -rf .build .build-* dist lab-report.json bench-results
