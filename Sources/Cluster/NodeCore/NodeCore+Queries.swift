@@ -51,12 +51,17 @@ extension NodeCore {
     public var quorumFencingFailure: String? { quorumFencing.failure }
     /// The voters that must be proven dead before this half has quorum.
     public var wantedDead: [Voter] { quorumFencing.targets }
+    /// Whether this half of the voters still waits for the other half to return.
+    public var awaitsOtherHalf: Bool { quorumFencing.isWaiting }
     /// This node's wall clock, for date rules.
     public var wallTime: WallTime { WallTime(seconds: wallClock / 1000, offset: utcOffset) }
     /// Whether the applied configuration is known to name all members; until then it may be older than the disk's.
     public var knowsItsPeers: Bool { contacts.nodes.isEmpty }
     /// Whether the applied state is at least as new as that of every earlier incarnation of this node.
     public var hasReplayedLog: Bool { knowsItsPeers || isPastStoredLog }
+
+    /// Whether the leader still plans as if a disturbed node kept its resources.
+    public func isSpared(_ node: NodeID) -> Bool { recovery?.sparedNodes.contains(node) ?? false }
 
     /// Whether a node is alive or suspect; true for this node.
     public func isHeard(_ node: NodeID) -> Bool { consensus.isHeard(node) }
@@ -142,5 +147,5 @@ extension NodeCore {
         return applier.appliedIndex >= contacts.requiredIndex && !consensus.isMeeting && isPastStoredLog
     }
 
-    private var isPastStoredLog: Bool { consensus.leader != nil && applier.hasReplayed(in: consensus.term) }
+    var isPastStoredLog: Bool { consensus.leader != nil && applier.hasReplayed(in: consensus.term) }
 }

@@ -53,6 +53,7 @@ public struct NodeCore: Sendable {
     var leadership: LeaderTerm = LeaderTerm(nil)
 
     var quorumFencing: QuorumFencing = QuorumFencing()
+    var absences: Absences = Absences()
     var fenceLoops: FenceLoopGuard = FenceLoopGuard()
     var powerOns: PowerOnWatch
     var deviceAudit: FenceDeviceAudit
@@ -140,7 +141,8 @@ public struct NodeCore: Sendable {
         restoreTimers(now: now)
         updateOwnStatus(now: now, into: &effects)
         updateQuorumSettings(now: now, into: &effects)
-        prepareExecutor(now: now)
+        applyGraceTimes(now: now, into: &effects)
+        updateAbsences(now: now)
         executor.fenceHosts = state.fenceHosts
         execute(.configuration(state.configuration, version: state.version), now: now, into: &effects)
         updateCircumstances(now: now, into: &effects)
@@ -161,6 +163,7 @@ public struct NodeCore: Sendable {
         case .message(let message, let from): receive(message, from: from, now: now, into: &effects)
         case .peerSession(let peer, let incarnation, let session, let level):
             withdrawFences(of: peer, before: incarnation, into: &effects)
+            deviceAudit.heard(peer, incarnation, now: now)
             peers.establish(PeerRegistry.Session(incarnation: incarnation, id: session, level: level), with: peer)
             step(.peerSession(peer, incarnation), now: now, into: &effects)
             updateLiveness(of: peer, now: now, into: &effects)
@@ -191,8 +194,10 @@ public struct NodeCore: Sendable {
         case .processExited(let resource, let startedBy, let reason):
             execute(.processExited(resource, startedBy: startedBy, reason: reason), now: now, into: &effects)
         case .touched(let resource): execute(.touched(resource), now: now, into: &effects)
-        case .fenceEnded(let node, let incarnation, let failure, let devices):
-            fenceEnded(node, incarnation, failure: failure, devices: devices, now: now, into: &effects)
+        case .fenceEnded(let node, let incarnation, let failure, let devices, let offAfter):
+            if failure == nil { deviceAudit.fenced(node, incarnation, by: devices, offAfter: offAfter) }
+            fenceEnded(node, incarnation, failure: failure, now: now, into: &effects)
+        case .powerRead(let query, let isOff): powerRead(query, isOff: isOff, now: now, into: &effects)
         case .fenceDevicesChecked(let number, let failure):
             deviceCheckEnded(number, failure: failure, now: now, into: &effects)
         case .fenceable(let nodes, let checks):
@@ -216,7 +221,6 @@ public struct NodeCore: Sendable {
         updateHeardElsewhere(now: now, into: &effects)
         proposeHousekeeping(now: now, into: &effects)
         takeOverPowerOns(now: now, into: &effects)
-        extendRetention(now: now, into: &effects)
         leaveIfDone(now: now, into: &effects)
         updateDeadline()
     }

@@ -42,8 +42,17 @@ public enum NodeInput: Sendable {
     case processExited(ResourceName, startedBy: UInt64, reason: String)
     /// An operator may have started a resource here without the cluster.
     case touched(ResourceName)
-    /// An attempt to power a node off ended; no failure means verified off, by these devices.
-    case fenceEnded(node: NodeID, incarnation: Incarnation, failure: String?, devices: [String] = [])
+    /// An attempt to power a node off ended; no failure means verified off, by these devices, and at some time after
+    /// `offAfter`.
+    case fenceEnded(
+        node: NodeID,
+        incarnation: Incarnation,
+        failure: String?,
+        devices: [String] = [],
+        offAfter: Instant? = nil
+    )
+    /// The answer to `NodeEffect.readPower`; nil if the power could not be read.
+    case powerRead(PowerQuery, isOff: Bool?)
     /// The devices of a `checkFenceDevices` were all asked; nil: each answered.
     case fenceDevicesChecked(number: UInt64, failure: String?)
     /// The other nodes each of which some fence device could power off at its last real check from here, and the checks
@@ -121,6 +130,8 @@ public enum NodeEffect: Sendable {
     case suspendVirtualIPs
     /// Until then virtual IPs stay configured and their connections open, even if the lease is over.
     case retain(until: Instant)
+    /// Until then the guard kills no leased process, even if the lease is over.
+    case deferKills(until: Instant)
     /// Repeat the announcements of addresses that are here, or do not any more: a node that is being powered off may
     /// still answer for them.
     case keepAnnouncing(Bool)
@@ -130,9 +141,11 @@ public enum NodeEffect: Sendable {
     case cancel(operation: UInt64)
     /// Power a node off and verify it.
     indirect case fence(node: NodeID, incarnation: Incarnation, FencingPlan)
+    /// Read whether all devices of one of a node's fencing levels report it off, and answer by `powerRead`.
+    indirect case readPower(PowerQuery, FencingPlan)
     /// Power a node on by all of these devices, which have powered it off: the node that was to do it is gone.
     case powerOn(node: NodeID, [FenceDevice])
-    /// Send no "off" any more to a node that this node was powering off: it does not lead any more, or the node runs anew.
+    /// Send no "off" any more to a node that this node was powering off: it does not lead any more, or the node is back.
     case withdrawFence(node: NodeID, incarnation: Incarnation)
     /// Log in to the devices of each of these nodes, and answer by `fenceDevicesChecked`: none is powered off unless all
     /// can be.

@@ -2,13 +2,12 @@
 public enum ExecutorLimits {
     /// The time between repetitions of an unchanged report.
     public static let reportInterval = Duration.seconds(1)
-    /// How long what only a fence may recover runs on without a lease, unless `no-quorum-policy=freeze`: half of the voters
-    /// that lost its leader needs that time to power the other half off.
-    public static let noQuorumPatience = Duration.seconds(15)
     /// How often something is looked at that was found running and is left alone.
     public static let foundInterval = Duration.seconds(10)
     /// The time between attempts to reactivate a suspended address.
     public static let resumeInterval: Duration = .milliseconds(20)
+    /// How long those attempts go on before the address is restarted, and their interval if it is unmanaged.
+    public static let resumeTimeout: Duration = .seconds(2)
     /// How many probes and monitors run at once.
     public static let concurrentChecks = 16
     /// How many starts run at once.

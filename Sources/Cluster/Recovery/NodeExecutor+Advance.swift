@@ -222,6 +222,8 @@ extension NodeExecutor {
     /// ended the maintenance since; so is everything when the node was told to leave.
     func isHandsOff(_ name: ResourceName, _ cell: ResourceCell) -> Bool {
         guard isInMaintenance || unmanaged.contains(name), !faults.ignoreMaintenance else { return false }
+        // A silent address that is no longer assigned here only keeps local clients from reaching its holder.
+        if cell.isSuspended, sheet != nil, cell.wanted == nil, !left.contains(name) { return false }
         return cell.phase != .unprobed && !cell.isVoid && !leaving
     }
 
@@ -262,9 +264,10 @@ extension NodeExecutor {
         return !isObstructed(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)
     }
 
-    /// Whether a stop may go out now: what must run with it is stopped first, unless the lease is over.
+    /// Whether a stop may go out now: what must run with it is stopped first, unless the stop is urgent.
     private func mayStop(_ name: ResourceName, _ cell: ResourceCell) -> Bool {
-        guard !cell.isVoid, let graph else { return true }
+        guard !isStopUrgent(cell), let graph else { return true }
+        if cell.isVoid { return !awaitsEarlierStop(name, graph) && !isTurnTaken(name, cell) }
         return !isFollowerLeaving(name, graph) && !isTurnTaken(name, cell)
     }
 
@@ -277,6 +280,9 @@ extension NodeExecutor {
         into effects: inout [ExecutorEffect]
     ) {
         if stopDependents(of: cell, now: now, into: &effects) { return }
+        if cell.wasFound, !cell.resource.isAddress, !isStopUrgent(cell), let graph, awaitsEarlierStop(name, graph) {
+            return
+        }
         run(.stop, &cell, now, isRequested: isRequested, into: &effects)
     }
 

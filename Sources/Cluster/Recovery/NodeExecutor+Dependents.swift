@@ -28,8 +28,7 @@ extension NodeExecutor {
         now: Instant,
         into effects: inout [ExecutorEffect]
     ) -> Bool {
-        // Without a lease nothing waits for anything.
-        guard !cell.isVoid else { return false }
+        guard !isStopUrgent(cell) else { return false }
         for other in dependents(of: cell) {
             guard var dependent = cells[other], !dependent.isDown, dependent.phase != .found,
                 !isHandsOff(other, dependent), dependent.phase != .unprobed || !hasFormerSelf(other, dependent)

@@ -1,6 +1,7 @@
 import ClusterModel
 import Placement
 import Primitives
+import ReplicatedState
 
 /// The node's lease: while it holds, orders count; when it ends, so does everything that is recovered by its end.
 extension NodeExecutor {
@@ -22,6 +23,7 @@ extension NodeExecutor {
         lease = Lease(until: until, term: term)
         leaselessSince = nil
         isPatienceOver = false
+        leasedStop = .deferred
         if before?.term == term { return false }
         if before == nil {
             // Sheets that were on their way before this lease may have been overtaken by a recovery elsewhere.
@@ -47,7 +49,7 @@ extension NodeExecutor {
         seen = nil
         if faults.ignoreLeaseEnd { return }
         suspendAddresses(leaseEnd: end, now: now, into: &effects)
-        leaselessSince = now
+        leaselessSince = end
         voidUnlessKept(into: &effects)
     }
 
@@ -90,22 +92,42 @@ extension NodeExecutor {
     /// What must run with something that stops, stops too. A start needs a lease whatever is kept.
     private func keptWithoutLease() -> Set<ResourceName> {
         guard !leaving, let configuration = configuration?.resolvingFenceHosts(fenceHosts), let graph,
-            let own = configuration.node(node),
-            retainedUntil != nil || leaselessSince != nil && !configuration.fencingPlan(for: own.name).isEmpty
+            let own = configuration.node(node)
         else { return [] }
+        let awaitsQuorum: Bool =
+            retainedUntil != nil || leaselessSince != nil && !configuration.fencingPlan(for: own.name).isEmpty
         var kept: Set<ResourceName> = []
         for name in graph.namesInOrder {
             guard let cell = cells[name] else { continue }
-            // An address that has not been probed yet may turn out to be suspended.
-            let mayStay =
-                cell.resource.isAddress
-                ? retainedUntil != nil && (cell.isSuspended || cell.phase == .unprobed)
-                : configuration.requirement(of: name, in: graph) == .fencing
+            let mayStay: Bool =
+                switch configuration.requirement(of: name, in: graph) {
+                // An address that has not been probed yet may turn out to be suspended.
+                case _ where cell.resource.isAddress:
+                    (retainedUntil != nil || isFrozen(name)) && (cell.isSuspended || cell.phase == .unprobed)
+                case .fencing: awaitsQuorum || isFrozen(name)
+                case .lease: times.stopDelay > .zero && leasedStop == .deferred
+                case .nothing: false
+                }
             guard mayStay else { continue }
             let primaries = graph.mandatoryPrimaries(of: name, on: node) { cells[$0]?.isDown == false }
             if primaries.allSatisfy({ kept.contains($0) || !needsLease($0) }) { kept.insert(name) }
         }
         return kept
+    }
+
+    /// Whether a resource is unmanaged and therefore exempt from `no-quorum-policy`: nothing would start it again.
+    func isFrozen(_ name: ResourceName) -> Bool {
+        (isInMaintenance || unmanaged.contains(name)) && !leaving
+            && circumstances.clusterLevel >= GraceTimes.protocolLevel
+    }
+
+    /// Whether a stop must ignore all ordering, because another node is about to start the resource.
+    func isStopUrgent(_ cell: ResourceCell) -> Bool {
+        guard cell.isVoid else { return false }
+        if cell.resource.isAddress { return !cell.isSuspended }
+        guard let configuration, let graph else { return true }
+        return configuration.requirement(of: cell.resource.name, in: graph) == .lease
+            && (times.killDelay == .zero || leasedStop == .immediate)
     }
 
     /// Whether a resource may run here only under a lease.

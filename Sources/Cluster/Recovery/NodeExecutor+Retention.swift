@@ -1,36 +1,31 @@
 import ClusterModel
 import Placement
 public import Primitives
-import ReplicatedState
+public import ReplicatedState
 
-/// Keeping virtual IPs, and what depends on them, through an election or a restart of the agent.
+/// Keeping virtual IPs, and what depends on them, through a loss of quorum or a restart of the agent.
 ///
 /// A suspended address stays configured while the kernel keeps it silent. It answers again only on a sheet that would also
 /// allow a fresh start, so retention adds no case in which two nodes answer (docs/internals/safety.md).
 extension NodeExecutor {
-    /// Sets how long addresses stay configured after the end of a lease, and how long what was found running waits to be adopted.
+    /// Sets how long resources outlast a lease, and how long what was found running waits to be adopted.
     ///
     /// Called before the first configuration, it also retains the addresses that an earlier agent left.
-    public mutating func prepare(retention: Duration, now: Instant) {
+    public mutating func prepare(_ times: GraceTimes, retainsAddresses: Bool, now: Instant) {
+        self.times = times
+        retention = retainsAddresses ? times.noQuorumTimeout : .zero
         if configuration == nil, retention > .zero { retainedUntil = now + retention }
-        self.retention = retention
     }
 
     /// Whether the lease has ended without this executor having been told.
     public func hasLapsed(at now: Instant) -> Bool { lease.map { now >= $0.until } ?? false }
 
-    /// When suspended addresses are removed; nil while none can be suspended.
-    public var retentionEnd: Instant? { retainedUntil }
-
     /// Silences the addresses at the end of a lease, or drops them where they cannot be retained.
     mutating func suspendAddresses(leaseEnd: Instant, now: Instant, into effects: inout [ExecutorEffect]) {
-        guard now < leaseEnd + retention, !leaving else {
-            retainedUntil = nil
-            return effects.append(.dropAllVirtualIPs)
-        }
-        retainedUntil = leaseEnd + retention
-        effects.append(.suspendVirtualIPs)
-        for name in names {
+        let retains: Bool = now < leaseEnd + retention && !leaving
+        retainedUntil = retains ? leaseEnd + retention : nil
+        effects.append(retains ? .suspendVirtualIPs : .dropAllVirtualIPs)
+        for name in names where retains || isFrozen(name) {
             guard var cell = cells[name], cell.resource.isAddress, cell.phase == .running else { continue }
             cell.isSuspended = true
             cell.nextMonitorAt = nil
@@ -41,10 +36,12 @@ extension NodeExecutor {
     }
 
     /// Another node may have the addresses by now: removes those that are still suspended, and stops their dependents.
+    ///
+    /// An unmanaged address is removed too, but stays suspended, so that its resumption adds it again.
     mutating func endRetention(into effects: inout [ExecutorEffect]) {
         retainedUntil = nil
         if lease == nil { effects.append(.dropAllVirtualIPs) }
-        let suspended: [ResourceName] = names.filter { cells[$0]?.isSuspended == true }
+        let suspended: [ResourceName] = names.filter { cells[$0]?.isSuspended == true && !isFrozen($0) }
         let ended: Set<ResourceName> = Precedence.reached(from: suspended) {
             graph?.mandatoryFollowers(of: $0, on: node) ?? []
         }
@@ -71,7 +68,7 @@ extension NodeExecutor {
     /// Whether the guard kills a resource's processes when the lease ends.
     private func isGuarded(_ name: ResourceName) -> Bool {
         guard let configuration, let graph else { return true }
-        return configuration.requirement(of: name, in: graph) == .lease
+        return configuration.requirement(of: name, in: graph) == .lease && times.killDelay == .zero
     }
 
     /// Whether a resource that was found running waits for the leader's decision.
@@ -105,13 +102,17 @@ extension NodeExecutor {
         run(.start, &cell, pass.now, into: &effects)
     }
 
-    /// A resumption that did not work is repeated until the retention ends; the stop and start that follow count failures.
-    func endResume(_ cell: inout ResourceCell, _ outcome: OperationOutcome, isCancelled: Bool, now: Instant) {
+    /// A resumption that did not work is repeated for a while; the stop and start that follow count failures.
+    mutating func endResume(_ cell: inout ResourceCell, _ outcome: OperationOutcome, isCancelled: Bool, now: Instant) {
         if outcome == .succeeded, !isCancelled {
             cell.isSuspended = false
             cell.nextMonitorAt = nil
+        } else if isFrozen(cell.resource.name), outcome != .cancelled, !isCancelled {
+            cell.nextMonitorAt = now + ExecutorLimits.resumeTimeout
         } else {
             cell.nextMonitorAt = now + ExecutorLimits.resumeInterval
+            guard lease != nil, !isCancelled else { return }
+            retainedUntil = .earlier(retainedUntil, now + ExecutorLimits.resumeTimeout)
         }
     }
 }

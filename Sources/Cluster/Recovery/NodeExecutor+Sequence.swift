@@ -33,15 +33,28 @@ extension NodeExecutor {
 
     /// Whether something that started after a resource is being stopped, or about to be.
     func isFollowerLeaving(_ name: ResourceName, _ graph: ColocationGraph) -> Bool {
-        if graph.earlierStops(than: name, on: node, sequence).contains(where: { cells[$0]?.isLeaving == true }) {
-            return true
+        successors(of: name, graph).contains { cells[$0]?.isLeaving == true }
+    }
+
+    /// Whether a stop that no leader has sequenced must wait for another stop on this node.
+    func awaitsEarlierStop(_ name: ResourceName, _ graph: ColocationGraph) -> Bool {
+        let steps: [ResourceName] = sequence?.steps.before(stopping: name).filter(\.awaitsStop).flatMap(\.firsts) ?? []
+        return (successors(of: name, graph) + steps).contains { other in
+            guard let cell: ResourceCell = cells[other], cell.isLeaving, !isHandsOff(other, cell) else { return false }
+            let mayBeLeft: Bool = sheet == nil ? cell.resource.multipleActive == .block : left.contains(other)
+            return cell.phase != .found || cell.isVoid || leaving || !mayBeLeft
         }
-        return sequence?.orders(after: name).contains { $0.symmetrical && cells[$0.then]?.isLeaving == true } ?? false
+    }
+
+    /// The units that stop before a resource because they start after it.
+    private func successors(of name: ResourceName, _ graph: ColocationGraph) -> [ResourceName] {
+        graph.earlierStops(than: name, on: node, sequence)
+            + (sequence?.orders(after: name).filter(\.symmetrical).map(\.then) ?? [])
     }
 
     /// Whether something is being started or stopped here that may not be at the same time as a resource.
     func isTurnTaken(_ name: ResourceName, _ cell: ResourceCell) -> Bool {
-        guard !cell.isVoid, let sequence else { return false }
+        guard let sequence, !isStopUrgent(cell) else { return false }
         return sequence.serialized(with: name).contains { other in
             switch cells[other]?.operation?.kind {
             case .start, .stop, .kill: true

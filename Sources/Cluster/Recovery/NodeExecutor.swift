@@ -48,9 +48,11 @@ public struct NodeExecutor: Sendable {
     var leaselessSince: Instant?
     /// Whether the node has been without a lease for longer than anything runs on that shall not.
     var isPatienceOver = false
-    /// See `prepare(retention:now:)`; zero drops addresses with the lease, and stops what is found running.
+    var times: GraceTimes = .immediate
+    var leasedStop: LeasedStop = .deferred
+    /// See `prepare(_:retainsAddresses:now:)`; zero drops addresses with the lease, and stops what is found running.
     var retention: Duration = .zero
-    /// See `retentionEnd`.
+    /// When suspended addresses are removed; nil while none can be suspended.
     var retainedUntil: Instant?
     @Indirect var circumstances: NodeCircumstances = NodeCircumstances()
     /// The sheet that is followed; nil since the last lease ended.
@@ -105,6 +107,11 @@ public struct NodeExecutor: Sendable {
             endRetention(into: &effects)
             changed = true
         }
+        while let leasedStopDeadline, now >= leasedStopDeadline {
+            leasedStop = leasedStop == .deferred ? .orderly : .immediate
+            voidUnlessKept(into: &effects)
+            changed = true
+        }
         if let patienceEnd, now >= patienceEnd {
             endPatience(into: &effects)
             changed = true
@@ -143,19 +150,24 @@ public struct NodeExecutor: Sendable {
         case .check(let resource):
             cells[resource]?.isCheckDue = true
             changed = true
-        case .extendRetention(let until): retainedUntil = retainedUntil.map { max($0, until) }
         case .tick: changed = changed || cellDeadline.map { now >= $0 } ?? false
         }
         if changed { advance(now: now, into: &effects) }
         if changed || outbox.wantsOffer(now: now) { sendReport(now: now, into: &effects) }
         nextDeadline = .earliest(lease?.until, patienceEnd, cellDeadline, outbox.deadline)
-        if let retainedUntil { nextDeadline = min(nextDeadline ?? retainedUntil, retainedUntil) }
+        nextDeadline = .earlier(nextDeadline, .earlier(retainedUntil, leasedStopDeadline))
     }
 
     /// When what runs on without a lease is stopped; nil for never.
     private var patienceEnd: Instant? {
         guard let leaselessSince, configuration?.properties.withoutQuorum != .freeze else { return nil }
-        return leaselessSince + ExecutorLimits.noQuorumPatience
+        return leaselessSince + times.noQuorumTimeout
+    }
+
+    /// When `leasedStop` advances.
+    private var leasedStopDeadline: Instant? {
+        guard let leaselessSince, leasedStop != .immediate else { return nil }
+        return leaselessSince + (leasedStop == .deferred ? times.stopDelay : times.killDelay)
     }
 
     /// Whether the node has looked for everything it knows.
@@ -167,6 +179,13 @@ public struct NodeExecutor: Sendable {
             cell.phase != .unprobed || hasFormerSelf(name, cell) { $0.phase != .unprobed }
         }
     }
+}
+
+/// How resources with `requires=lease` are treated as the time without a lease grows; see `GraceTimes`.
+enum LeasedStop: Sendable {
+    case deferred
+    case orderly
+    case immediate
 }
 
 /// The node's permission to run resources.

@@ -103,8 +103,6 @@ public enum ExecutorInput: Sendable {
     indirect case circumstances(NodeCircumstances)
     /// Something happened to a resource that its monitor should see now.
     case check(ResourceName)
-    /// No other node can have the suspended addresses without fencing this one, so they stay until then.
-    case extendRetention(until: Instant)
     /// The deadline asked for has come.
     case tick
 }

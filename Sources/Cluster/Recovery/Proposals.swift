@@ -14,6 +14,8 @@ struct Proposals {
         case assign(ResourceName)
         case fenceOrdered(NodeID)
         case fenceEnded(NodeID)
+        case fenceCancelled(NodeID)
+        case policyAcknowledged(ConfigurationVersion)
         case failure(ResourceName, Epoch, Int)
         case cleanup(ResourceName, NodeID)
         case moveEnded(ResourceName)

@@ -89,10 +89,13 @@ extension RecoveryCore {
         case .lease:
             var over = max(leaseOverAt + (faults.forgetGrace ? .zero : grace), recoverByLeaseAt)
             // Where a watchdog is the last to end it, it has its time from the end of the lease on.
-            if !isAddress(resource, configuration) { over = over + configuration.properties.watchdogWait }
-            // The node may still believe that it would be fenced first.
-            if assignment.epoch <= round.state.requirementsEpoch, !isAddress(resource, configuration) {
-                over = over + RecoveryLimits.longestPatience
+            if !isAddress(resource, configuration) {
+                let times: GraceTimes = round.state.longestGraceTimes
+                // The node may have missed the change after which it is no longer fenced first.
+                let delay: Duration =
+                    assignment.epoch <= round.state.requirementsEpoch ? times.noQuorumTimeout : times.killDelay
+                over = over + configuration.properties.watchdogWait
+                if !faults.forgetKillDelay { over = over + RecoveryLimits.withClockError(delay) }
             }
             guard round.now < over else { return nil }
             round.wake(at: over)

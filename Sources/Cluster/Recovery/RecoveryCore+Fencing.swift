@@ -8,6 +8,8 @@ struct FenceAttempt {
     /// Whether this leader ordered the fence and has not acted on it yet, so that it can still be called off.
     var canBeCalledOff = false
     var isRunning = false
+    /// Whether the node returned during this attempt, so that a failure closes the fence instead of being retried.
+    var isWithdrawn: Bool = false
     /// How the newest attempt ended, until that is in the replicated state.
     var result: FenceResult?
     /// What proved it, where no device of this leader's did.
@@ -81,12 +83,13 @@ extension RecoveryCore {
 
     mutating func decideFences(_ round: inout Round) {
         if !round.state.configuration.properties.stonithEnabled { round.conditions.append(.fencingDisabled) }
+        resetGraces(&round)
         for node in round.state.configuration.nodes.map(\.id).sorted() {
             if let record = round.state.fences[node], record.outcome == .ordered {
                 carryOn(record, of: node, &round)
             } else {
                 closeAttempt(of: node, round.state)
-                orderIfNeeded(node, &round)
+                if !closesFailedFence(of: node, &round) { orderIfNeeded(node, &round) }
             }
         }
     }
@@ -99,13 +102,19 @@ extension RecoveryCore {
             attempt = FenceAttempt(incarnation: record.incarnation)
         }
         defer { attempts[node] = attempt }
-        if attempt.isRunning { return }
+        let hasReturned: Bool = hasReturned(node, record, round.state)
+        if attempt.isRunning {
+            guard hasReturned, !attempt.isWithdrawn else { return }
+            attempt.isWithdrawn = true
+            return round.effects.append(.withdrawFence(node: node, incarnation: attempt.incarnation))
+        }
         if attempt.result == nil {
             if let off = provenOff[node], off >= record.incarnation {
                 // One incarnation is powered off once. Only now it counts as off, for assignments that rest on it must
                 // stand behind the end of the fence in the log.
                 attempt.result = .verifiedOff
-            } else if isBack(view, record, attempt, round.state, node) {
+            } else if hasReturned || isBack(view, record, attempt, round.state, node) {
+                attempt.isWithdrawn = true
                 attempt.result = .failed("cancelled: the node came back before fencing began")
                 round.effects.append(.notice(.fenceCalledOff(node)))
             } else if watchdogHasReset(node, record.incarnation, &round) {
@@ -122,12 +131,17 @@ extension RecoveryCore {
                 attempt.isRunning = true
                 attempt.canBeCalledOff = false
                 let incarnation = record.incarnation
-                let plan = round.state.fencingPlan(for: node, at: record.orderedAt)
+                var plan = round.state.fencingPlan(for: node, at: record.orderedAt)
+                if record.isForLoss, round.state.supportsGrace { plan = plan.withoutDelay }
                 round.effects.append(.fence(node: node, incarnation: incarnation, plan))
                 return
             }
         }
         let failure = attempt.result?.failure
+        if let failure, attempt.isWithdrawn, record.request == nil, round.state.supportsGrace {
+            let change: Change = .fenceCancelled(node: node, incarnation: record.incarnation, reason: failure)
+            return want(.fenceCancelled(node), change, &round)
+        }
         let change = Change.fenceEnded(
             node: node,
             incarnation: record.incarnation,
@@ -135,6 +149,22 @@ extension RecoveryCore {
             means: failure == nil ? attempt.means : nil
         )
         want(.fenceEnded(node), change, &round)
+    }
+
+    /// Whether a node that is being fenced for its silence is heard again.
+    ///
+    /// If an "off" is already on its way, the node is lost once more, as by any power failure.
+    private func hasReturned(_ node: NodeID, _ record: FenceRecord, _ state: ClusterState) -> Bool {
+        state.supportsGrace && record.isForLoss && isHeard(node, state) && culprit(on: node, state) == nil
+    }
+
+    /// Proposes to close a failed fence if its node has returned.
+    private mutating func closesFailedFence(of node: NodeID, _ round: inout Round) -> Bool {
+        guard let record: FenceRecord = round.state.fences[node], case .failed(let reason) = record.outcome,
+            hasReturned(node, record, round.state)
+        else { return false }
+        want(.fenceCancelled(node), .fenceCancelled(node: node, incarnation: record.incarnation, reason: reason), &round)
+        return true
     }
 
     /// Whether an ordered fence that this leader has not begun has lost its purpose.
@@ -159,19 +189,21 @@ extension RecoveryCore {
     private mutating func closeAttempt(of node: NodeID, _ state: ClusterState) {
         guard let attempt = attempts[node], attempt.result != nil else { return }
         attempts[node]?.result = nil
+        attempts[node]?.isWithdrawn = false
         if state.fences[node]?.outcome == .verified { attempts[node] = nil }
     }
 
     private mutating func orderIfNeeded(_ node: NodeID, _ round: inout Round) {
         if round.state.configuration.isInMaintenance(node) && !faults.ignoreMaintenance { return }
         guard let need = need(of: node, round.state) else { return }
-        if need.resource == nil, mayBeReachedElsewhere(node, &round) { return }
+        let isPostponed: Bool = need.resource == nil && mayBeReachedElsewhere(node, &round)
         let incarnation = newestIncarnation(of: node, round.state)
         let isOff = provenOff[node].map { $0 >= incarnation } ?? false
         if !isOff, round.state.lacksFencing(node) {
-            round.conditions.append(.noFenceDevice(node))
+            if !isPostponed { round.conditions.append(.noFenceDevice(node)) }
             return
         }
+        if need.resource == nil && !isOff && awaitsReturn(of: node, incarnation, &round) || isPostponed { return }
         if node == leader { return stepDown(because: need.resource, &round) }
         if let record = round.state.fences[node], record.incarnation == incarnation,
             case .failed(let reason) = record.outcome
@@ -210,7 +242,7 @@ extension RecoveryCore {
         let incarnation = newestIncarnation(of: node, state)
         // A node that never started runs nothing; one that left or was verified off runs nothing either.
         guard incarnation > 0, !state.isProvenDead(node, incarnation) else { return nil }
-        if nodes.values[index].isLost { return ("the node is lost", nil) }
+        if nodes.values[index].isLost { return (FenceRecord.lossReason, nil) }
         return culprit(on: node, state).map { ($0.reason, $0.resource) }
     }
 

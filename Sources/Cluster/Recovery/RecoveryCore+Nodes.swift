@@ -100,12 +100,25 @@ extension RecoveryCore {
             round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), RecoveryLimits.dateInterval))
         }
         guard let graph else { return }
-        if situation != input {
+        spareDisturbedNodes(in: &input, graph, &round)
+        for node in round.state.moves.values { flaps.trust(node) }
+        if flaps.refresh(&round) || situation != input {
             situation = input
-            plan = PlacementPlan(waivingObstaclesFor: input, graph, sequence)
+            plan = flaps.damp(PlacementPlan(waivingObstaclesFor: input, graph, sequence), graph, sequence)
             plansMade += 1
         }
+        round.conditions += flaps.avoided.map(RecoveryNotice.flapping)
         if let plan { banRetries.review(plan, graph, &round) }
+    }
+
+    /// Passes a node's health to the flap damper. A clean leave is no fault.
+    mutating func observeHealth(of node: NodeID, now: Instant) {
+        guard let state, state.supportsGrace, let view: NodeView = nodes[node] else { return }
+        if view.isLost {
+            if state.mayRun(node) { flaps.observe(node, faults: .max, now: now) }
+        } else if let report: NodeReport = view.report {
+            flaps.observe(node, faults: report.obstacles?.count ?? 0, now: now)
+        }
     }
 
     /// What nodes report that they cannot run at present; nil for nothing.

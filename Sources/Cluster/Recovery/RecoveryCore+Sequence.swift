@@ -7,7 +7,7 @@ import ReplicatedState
 struct Standing {
     /// Assigned resources that run, as far as is known, and stay where they are.
     var running: Set<ResourceName> = []
-    /// Those of `running` that a restarted agent has not probed yet: nothing stops for them, and nothing starts after them.
+    /// Those of `running` that are not probed yet, or on a lost node: nothing stops for them, and nothing starts after them.
     var unverified: Set<ResourceName> = []
 
     /// Whether what starts after a resource may start now.
@@ -63,7 +63,13 @@ extension RecoveryCore {
             {
                 standing.lingering.insert(resource)
             }
-            guard isHeard(assignment.node, round.state) else { continue }
+            guard isHeard(assignment.node, round.state) else {
+                if round.spared.contains(resource) {
+                    standing.running.insert(resource)
+                    standing.unverified.insert(resource)
+                }
+                continue
+            }
             let isLeftAlone =
                 isHandsOff(resource, assignment.node, round.state) || isBlockedAsDouble(resource, round.state)
             if !isLeftAlone, activity(of: resource, assignment, &round) != nil { standing.active.insert(resource) }

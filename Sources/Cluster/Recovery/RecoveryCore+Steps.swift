@@ -6,7 +6,7 @@ import ReplicatedState
 /// Orders with a stop or a demotion in them (`StepOrder`).
 ///
 /// The leader keeps them, also between resources of one node. So they are about what it decides: a node that restarts what has
-/// failed, or stops what its lease covered, waits for nothing.
+/// failed waits for nothing, and one without quorum keeps only the orders between its own stops.
 extension RecoveryCore {
     /// What has to stop before a unit may be given to a node.
     func step(beforeStarting unit: ResourceName, _ round: Round) -> BlockReason? {

@@ -20,12 +20,16 @@ public struct RecoveryCore: Sendable {
     public internal(set) var conditions: [RecoveryNotice] = []
     /// Where everything should be and why, once there is a state.
     public internal(set) var plan: PlacementPlan?
+    /// The disturbed nodes on which `plan` leaves resources for the time of their grace.
+    public internal(set) var sparedNodes: Set<NodeID> = []
     /// How many plans were made, so that a new one is told from the one before.
     public internal(set) var plansMade: UInt64 = 0
     /// The configuration that `plan` was last checked against; nil before the first plan.
     public internal(set) var plannedVersion: ConfigurationVersion?
     /// The time of the leader's wall clock, for rules that ask for it; the shell sets it before every input.
     public var wallTime = WallTime(seconds: 0)
+    /// Which nodes get `startup-fence-grace`; the shell keeps it current.
+    public var absences: Absences = Absences()
     /// When the next `tick` is due.
     public internal(set) var nextDeadline: Instant?
 
@@ -56,6 +60,8 @@ public struct RecoveryCore: Sendable {
     var underWay: [ResourceName: NodeID] = [:]
     var startPauses: [ResourceName: StartPause] = [:]
     var attempts = NodeMap<FenceAttempt>()
+    var fenceGrace: FenceGrace = FenceGrace()
+    var flaps: FlapDamper = FlapDamper()
     var denied: Set<NodeID>
     /// Lost nodes that a voter with a lease hears.
     var heardElsewhere: Set<NodeID> = []
@@ -110,20 +116,30 @@ public struct RecoveryCore: Sendable {
     public mutating func receive(_ input: RecoveryInput, now: Instant, into effects: inout [RecoveryEffect]) {
         switch input {
         case .applied(let state):
-            if case nil = self.state { inheritedEpoch = state.lastEpoch }
+            let isFirst: Bool = if case nil = self.state { true } else { false }
             self.state = state
+            if isFirst {
+                inheritedEpoch = state.lastEpoch
+                for node in nodes.keys { observeHealth(of: node, now: now) }
+            }
         case .node(let node, let liveness):
             guard nodes[node]?.liveness != liveness else { return }
             nodes[node, default: NodeView()].hear(liveness, now: now)
+            observeHealth(of: node, now: now)
         case .heardElsewhere(let nodes):
             guard heardElsewhere != nodes else { return }
             heardElsewhere = nodes
         case .report(let report):
             guard nodes[report.node]?.take(report) == true else { return }
+            observeHealth(of: report.node, now: now)
         case .fenceResult(let node, let incarnation, let failure):
             takeFenceResult(node, incarnation, failure: failure, now: now)
+        case .powerRead(let query, let isOff):
+            fenceGrace.answered(query, isOff: isOff, now: now)
         case .quorate(let holds):
             isQuorate = holds
+            // Without quorum this node cannot tell whether the others were back in the meantime.
+            if !holds { fenceGrace = FenceGrace() }
         case .provenOff(let node, let incarnation):
             provenOff[node] = max(provenOff[node] ?? 0, incarnation)
         case .skipDrain(let target):
@@ -150,9 +166,10 @@ public struct RecoveryCore: Sendable {
         expireFailures(&round)
         decideFences(&round)
         noteAddresses(&round)
+        acknowledgePolicy(&round)
         round.adoptable = adoptionCandidates(&round)
         proposeAdoptions(&round)
-        if isSettled(now: now, &round) {
+        if isSettled(now: now, &round), !awaitsAbsentNodes(&round) {
             replan(&round)
             plannedVersion = state.version
             noteStrays(&round)
@@ -225,6 +242,8 @@ struct Round {
     var standing: Standing?
     /// What a restarted agent may still adopt: it counts as running, and is left where it is.
     var adoptable: Set<ResourceName> = []
+    /// What a node in its grace keeps: it counts as running, but nothing starts after it.
+    var spared: Set<ResourceName> = []
     /// What is stopped now to be started again on the same node.
     var restarts: Set<ResourceName> = []
     private(set) var deadline: Instant?

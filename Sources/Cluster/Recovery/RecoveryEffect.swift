@@ -10,6 +10,10 @@ public enum RecoveryEffect: Hashable, Sendable {
     case send(OrderSheet, to: NodeID)
     /// Power a node off and verify it; answered by one `fenceResult`.
     case fence(node: NodeID, incarnation: Incarnation, FencingPlan)
+    /// Send no further "off" for a running fence, because its node has returned.
+    case withdrawFence(node: NodeID, incarnation: Incarnation)
+    /// Read a node's power state; answered by one `powerRead`.
+    case readPower(PowerQuery, FencingPlan)
     /// Grant these nodes no lease from now on; replaces the set before.
     case denyLease(Set<NodeID>)
     /// Give leadership to another node: this one must be fenced itself.
@@ -38,6 +42,10 @@ public enum RecoveryNotice: Hashable, Sendable {
     /// The node is lost here and heard by another voter: it is not powered off for that until leadership has moved
     /// there or failed to (RULE 4.3-c).
     case fencePostponed(NodeID)
+    /// The node is lost, and is fenced unless it returns within its grace.
+    case fenceAwaitsReturn(NodeID)
+    /// Resources stay away from the node until it is steady.
+    case flapping(NodeID)
     /// The resource cannot be started, or started elsewhere, for now.
     case blocked(ResourceName, BlockReason)
     /// The move cannot be carried out and was given up.

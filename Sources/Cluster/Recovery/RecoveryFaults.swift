@@ -29,6 +29,10 @@ package struct RecoveryFaults: Hashable, Sendable {
     @Planted package var resumeWithoutSheet: Bool
     /// A unit that its node is still probing counts as at rest, so the next instance of an ordered clone starts with it.
     @Planted package var overlookPendingStarts: Bool
+    /// A lost node is fenced without its grace.
+    @Planted package var skipFenceGrace: Bool
+    /// Without fencing, resources are recovered when the lease ends, although their node keeps them for longer.
+    @Planted package var forgetKillDelay: Bool
 
     /// None.
     package init() {}

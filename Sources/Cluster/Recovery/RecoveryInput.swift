@@ -14,6 +14,8 @@ public enum RecoveryInput: Sendable {
     indirect case report(NodeReport)
     /// An attempt to power a node off ended; nil means verified off.
     case fenceResult(node: NodeID, incarnation: Incarnation, failure: String?)
+    /// The answer to `RecoveryEffect.readPower`; nil if the power could not be read.
+    case powerRead(PowerQuery, isOff: Bool?)
     /// Whether a quorum answers the leader: without one it decides nothing. Before `true` every node is told anew.
     case quorate(Bool)
     /// A node was verified off when it ran as this incarnation or a later one, whoever did it.

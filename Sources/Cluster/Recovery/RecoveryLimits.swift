@@ -7,9 +7,10 @@ public enum RecoveryLimits {
     public static let coldSettleTime = Duration.seconds(3)
     /// How long a node that is heard may be without a lease before its resources are moved away.
     public static let leasePatience = Duration.milliseconds(1000)
-    /// How long a node that does not know that the end of its lease now decides may run on without one:
-    /// `noQuorumPatience` on clocks that are both as wrong as they may be.
-    public static let longestPatience = ExecutorLimits.noQuorumPatience * 5 / 4
+    /// How long a node must be heard without a lease to count as returned.
+    public static let returnTime: Duration = .seconds(3)
+    /// How long after a regained quorum nothing is moved away from an absent node.
+    public static let regainSettleTime: Duration = .seconds(1)
     /// How long a proposal may take before it is made again.
     public static let proposalPatience = Duration.milliseconds(2000)
     /// The time between repetitions of a sheet that has not been answered.
@@ -49,6 +50,9 @@ public enum RecoveryLimits {
     public static let mostResources = 16_384
     /// The longest text of a node that is kept.
     public static let longestReason = 256
+
+    /// How long to wait for a time that another node measures, if both clocks are off by 10%.
+    public static func withClockError(_ time: Duration) -> Duration { time * 5 / 4 }
 
     /// A pause that doubles with every repetition up to a limit.
     static func pause(_ first: Duration, longest: Duration, repetition: Int) -> Duration {

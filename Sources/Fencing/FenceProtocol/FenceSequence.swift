@@ -93,6 +93,9 @@ public struct FenceSequence: Sendable {
     /// One that was sent is still verified: that the node is off remains a fact.
     public private(set) var isWithdrawn = false
 
+    /// Once it is verified: the node was read as off at some time after this; nil if only the beginning is known.
+    public private(set) var offAfter: Instant?
+
     /// Devices are counted within their level.
     private enum Step: Sendable {
         case idle
@@ -103,6 +106,8 @@ public struct FenceSequence: Sendable {
         case poweringOff(Int, isRepetition: Bool)
         case waiting(rounds: Int, until: Instant)
         case reading(Int, rounds: Int)
+        /// One more reading after the proof, which extends it to an incarnation that started during the fence.
+        case rereading(since: Instant)
         case poweringOn(Int)
         case done
     }
@@ -147,7 +152,11 @@ public struct FenceSequence: Sendable {
         case (.answered(let answer), .poweringOff(let device, let isRepetition)):
             offAnswered(answer, by: device, isRepetition: isRepetition, now: now, into: &effects)
         case (.timePassed, .waiting(let rounds, let until)) where now >= until:
+            offAfter = now
             read(0, rounds: rounds, into: &effects)
+        case (.answered(let answer), .rereading(let since)):
+            if answer == .off { offAfter = since }
+            verified(now: now, into: &effects)
         case (.answered(let answer), .reading(let device, let rounds)):
             readingAnswered(answer, by: device, rounds: rounds, now: now, into: &effects)
         case (.answered(let answer), .poweringOn(let device)):
@@ -216,6 +225,9 @@ public struct FenceSequence: Sendable {
         into effects: inout [Effect]
     ) {
         switch answer {
+        case .provenOff where levels[level].devices.count == 1 && isWithdrawn:
+            step = .rereading(since: now)
+            effects.append(.run(device: first, .status, deadline: now + Self.leastShare))
         case .provenOff where levels[level].devices.count == 1: verified(now: now, into: &effects)
         case .done, .provenOff:
             // At once: the second round keeps its distance from the first.

@@ -13,6 +13,8 @@ public struct DeviceCheckup: Sendable {
     public var isUrgent: Bool
     /// How long each of the questions may take: one for logging in and, of agents that are programs, one for each node.
     public var timeout: Duration
+    /// Whether the agent's `monitor` is left out, so that the power is known sooner.
+    public var readsOnly: Bool = false
 
     /// How long a question may take if nothing else is said.
     public static let standardTimeout = Duration.seconds(20)
@@ -52,6 +54,7 @@ final class DeviceCheckRun {
         let readings = checkup.nodes.sorted().map { (FenceAction.status, NodeName?.some($0)) }
         questions =
             switch (NativeAgent(rawValue: checkup.device.agent), checkup.nodes.min()) {
+            case _ where checkup.readsOnly: readings[...]
             // It logs in with the right to switch, and reads the power, in one.
             case (.ipmi, .some): readings[...]
             // A service with several systems has to be told which one it is about.

@@ -129,7 +129,8 @@ final class FenceWorker {
             let took = Clock.monotonic() - execution.began
             let names = order.plan.levels[level].map(\.name)
             let staysOff = !order.plan.powersOn(after: level)
-            sink(.ended(order: order.id, .verified(devices: names, took: took, staysOff: staysOff)))
+            let offAfter: Instant = execution.sequence.offAfter ?? execution.began
+            sink(.ended(order: order.id, .verified(devices: names, took: took, staysOff: staysOff, offAfter: offAfter)))
         case .failed(let reason): sink(.ended(order: order.id, .failed(reason)))
         case .poweredOn(let failure): sink(.poweredOn(order: order.id, failure: failure))
         case .ended: orders[order.id] = nil

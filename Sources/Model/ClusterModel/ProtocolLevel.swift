@@ -18,11 +18,14 @@
 /// definition, the fields of reports and sheets that `limited(to:)` removes, the list of connections for tickle ACKs, pools,
 /// rules with their files and user lists, fence devices without a host list (``Change/fenceHosts(device:version:_:)``),
 /// orders that override the stop order of a colocation, the kept versions of the configuration, and more settings.
+///
+/// Level 4 added `fence-grace` with the waits that derive from it, the entries ``Change/fenceCancelled(node:incarnation:reason:)``
+/// and ``Change/policyAcknowledged(_:)``, and `FenceMeans.through`.
 public enum ProtocolLevel {
     /// The oldest level that this build speaks.
     public static let oldest: UInt8 = 1
     /// The newest level that this build speaks.
-    public static let newest: UInt8 = 3
+    public static let newest: UInt8 = 4
     /// The level of a cluster whose log says nothing of it.
     public static let first: UInt8 = 1
 }

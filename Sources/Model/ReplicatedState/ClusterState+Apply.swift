@@ -56,6 +56,9 @@ extension ClusterState {
         case .fenceEnded(let node, let incarnation, let failure, let means):
             endFence(of: node, incarnation, failure: failure, means: means, at: command.proposedAt)
         case .fenceConfirmed(let node, let incarnation): return confirmFence(of: node, incarnation, command)
+        case .fenceCancelled(let node, let incarnation, let reason):
+            cancelFence(of: node, incarnation, reason: reason, at: command.proposedAt)
+        case .policyAcknowledged(let known): if formerPolicy?.version == known { formerPolicy = nil }
         case .stopAll: stopped = incarnations
         case .stopAllEnded: stopped = nil
         case .historyGaveWay(let history):
@@ -115,7 +118,8 @@ extension ClusterState {
         if let node = removed.first(where: { mayRun($0.id) }) {
             return .refused("\(node.name) may still run resources: it is not confirmed stopped or fenced")
         }
-        if !configuration.fencesLike(wanted) { requirementsEpoch = lastEpoch }
+        let requirementsChanged: Bool = !configuration.fencesLike(wanted)
+        if requirementsChanged { requirementsEpoch = lastEpoch }
         if configuration.properties.withoutQuorum == .freeze, wanted.properties.withoutQuorum != .freeze {
             frozenEpoch = lastEpoch
         }
@@ -135,6 +139,7 @@ extension ClusterState {
         configuration.beginDrains(at: command.proposedAt)
         forgetFenceHosts(changedSince: former)
         version += 1
+        noteFormerPolicy(former, requirementsChanged: requirementsChanged)
         keepVersion(replacing: former, command)
         if isWatchdogChanged { forgetWatchdogs() }
         forgetWhatIsGone()
@@ -264,10 +269,11 @@ extension ClusterState {
     }
 
     /// Whether a node may run what it was given then on without a lease for ever, though the end of the lease decides by now: it
-    /// may not know that yet (`no-quorum-policy=freeze`).
+    /// may not know that yet (`no-quorum-policy=freeze`, or maintenance).
     public func mayBeFrozen(_ assignment: Assignment) -> Bool {
         guard assignment.epoch <= requirementsEpoch else { return false }
         return configuration.properties.withoutQuorum == .freeze || assignment.epoch <= frozenEpoch ?? 0
+            || formerPolicy?.hadUnmanaged == true
     }
 
     /// Whether a resource was active twice and is to be stopped everywhere until an operator has cleaned up.

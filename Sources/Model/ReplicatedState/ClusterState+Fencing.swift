@@ -23,6 +23,8 @@ extension ClusterState {
             // One incarnation is fenced once: another attempt after a failure belongs to the fence that is open.
             known.outcome = .ordered
             known.endedAt = nil
+            // An operator's fence is not cancelled when the node returns.
+            if supportsGrace { known.request = known.request ?? command.request }
             fences[node] = known
             return .applied(version)
         }
@@ -61,9 +63,21 @@ extension ClusterState {
         } else {
             record.outcome = .verified
             record.means = means
+            record.incarnation = max(incarnation, means?.through ?? 0)
         }
         fences[node] = record
-        if record.outcome == .verified { withdrawAll(from: node, upTo: incarnation) }
+        if record.outcome == .verified { withdrawAll(from: node, upTo: record.incarnation) }
+    }
+
+    mutating func cancelFence(of node: NodeID, _ incarnation: Incarnation, reason: String, at time: Int64) {
+        guard let record: FenceRecord = fences[node], record.incarnation == incarnation, record.outcome != .verified,
+            record.request == nil
+        else { return }
+        if record.outcome == .ordered {
+            fences[node]?.outcome = .failed(String(reason.prefix(Self.longestReason)))
+            fences[node]?.endedAt = time
+        }
+        open(nil, of: node)
     }
 
     /// Whether the cluster powers a node by itself off once it is lost, and has not begun to: then nobody has to say in the
@@ -79,7 +93,7 @@ extension ClusterState {
     }
 
     /// Puts a record in the place of the node's last one, which is kept among the earlier ones.
-    private mutating func open(_ record: FenceRecord, of node: NodeID) {
+    private mutating func open(_ record: FenceRecord?, of node: NodeID) {
         if let last = fences[node] {
             let name = configuration.node(node)?.name ?? node.description
             let past = (pastFences ?? []) + [PastFence(node: node, name: name, record: last)]

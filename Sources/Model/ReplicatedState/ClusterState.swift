@@ -72,6 +72,8 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var keptVersions: KeptVersions?
     /// The answers of the fence devices that are asked for their nodes, by device name; nil for none.
     public var fenceHosts: [String: FenceHosts]?
+    /// Replaced settings that a node with resources may still be using; nil for none.
+    public var formerPolicy: FormerPolicy?
 
     /// How many answers are remembered.
     public static let answersKept = 128

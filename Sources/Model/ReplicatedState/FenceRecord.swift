@@ -31,7 +31,7 @@ public struct FenceRecord: Hashable, Codable, Sendable {
 
 /// How far a fence came.
 public enum FenceOutcome: Hashable, Codable, Sendable {
-    /// Ordered; the first "off" may have been sent, so it is carried through.
+    /// Ordered; the first "off" may have been sent.
     case ordered
     /// Powered off and verified: a fact for ever about that incarnation.
     case verified
@@ -45,6 +45,8 @@ public struct FenceMeans: Hashable, Codable, Sendable {
     public var node: NodeID
     /// The devices that verified it; ``watchdog`` stands for the node's own.
     public var devices: [String]
+    /// A later incarnation that started during the fence and was powered off by it; nil for none.
+    public var through: Incarnation?
 
     /// What stands in the place of a device where the node's own watchdog must have reset it.
     ///

@@ -37,7 +37,7 @@ public final class LeaseWord: Sendable {
         guard let address = haven_map_shared(number, size, writable ? 1 : 0) else {
             throw SystemError(call: "mmap", subject: path, code: haven_errno())
         }
-        return LeaseWord(page: address.bindMemory(to: Atomic<Int64>.self, capacity: 3))
+        return LeaseWord(page: address.bindMemory(to: Atomic<Int64>.self, capacity: 4))
     }
 
     /// The end of the lease, or nil for none; only a process that mapped for writing may set it.
@@ -66,6 +66,14 @@ public final class LeaseWord: Sendable {
             return value == 0 ? nil : Instant(nanoseconds: value)
         }
         set { page[2].store(newValue?.nanoseconds ?? 0, ordering: .releasing) }
+    }
+
+    /// When the guard kills leased processes, if that is later than `end`.
+    ///
+    /// Only a process that mapped for writing may set it.
+    public var killDeadline: Instant {
+        get { Instant(nanoseconds: page[3].load(ordering: .acquiring)) }
+        set { page[3].store(newValue.nanoseconds, ordering: .releasing) }
     }
 
     /// When connections to virtual IPs must end: the later of `end` and `retention`.

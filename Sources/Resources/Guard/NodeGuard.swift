@@ -110,10 +110,17 @@ public struct NodeGuard: ~Copyable {
             leaselessSince = since
             say(.warning, "the lease has expired")
         }
-        let left = endLease(list, since: since, now: now)
+        let killAt: Instant = max(since, word.killDeadline)
+        let left = endLease(list, since: since, killAt: killAt, now: now)
         // Nobody will ever write another list. With a watchdog that starves the machine ends anyway.
-        if !left, watchdog == nil, now > since + Self.patience, !list.agent.isRunning { isDone = true }
-        return now + (left ? Self.shortInterval : Self.interval)
+        if !left, watchdog == nil, now > policyDeadline(since), !list.agent.isRunning { isDone = true }
+        let next: Instant = now + (left ? Self.shortInterval : Self.interval)
+        return killAt > now ? min(next, killAt) : next
+    }
+
+    /// When `no-quorum-policy` applies; a long `fence-grace` postpones it.
+    private func policyDeadline(_ leaselessSince: Instant) -> Instant {
+        max(leaselessSince + Self.patience, word.retention ?? .zero, word.killDeadline)
     }
 
     /// Whether another start of the agent has a guard of its own that can do all that this one does.
@@ -134,17 +141,17 @@ public struct NodeGuard: ~Copyable {
     }
 
     /// Whether anything was there that should not be.
-    private mutating func endLease(_ list: GuardList, since: Instant, now: Instant) -> Bool {
+    private mutating func endLease(_ list: GuardList, since: Instant, killAt: Instant, now: Instant) -> Bool {
         var found = removeAddresses(list.addresses, now: now)
-        let survives = kill(list.leased)
+        let survives = now >= killAt && kill(list.leased)
         found = survives || found
-        if survives, now > since + Self.lastResortDelay {
+        if survives, now > killAt + Self.lastResortDelay {
             takeLastResort(list, because: "processes are still running after the lease expired")
         }
-        if list.endsWithoutQuorum, hasHadLease, now > since + Self.patience {
+        if list.endsWithoutQuorum, hasHadLease, now > policyDeadline(since) {
             takeLastResort(list, because: "the node has had no lease for too long")
         }
-        if now > since + Self.patience, now - word.lastPass > Self.longestPass || !list.agent.isRunning {
+        if now > policyDeadline(since), now - word.lastPass > Self.longestPass || !list.agent.isRunning {
             found = kill(list.others) || found
         }
         return found

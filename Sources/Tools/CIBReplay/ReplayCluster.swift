@@ -31,6 +31,8 @@ struct ReplayCluster {
 
     init(_ configuration: ClusterConfiguration, time: Int64) {
         state = ClusterState(configuration: configuration, level: ProtocolLevel.newest)
+        // Pacemaker has already declared these nodes lost.
+        state.configuration.properties.fenceGrace = 0
         hosts = configuration.nodes.map { ReplayHost(id: $0.id) }
         self.time = time
     }
@@ -106,7 +108,8 @@ struct ReplayCluster {
             if let next: ReplayHost = hosts.first(where: { $0.executor != nil && $0.id != core?.leader }) {
                 elect(next.id)
             }
-        case .denyLease, .notice: break
+        case .readPower(let query, _): tell(.powerRead(query, isOff: true))
+        case .denyLease, .notice, .withdrawFence: break
         }
     }
 }

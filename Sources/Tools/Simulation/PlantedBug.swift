@@ -31,7 +31,7 @@ public struct PlantedBug: Sendable {
         /// A story of consensus that chance tells too seldom.
         case story(@Sendable (SimulationOptions, UInt64) throws(SimulationFailure) -> Void)
         /// A story of whole nodes that chance tells too seldom.
-        case clusterStory(nodes: Int, @Sendable (inout ClusterSimulator) throws(SimulationFailure) -> Void)
+        case clusterStory(nodes: Int, fencing: Bool = true, @Sendable (inout ClusterSimulator) throws(SimulationFailure) -> Void)
     }
 
     /// What a search for it ended with.
@@ -75,8 +75,8 @@ public struct PlantedBug: Sendable {
                 var simulator = Simulator<QuorumRecorder>(options: options(nodes, mistake), seed: seed)
                 _ = try QuorumFaultPlan().run(&simulator)
             case .story(let tell): try tell(options(3, mistake), seed)
-            case .clusterStory(let nodes, let tell):
-                var options = ClusterOptions(ClusterOptions.example(nodes: nodes))
+            case .clusterStory(let nodes, let fencing, let tell):
+                var options = ClusterOptions(ClusterOptions.example(nodes: nodes, fencing: fencing))
                 options.plant(mistake)
                 var simulator = ClusterSimulator(options: options, seed: seed)
                 try tell(&simulator)

@@ -99,6 +99,15 @@ extension PlantedBug {
         recovery("a node with a full disk reports to no new leader", 5, .clusterStory(nodes: 3, fullDisk), ["L1"]) {
             $0.reportOnlyToOwnLeader = true
         },
+        recovery("a fence without its grace", 5, .clusterStory(nodes: 3, blip), ["S11"]) {
+            $0.recovery.skipFenceGrace = true
+        },
+        recovery("half of the voters fences without a grace", 5, .clusterStory(nodes: 2, blip), ["S11"]) {
+            $0.recovery.skipFenceGrace = true
+        },
+        recovery("unfenced recovery before the kill", 5, .clusterStory(nodes: 3, fencing: false, isolation), ["S1:"]) {
+            $0.recovery.forgetKillDelay = true
+        },
         recovery("the cluster's level raised too early", 50, [3, 5], ["S9"]) { $0.raiseLevelEarly = true },
         recovery("entries above the cluster's level", 400, [2], ["S9"]) { $0.ignoreClusterLevel = true },
         recovery("a failed fence taken for a success", 2000, [3, 5], ["S1", "S8"]) {
@@ -146,6 +155,23 @@ extension PlantedBug {
         guard simulator.holdsLease(leader) else { throw simulator.failure("F3: \(leader) gave up all that it runs") }
     }
 
+    /// A follower is cut off for less than the grace.
+    private static func blip(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        guard let (leader, others) = try led(&simulator) else { return }
+        simulator.partition([[others[0]], [leader] + others.dropFirst()])
+        try simulator.run(for: .seconds(3))
+        simulator.heal()
+        try simulator.run(for: .seconds(5))
+    }
+
+    /// The node of a process is cut off for good.
+    private static func isolation(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        try simulator.run(for: .seconds(5))
+        let holders: [NodeID] = simulator.places(of: "solo")
+        simulator.partition([holders, simulator.voters.filter { !holders.contains($0) }])
+        try simulator.run(for: .seconds(15))
+    }
+
     /// One of three leaves and comes back as another dies: two of three are there.
     private static func returner(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         guard let (_, others) = try led(&simulator) else { return }
@@ -164,6 +190,7 @@ extension PlantedBug {
     /// The leader and another do not reach each other, and the third reaches both: leadership moves there.
     private static func triangle(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         guard let (leader, others) = try led(&simulator) else { return }
+        simulator.configure { $0.properties.fenceGrace = 0 }
         simulator.cut(from: leader, to: others[0])
         simulator.cut(from: others[0], to: leader)
         try simulator.run(for: .seconds(5))

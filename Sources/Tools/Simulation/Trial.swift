@@ -6,7 +6,7 @@ import Recovery
 
 /// What a trial looks at.
 public enum TrialMode: String, CaseIterable, Sendable {
-    /// Faults all the time; S1 to S9 after every event.
+    /// Faults all the time; the safety invariants after every event.
     case safety
     /// Faults for a while; then they end for some nodes, which have to get everything going (L1, L2, L4, L5), and at
     /// last for all (L1, L3, L4).
@@ -103,13 +103,13 @@ public struct Trial: Sendable {
         if !isMixed, mayHaveOrders { options.drawChoice(seed: seed) }
         if mayHaveClone { options.addPolicies(seed: seed) }
         if mayHaveClone, seed >= Self.firstVariedSeed { options.vary(seed: seed) }
-        // A restart is the entry of the newest level that operators ask for.
-        let hasOrdinaryEvents = seed >= Self.firstOrdinaryEventsSeed || options.faults.ignoreClusterLevel
+        let hasOrdinaryEvents = seed >= Self.firstOrdinaryEventsSeed
         if hasOrdinaryEvents, !isMixed { options.addOrdinaryEvents(seed: seed) }
         if seed >= Self.firstLateStopSeed, !isMixed {
             options.addLateStops(seed: seed)
             options.addQueriedDevices(seed: seed)
         }
+        options.drawGrace(seed: seed, isMixed: isMixed)
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/internals/safety.md,
         // docs/guide/quorum.md), and nothing that rests on one history would mean anything. So controllers lie only

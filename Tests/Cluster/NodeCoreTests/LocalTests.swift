@@ -42,19 +42,23 @@ struct VirtualIPRetentionTests {
     func `Addresses outlast a lease only if the kernel silences them`(isEnabled: Bool) {
         var retention = VirtualIPRetention()
         retention.isEnabled = isEnabled
-        let seen = effects { retention.leaseRenewed(until: at(1), longestFailover: .seconds(2), into: &$0) }
-        #expect(seen == (isEnabled ? [.retain(at(3))] : []))
-        #expect(retention.period(longestFailover: .seconds(2)) == (isEnabled ? .seconds(2) : .zero))
+        let seen = effects { retention.leaseRenewed(until: at(1), times: .immediate, into: &$0) }
+        #expect(seen == (isEnabled ? [.retain(at(16))] : []) + [.deferKills(.zero)])
     }
 
     @Test
-    func `Retention is extended once, counted from the last lease`() {
+    func `Kills are deferred only after the replay, and a shorter grace applies at once`() {
         var retention = VirtualIPRetention()
-        #expect(retention.extended(from: at(1)) == nil)
-        _ = effects { retention.leaseRenewed(until: at(1), longestFailover: .zero, into: &$0) }
-        let limit = at(1) + ExecutorLimits.noQuorumPatience
-        #expect(retention.extended(from: at(1)) == limit)
-        #expect(retention.extended(from: limit) == nil)
+        retention.isEnabled = false
+        let long = GraceTimes(fence: .seconds(5), isFencing: false)
+        let seen = effects { effects in
+            retention.leaseRenewed(until: at(1), times: long, into: &effects)
+            retention.hasReplayedLog = true
+            retention.leaseRenewed(until: at(2), times: long, into: &effects)
+            retention.timesChanged(to: GraceTimes(fence: .seconds(1), isFencing: false), into: &effects)
+            retention.timesChanged(to: long, into: &effects)
+        }
+        #expect(seen == [.deferKills(.zero), .deferKills(at(9)), .deferKills(at(5))])
     }
 
     @Test

@@ -181,6 +181,17 @@ struct FenceSequenceTests {
         #expect(effects.first == .verified(level: 0) && effects.count == 2)
     }
 
+    @Test(arguments: [FenceAnswer.off, .on, .failed("busy")])
+    func `A proof after a withdrawal is dated by one more reading`(reading: FenceAnswer) {
+        var play = Play(["bmc"])
+        _ = play.send(.begin)
+        _ = play.send(.withdrawn)
+        let effects = play.send(.answered(.provenOff), after: .seconds(3))
+        #expect(effects == [.run(device: 0, .status, deadline: .zero + .seconds(5))])
+        #expect(play.send(.answered(reading), after: .seconds(1)).first == .verified(level: 0))
+        #expect(play.sequence.offAfter == (reading == .off ? .zero + .seconds(3) : nil))
+    }
+
     @Test
     func `Off that is never verified is a failure at the deadline`() {
         var play = Play(["bmc"], seconds: 5)

@@ -146,6 +146,6 @@ extension [FenceEvent] {
 
     /// Which device verified; nil when none did.
     var verifiedBy: String? {
-        if case .ended(_, .verified(let devices, _, _)) = first { devices.joined(separator: "+") } else { nil }
+        if case .ended(_, .verified(let devices, _, _, _)) = first { devices.joined(separator: "+") } else { nil }
     }
 }

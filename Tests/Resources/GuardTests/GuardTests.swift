@@ -165,6 +165,22 @@ struct GuardTests {
     }
 
     @Test
+    func `Leased processes run until the published deadline`() async throws {
+        try await Node.run { node in
+            node.list.leased = [node.name + "-leased"]
+            try node.list.write(node.path)
+            let leased = try node.start("-leased")
+            var nodeGuard = try node.makeGuard()
+            let deadline = Clock.monotonic() + .seconds(7)
+            node.word.killDeadline = deadline
+            #expect(nodeGuard.pass(now: deadline - .milliseconds(1)) == deadline)
+            #expect(leased.isRunning)
+            _ = nodeGuard.pass(now: deadline)
+            #expect(Self.isGone(leased))
+        }
+    }
+
+    @Test
     func `A lease that comes back stops the clock`() async throws {
         try await Node.run { node in
             node.list.others = [node.name + "-other"]

@@ -146,6 +146,17 @@ extension ConsensusCore {
 
     // MARK: Proof
 
+    /// The part of this half's wait before `Event.fenceForQuorum` that counts towards `fence-grace`.
+    ///
+    /// The rest must come on top of the grace, or both halves would fence at the same moment.
+    public var fenceWaitOverlap: Duration {
+        let targets: [PeerRecord] = records.filter { record in fenceNeed.contains { $0.node == record.id } }
+        guard let holding else { return targets.allSatisfy(isDeafToAll) ? Self.deafnessBeforeFence : .zero }
+        // The second stagger only separates two halves that both lack a leader.
+        guard targets.contains(where: { $0.said?.leader == $0.id }) else { return .zero }
+        return holding.fenceAfter - holding.since - Self.fenceStagger
+    }
+
     /// Asks for the other half to be powered off, or takes that back.
     mutating func reviewFenceNeed() {
         let need = wantedProof

@@ -12,6 +12,8 @@ struct FenceDeviceAudit: Sendable {
     private let own: NodeID
     /// The last successful fence of each node by this node.
     private var ownFences: [NodeID: Fence] = [:]
+    /// The latest incarnation of each peer, and when it was first heard.
+    private var starts: [NodeID: (incarnation: Incarnation, heardAt: Instant)] = [:]
     /// Incarnations that were heard after being reported off, until their devices are disabled.
     private var survivors: [NodeID: Incarnation] = [:]
 
@@ -19,16 +21,27 @@ struct FenceDeviceAudit: Sendable {
 
     var hasFindings: Bool { !survivors.isEmpty }
 
-    mutating func fenced(_ node: NodeID, _ incarnation: Incarnation, by devices: [String]) {
-        ownFences[node] = Fence(incarnation: incarnation, devices: devices)
+    mutating func heard(_ node: NodeID, _ incarnation: Incarnation, now: Instant) {
+        if incarnation > starts[node]?.incarnation ?? 0 { starts[node] = (incarnation, now) }
     }
 
+    /// Records a successful fence. It also covers an incarnation that was heard before the node was read as off.
+    mutating func fenced(_ node: NodeID, _ incarnation: Incarnation, by devices: [String], offAfter: Instant? = nil) {
+        var last: Incarnation = incarnation
+        if let offAfter, let start = starts[node], start.heardAt < offAfter { last = max(last, start.incarnation) }
+        ownFences[node] = Fence(incarnation: last, devices: devices)
+    }
+
+    /// The latest incarnation of a node that this node has fenced.
+    func lastFenced(_ node: NodeID) -> Incarnation? { ownFences[node]?.incarnation }
+
     /// Adds the devices to the log entry for a successful fence, if this node ran the fence.
-    func addingDevices(to change: Change) -> Change {
+    func addingDevices(to change: Change, coversLater: Bool = false) -> Change {
         guard case .fenceEnded(let node, let incarnation, nil, nil) = change, let fence: Fence = ownFences[node],
             fence.incarnation >= incarnation, !fence.devices.isEmpty
         else { return change }
-        let means: FenceMeans = FenceMeans(node: own, devices: fence.devices)
+        var means: FenceMeans = FenceMeans(node: own, devices: fence.devices)
+        if coversLater, fence.incarnation > incarnation { means.through = fence.incarnation }
         return .fenceEnded(node: node, incarnation: incarnation, failure: nil, means: means)
     }
 

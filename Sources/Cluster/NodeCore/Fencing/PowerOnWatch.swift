@@ -42,7 +42,7 @@ struct PowerOnWatch: Sendable {
             plan.powersOn(after: level)
         else { return }
         reboots[node] = Reboot(
-            incarnation: incarnation,
+            incarnation: means.through ?? incarnation,
             fencer: means.node,
             fencerIncarnation: peers.session(of: means.node)?.incarnation,
             devices: plan.levels[level],

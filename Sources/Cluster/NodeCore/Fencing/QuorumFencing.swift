@@ -33,12 +33,17 @@ struct QuorumFencing: Sendable {
     private var failures: Int = 0
     private var lastFailure: String?
     private var retryAt: Instant?
+    private var grace: FenceGrace = FenceGrace()
+    private var graceDeadline: Instant?
     private var checkCount: UInt64 = 0
     /// Operators' confirmations that replaced a fence, kept until they can be logged.
     private var confirmations: [NodeID: (incarnation: Incarnation, origin: RequestOrigin)] = [:]
 
     /// When to retry; nil during an attempt, even if one of its fences has failed.
-    var deadline: Instant? { phase == .idle ? retryAt : nil }
+    var deadline: Instant? { phase == .idle ? retryAt ?? graceDeadline : nil }
+
+    /// Whether the targets are still in their grace.
+    var isWaiting: Bool { graceDeadline != nil }
 
     /// Why the last attempt failed; nil without targets.
     var failure: String? { targets.isEmpty ? nil : lastFailure }
@@ -51,14 +56,39 @@ struct QuorumFencing: Sendable {
         return running.filter { $0.node == node }
     }
 
-    mutating func setTargets(_ voters: [Voter]) { targets = voters }
+    mutating func setTargets(_ voters: [Voter]) {
+        targets = voters
+        graceDeadline = nil
+        for node in grace.nodes where !isTarget(node) { grace.reset(node) }
+    }
+
+    /// Whether any target may still return; see `FenceGrace.review` for `deadline`.
+    mutating func waits(
+        for checks: [FenceCheck],
+        now: Instant,
+        into effects: inout [NodeEffect],
+        deadline: (Instant, Duration) -> Instant
+    ) -> Bool {
+        graceDeadline = nil
+        for check in checks {
+            guard case .wait(let until, let query) = grace.review(check.node, plan: check.plan, now: now, deadline: deadline)
+            else { continue }
+            if let query { effects.append(.readPower(query, check.plan)) }
+            graceDeadline = .earlier(graceDeadline, until)
+        }
+        return isWaiting
+    }
+
+    mutating func powerRead(_ query: PowerQuery, isOff: Bool?, now: Instant) {
+        grace.answered(query, isOff: isOff, now: now)
+    }
 
     /// Returns whether to begin an attempt now.
     ///
     /// Without targets, it resets the back-off and aborts a device check.
     mutating func poll(now: Instant) -> Bool {
         guard !targets.isEmpty else {
-            // Fences that have begun run to their end.
+            // Fences that have begun still report their end.
             if case .checking = phase { phase = .idle }
             lastFailure = nil
             failures = 0
@@ -80,6 +110,13 @@ struct QuorumFencing: Sendable {
     ) {
         guard configuration.properties.stonithEnabled else {
             return fail("stonith-enabled=false", now: now, into: &effects)
+        }
+        if let exempt: FenceCheck = checks.first(where: { configuration.isInMaintenance($0.node) }) {
+            let name: String = configuration.node(exempt.node)?.name ?? exempt.node.description
+            let reason: String = "\(name) is in maintenance; if it is off, run: haven stonith confirm \(name)"
+            // Status shows the reason, but no fence has failed, so there is no event.
+            lastFailure = reason
+            return fail(reason, now: now, into: &effects)
         }
         if let bare: FenceCheck = checks.first(where: \.plan.isEmpty) {
             let name: String = configuration.node(bare.node)?.name ?? bare.node.description
@@ -114,7 +151,7 @@ struct QuorumFencing: Sendable {
         guard case .fencing(let running) = phase, running.contains(where: { $0.node == node }) else { return }
         let remaining: [Voter] = running.filter { $0.node != node }
         phase = remaining.isEmpty ? .idle : .fencing(remaining)
-        if let failure { fail(failure, now: now, into: &effects) }
+        if let failure, isTarget(node) { fail(failure, now: now, into: &effects) }
     }
 
     /// Records an operator's confirmation that a target is off.

@@ -1,7 +1,7 @@
 import Primitives
-import Recovery
+import ReplicatedState
 
-/// Decides how long virtual IPs stay configured without a lease, and when their announcements are repeated.
+/// Decides how long virtual IPs and leased processes outlast a lease, and when announcements are repeated.
 struct VirtualIPRetention: Sendable {
     /// Whether the kernel silences virtual IPs without a lease.
     ///
@@ -9,23 +9,27 @@ struct VirtualIPRetention: Sendable {
     var isEnabled: Bool = true
     /// The end of the latest lease, even if it has passed.
     private var leaseEnd: Instant?
+    private var killDeadline: Instant?
     private var isAnnouncing: Bool = false
+    /// Until the stored log is replayed, the applied `fence-grace` may be longer than the one that the leader allows for.
+    var hasReplayedLog: Bool = false
 
-    /// How long virtual IPs stay after the end of a lease: as long as a failover may take.
-    func period(longestFailover: Duration) -> Duration { isEnabled ? longestFailover : .zero }
-
-    mutating func leaseRenewed(until end: Instant, longestFailover: Duration, into effects: inout [NodeEffect]) {
+    mutating func leaseRenewed(until end: Instant, times: GraceTimes, into effects: inout [NodeEffect]) {
         leaseEnd = end
-        if isEnabled { effects.append(.retain(until: end + longestFailover)) }
+        if isEnabled { effects.append(.retain(until: end + times.noQuorumTimeout)) }
+        setKillDeadline(hasReplayedLog && times.killDelay > .zero ? end + times.killDelay : .zero, into: &effects)
     }
 
-    /// The later end of retention for a node in one half of the voters; nil if `end` is late enough.
-    ///
-    /// The other half can take the addresses only by fencing this node.
-    func extended(from end: Instant) -> Instant? {
-        guard let leaseEnd else { return nil }
-        let until: Instant = leaseEnd + ExecutorLimits.noQuorumPatience
-        return end < until ? until : nil
+    /// Applies a shorter grace at once, because the node is about to confirm it to the leader.
+    mutating func timesChanged(to times: GraceTimes, into effects: inout [NodeEffect]) {
+        guard let leaseEnd, let killDeadline else { return }
+        setKillDeadline(min(killDeadline, leaseEnd + times.killDelay), into: &effects)
+    }
+
+    private mutating func setKillDeadline(_ deadline: Instant, into effects: inout [NodeEffect]) {
+        guard deadline != killDeadline else { return }
+        killDeadline = deadline
+        effects.append(.deferKills(until: deadline))
     }
 
     /// Repeats announcements for as long as a node that is being fenced may still answer for the same addresses.

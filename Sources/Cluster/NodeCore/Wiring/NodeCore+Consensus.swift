@@ -55,6 +55,7 @@ extension NodeCore {
         case .peer(let peer, let state):
             effects.append(.event(.peer(peer, state)))
             effects.append(.changed)
+            updateAbsences(now: now)
             updateLiveness(of: peer, now: now, into: &effects)
             updateFenceableNodes(now: now, into: &effects)
             updateCircumstances(now: now, into: &effects)
@@ -66,6 +67,7 @@ extension NodeCore {
         case .proposalAccepted, .wantSnapshot, .transferFailed: break
         case .quorum(let holds): quorumChanged(holds, now: now, into: &effects)
         case .fenceForQuorum(let voters):
+            withdrawQuorumFences(except: voters, into: &effects)
             quorumFencing.setTargets(voters)
             fenceForQuorum(now: now, into: &effects)
         case .provenDead(let fact):

@@ -1,3 +1,4 @@
+import ClusterModel
 import Consensus
 import LoadBalancerModel
 import Primitives
@@ -21,8 +22,9 @@ extension NodeCore {
         }
     }
 
-    mutating func prepareExecutor(now: Instant) {
-        executor.prepare(retention: retention.period(longestFailover: consensus.timing.longestFailover), now: now)
+    mutating func applyGraceTimes(now: Instant, into effects: inout [NodeEffect]) {
+        executor.prepare(state.graceTimes, retainsAddresses: retention.isEnabled, now: now)
+        retention.timesChanged(to: state.graceTimes, into: &effects)
     }
 
     mutating func take(_ sheet: OrderSheet, from leader: NodeID, now: Instant, into effects: inout [NodeEffect]) {
@@ -77,7 +79,8 @@ extension NodeCore {
         if let end {
             // Addresses must be suspended before the kernel gets a lease that follows a gap.
             if executor.hasLapsed(at: now) { execute(.tick, now: now, into: &effects) }
-            retention.leaseRenewed(until: end, longestFailover: consensus.timing.longestFailover, into: &effects)
+            retention.hasReplayedLog = retention.hasReplayedLog || isPastStoredLog
+            retention.leaseRenewed(until: end, times: state.graceTimes, into: &effects)
         }
         effects.append(.lease(until: end))
         if end == nil { effects.append(.event(.leaseLost)) }
@@ -85,18 +88,12 @@ extension NodeCore {
         updateLiveness(of: id, now: now, into: &effects)
     }
 
-    /// Keeps virtual IPs configured for longer while this half of the voters fences the other half.
-    mutating func extendRetention(now: Instant, into effects: inout [NodeEffect]) {
-        guard let end: Instant = executor.retentionEnd, consensus.isHolder,
-            let until: Instant = retention.extended(from: end)
-        else { return }
-        execute(.extendRetention(until: until), now: now, into: &effects)
-        effects.append(.retain(until: until))
-    }
-
     mutating func updateAnnouncements(into effects: inout [NodeEffect]) {
         let holders: NodeSet = consensus.leaseHolders
-        retention.setContended(state.hasContender(of: id, isAnswering: holders.contains), into: &effects)
+        let isInGrace: Bool = state.configuration.nodes.contains {
+            consensus.isLost($0.id) && state.mayRun($0.id) && state.isLeftToDevices($0.id)
+        }
+        retention.setContended(isInGrace || state.hasContender(of: id, isAnswering: holders.contains), into: &effects)
     }
 
     mutating func beginLeaving(now: Instant, into effects: inout [NodeEffect]) {

@@ -12,7 +12,39 @@ extension NodeCore {
         let checks: [FenceCheck] = quorumFencing.targets.map {
             FenceCheck(node: $0.node, plan: quorumFencingPlan(for: $0.node, now: now))
         }
+        if state.supportsGrace, !faults.recovery.skipFenceGrace {
+            let grace: Duration = max(.zero, state.graceTimes.fence - consensus.fenceWaitOverlap)
+            let startup: Duration = state.configuration.properties.effectiveStartupFenceGrace.duration
+            let startupEnd: Instant = checks.map { absences.graceEnd(of: $0.node, in: state) }.max() ?? now
+            let waits: Bool = quorumFencing.waits(for: checks, now: now, into: &effects) { since, delay in
+                // Every wait is added to the stagger before `since`, which decides a fence race.
+                since + (since < startupEnd ? max(grace, startup) : grace) + delay
+            }
+            if waits { return }
+        }
         quorumFencing.begin(checks, configuration: state.configuration, now: now, into: &effects)
+    }
+
+    mutating func powerRead(_ query: PowerQuery, isOff: Bool?, now: Instant, into effects: inout [NodeEffect]) {
+        quorumFencing.powerRead(query, isOff: isOff, now: now)
+        fenceForQuorum(now: now, into: &effects)
+        recover(.powerRead(query, isOff: isOff), now: now, into: &effects)
+    }
+
+    mutating func updateAbsences(now: Instant) {
+        absences.update(heard: Set(consensus.hears.nodes + [id]), voters: consensus.voters, at: now)
+        recovery?.absences = absences
+    }
+
+    /// Withdraws the running fences that this half no longer needs for quorum.
+    func withdrawQuorumFences(except needed: [Voter], into effects: inout [NodeEffect]) {
+        for target in quorumFencing.targets
+        where !needed.contains(target) && !quorumFencing.runningFences(of: target.node).isEmpty {
+            guard consensus.isHeard(target.node) || recovery?.isFencing(target.node, target.incarnation) != true else {
+                continue
+            }
+            effects.append(.withdrawFence(node: target.node, incarnation: target.incarnation))
+        }
     }
 
     mutating func deviceCheckEnded(_ number: UInt64, failure: String?, now: Instant, into effects: inout [NodeEffect]) {
@@ -22,7 +54,8 @@ extension NodeCore {
         case .checkAgain: fenceForQuorum(now: now, into: &effects)
         case .fence(let targets):
             for target in targets where recovery?.isFencing(target.node, target.incarnation) != true {
-                let plan: FencingPlan = quorumFencingPlan(for: target.node, now: now)
+                var plan: FencingPlan = quorumFencingPlan(for: target.node, now: now)
+                if state.supportsGrace { plan = plan.withoutDelay }
                 effects.append(.fenceForQuorum(node: target.node, incarnation: target.incarnation, plan))
             }
         }
@@ -32,15 +65,11 @@ extension NodeCore {
         _ node: NodeID,
         _ incarnation: Incarnation,
         failure: String?,
-        devices: [String],
         now: Instant,
         into effects: inout [NodeEffect]
     ) {
         quorumFencing.fenceEnded(of: node, failure: failure, now: now, into: &effects)
-        if failure == nil {
-            deviceAudit.fenced(node, incarnation, by: devices)
-            proveDead(node, incarnation, now: now, into: &effects)
-        }
+        if failure == nil { proveDead(node, deviceAudit.lastFenced(node) ?? incarnation, now: now, into: &effects) }
         fenceForQuorum(now: now, into: &effects)
         recover(.fenceResult(node: node, incarnation: incarnation, failure: failure), now: now, into: &effects)
     }

@@ -45,7 +45,7 @@ extension NodeCore {
     /// Proposes one of the leader's own decisions.
     mutating func proposeOwn(_ change: Change, now: Instant, into effects: inout [NodeEffect]) {
         guard objection(to: change) == nil else { return }
-        let entry: Change = deviceAudit.addingDevices(to: change.compacted(against: state))
+        let entry: Change = deviceAudit.addingDevices(to: change.compacted(against: state), coversLater: state.supportsGrace)
         let command: Command = quorumFencing.substitutingConfirmation(in: Command(change: entry, proposedAt: wallClock))
         step(.propose(codec.encodeCommand(command), token: proposals.takeToken()), now: now, into: &effects)
     }
@@ -182,6 +182,7 @@ extension NodeCore {
             contacts.clear()
             updateQuorumSettings(now: now, into: &effects)
         }
+        applyGraceTimes(now: now, into: &effects)
         proveVerifiedFences(now: now, into: &effects)
         updateCircumstances(now: now, into: &effects)
         updateAnnouncements(into: &effects)
@@ -209,7 +210,6 @@ extension NodeCore {
         else { return }
         let timing: ConsensusTiming = settings.timing
         step(.timing(timing, former: settings.formerTiming), now: now, into: &effects)
-        prepareExecutor(now: now)
         guard leadership.isElected, let recoverByLeaseAt: Instant = consensus.recoverByLeaseAt else { return }
         recovery?.setTimes(recoverByLeaseAt: recoverByLeaseAt, grace: timing.grace)
         updateAllLiveness(now: now, into: &effects)
@@ -249,8 +249,6 @@ private struct ConfigurationRevision: Equatable {
 
 extension ClusterState {
     /// The nodes whose current incarnation has a pending fence.
-    ///
-    /// A fence that is in the log is always carried through.
     fileprivate var nodesBeingFenced: Set<NodeID> {
         var nodes: Set<NodeID> = []
         for (node, fence) in fences where fence.outcome != .verified {

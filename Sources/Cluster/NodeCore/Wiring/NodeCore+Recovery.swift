@@ -22,6 +22,7 @@ extension NodeCore {
             now: now
         )
         recovery?.faults = faults.recovery
+        recovery?.absences = absences
         recover(.quorate(false), now: now, into: &effects)
         leadership.reportedQuorum(false)
         for fact in consensus.deathFacts.list where fact.proof == .poweredOff {
@@ -143,6 +144,8 @@ extension NodeCore {
                 return recover(result, now: now, into: &effects)
             }
             effects.append(.fence(node: node, incarnation: incarnation, breakingLoops(plan, of: node, now: now)))
+        case .withdrawFence(let node, let incarnation): withdrawRecoveryFence(of: node, incarnation, into: &effects)
+        case .readPower(let query, let plan): effects.append(.readPower(query, plan))
         case .denyLease(let nodes): denyLeases(to: nodes, now: now, into: &effects)
         case .stepDown: step(.transferLeadership(to: nil), now: now, into: &effects)
         case .notice(let notice):

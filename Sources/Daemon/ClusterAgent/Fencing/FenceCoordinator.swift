@@ -44,6 +44,10 @@ final class FenceCoordinator {
         fences.fence(node, named: name, incarnation: incarnation, plan: plan, timeout: timeout)
     }
 
+    func readPower(_ query: PowerQuery, of name: NodeName, by plan: FencingPlan) {
+        fences.runner.readPower(of: name, by: plan) { [inbox] in inbox.put(.powerRead(query, isOff: $0)) }
+    }
+
     func powerOn(_ node: NodeID, named name: NodeName, by devices: [FenceDevice]) {
         fences.powerOn(node, named: name, by: devices)
     }

@@ -38,11 +38,11 @@ final class FenceDesk: Sendable {
             case .ended(let number, let result):
                 guard let order = table.content.withLock({ $0.orders[number] }) else { return }
                 switch result {
-                case .verified(let devices, let took, let staysOff):
+                case .verified(let devices, let took, let staysOff, let offAfter):
                     let names = devices.joined(separator: " and ")
                     let rest = staysOff ? ", and stays off" : ""
                     inbox.put(.remark("\(order.name) was powered off by \(names) in \(took.milliseconds) ms\(rest)"))
-                    inbox.put(.fenceEnded(order.node, order.incarnation, failure: nil, devices: devices))
+                    inbox.put(.fenceEnded(order.node, order.incarnation, failure: nil, devices: devices, offAfter: offAfter))
                     // Nothing more is said of a node that stays off.
                     if staysOff { _ = table.content.withLock { $0.orders.removeValue(forKey: number) } }
                 case .failed(let reason):

@@ -21,11 +21,13 @@ extension AgentLoop {
             case .dropAllVirtualIPs: resources.dropAllVirtualIPs(of: core.state.configuration)
             case .suspendVirtualIPs: resources.suspendVirtualIPs()
             case .retain(let end): resources.retain(until: end)
+            case .deferKills(let deadline): resources.deferKills(until: deadline)
             case .keepAnnouncing(let keeps): addresses.keepAnnouncing(keeps)
             case .run(let operation): resources.run(operation, state: core.state)
             case .cancel(let operation): resources.cancel(operation)
             case .fence(let node, let incarnation, let plan):
                 fencing.fence(node, incarnation, plan: plan, configuration: core.state.configuration)
+            case .readPower(let query, let plan): fencing.readPower(query, of: core.nodeName(query.node), by: plan)
             case .powerOn(let node, let devices): fencing.powerOn(node, named: core.nodeName(node), by: devices)
             case .withdrawFence(let node, let incarnation):
                 log.notice("no further attempt is made to fence \(core.nodeName(node))")

@@ -175,9 +175,10 @@ final class AgentLoop {
             feed(.operationEnded(resource, operation: operation, outcome))
         case .processExited(let resource, let startedBy, let reason):
             feed(.processExited(resource, startedBy: startedBy, reason: reason))
-        case .fenceEnded(let node, let incarnation, let failure, let devices):
+        case .fenceEnded(let node, let incarnation, let failure, let devices, let offAfter):
             if failure == nil { timeline.fenceVerified(node, incarnation, devices: devices, core: core) }
-            feed(.fenceEnded(node: node, incarnation: incarnation, failure: failure, devices: devices))
+            feed(.fenceEnded(node: node, incarnation: incarnation, failure: failure, devices: devices, offAfter: offAfter))
+        case .powerRead(let query, let isOff): feed(.powerRead(query, isOff: isOff))
         case .fenceDevicesChecked(let number, let failure): feed(.fenceDevicesChecked(number: number, failure: failure))
         case .deviceChecked(let number, let result): fencing.monitor(.ended(number: number, result), feed: feed)
         case .deviceAsked(let device, let result):

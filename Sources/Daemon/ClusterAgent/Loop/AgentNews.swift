@@ -21,7 +21,9 @@ enum AgentNews: Sendable {
     /// A supervised process ended by itself.
     case processExited(ResourceName, startedBy: UInt64, reason: String)
     /// An attempt to power a node off ended; no failure means verified off, by these devices.
-    case fenceEnded(NodeID, Incarnation, failure: String?, devices: [String])
+    case fenceEnded(NodeID, Incarnation, failure: String?, devices: [String], offAfter: Instant? = nil)
+    /// The power of a lost node was read, or (nil) could not be.
+    case powerRead(PowerQuery, isOff: Bool?)
     /// The devices that a check asked for were asked; nil: each node's answered.
     case fenceDevicesChecked(number: UInt64, failure: String?)
     /// A device that `FenceWatch` wanted asked was asked.

@@ -168,6 +168,8 @@ struct ProxyView: Equatable, Sendable {
     private static func condition(of node: Node, core: NodeCore) -> NodeCondition {
         if node.id != core.id, let peer = core.consensus.peer(node.id) {
             if case .lost = peer.state { return .lost }
+            // A failed fence is not retried while its node is heard.
+            if case .failed? = core.state.fences[node.id]?.outcome { return node.standby ? .standby : .available }
             if isFenced(node.id, heardAs: peer.incarnation, core.state) { return .lost }
         }
         return node.standby ? .standby : .available

@@ -5,6 +5,7 @@ import LinuxIO
 import LoadBalancerModel
 import NodeCore
 import Primitives
+import Recovery
 import ReplicatedState
 
 /// Machines that come and go.
@@ -135,7 +136,10 @@ extension RequestDesk {
         let incarnation = core.newestIncarnation(of: target)
         guard incarnation > 0 else { return .failure(Refusal("\(name) has never been seen running")) }
         let isHeardElsewhere = core.consensus.lostAndHeardByLeaseHolders.contains(target)
-        if let refusal = Self.objection(toConfirming: target, name, isHeardElsewhere: isHeardElsewhere, core.state) {
+        // An operator who knows that the node is off need not wait for its grace.
+        if isHeardElsewhere || !core.notices.contains(.fenceAwaitsReturn(target)),
+            let refusal = Self.objection(toConfirming: target, name, isHeardElsewhere: isHeardElsewhere, core.state)
+        {
             return .failure(refusal)
         }
         return .success(.changes([.fenceConfirmed(node: target, incarnation: incarnation)]))

@@ -283,7 +283,7 @@ struct RequestDesk {
         core: NodeCore,
         _ actions: inout [Action]
     ) {
-        guard let fence = core.state.fences[node], fence.incarnation == incarnation else { return }
+        guard let fence = core.state.fences[node], fence.incarnation >= incarnation else { return }
         switch fence.outcome {
         case .ordered: return
         case .verified: respond(&request, id, .done(version: core.state.version, notes: request.notes), &actions)

@@ -39,8 +39,11 @@ struct SettlementAnswer {
             default: break
             }
         }
-        return configuration.nodes.filter { failures[$0.id] != nil || core.state.fences[$0.id]?.outcome == .ordered }
-            .map { SettlementView.Fence(node: $0.name, failure: failures[$0.id]) }
+        return configuration.nodes.filter {
+            failures[$0.id] != nil || core.state.fences[$0.id]?.outcome == .ordered
+                || core.notices.contains(.fenceAwaitsReturn($0.id))
+        }
+        .map { SettlementView.Fence(node: $0.name, failure: failures[$0.id]) }
     }
 
     private var units: [SettlementView.Unit] {

@@ -48,6 +48,9 @@ final class ResourceExecutor {
     /// Publishes until when the guard leaves running resources for the next agent to adopt.
     func retain(until end: Instant?) { lease.retention = end }
 
+    /// Publishes until when the guard lets leased processes run without a lease.
+    func deferKills(until deadline: Instant) { lease.killDeadline = deadline }
+
     /// Shows the guard that the loop runs, and restarts the guard if needed; returns a change of its watchdog.
     func superviseGuard(hasLeft: Bool, now: Instant) -> NodeInput? {
         lease.lastPass = now

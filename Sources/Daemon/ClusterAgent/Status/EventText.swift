@@ -54,7 +54,7 @@ struct EventText {
             return [(.error, "\(fault): this node does not participate until it can write again")]
         case .storage(nil): return [(.notice, "the disk is writable again: this node participates")]
         case .leaseLost:
-            return [(.warning, "the lease ended: virtual IPs are silenced, and resources that require a lease stop")]
+            return [(.warning, "the lease ended: virtual IPs are silenced, and no resource is started")]
         case .committed(let entry): return lines(for: entry)
         }
     }
@@ -76,6 +76,8 @@ struct EventText {
             return [(.warning, "\(resource) was found running unexpectedly on \(name(node))\(other)")]
         case .left(let node, _): return [(.notice, "\(name(node)) has left")]
         case .fenceConfirmed(let node, _): return [(.warning, "an operator confirms that \(name(node)) is off")]
+        case .fenceCancelled(let node, _, _): return [(.notice, "\(name(node)) has returned and is not fenced")]
+        case .policyAcknowledged: return []
         case .stopAll: return [(.notice, "an operator is stopping all nodes")]
         case .historyGaveWay: return [(.notice, "a diverged branch of the log was discarded in favor of this one")]
         case .raiseLevel(let level): return [(.notice, "the cluster is now at protocol level \(level)")]

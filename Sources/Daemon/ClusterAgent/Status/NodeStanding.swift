@@ -36,7 +36,9 @@ struct NodeStanding {
         if case .alive? = peer?.state { return .online }
         // Half of the voters fences before it can write to the log.
         if core.consensus.isProvenOff(id, newest) { return .fenced }
-        if core.wantedDead.contains(where: { $0.node == id }), !hasEnded, core.quorumFencingFailure == nil {
+        if core.wantedDead.contains(where: { $0.node == id }), !hasEnded, core.quorumFencingFailure == nil,
+            !core.awaitsOtherHalf
+        {
             return .fencing
         }
         if peer?.state == .suspect, peer?.lastHeard != nil { return .suspect }

@@ -6,7 +6,7 @@ enum NoticeText {
     /// Why a resource waits.
     static func describe(_ reason: BlockReason, name: (NodeID) -> NodeName) -> String {
         switch reason {
-        case .waitsForFence(let node): "may still run on \(name(node)), which is being fenced"
+        case .waitsForFence(let node): "may still run on \(name(node)) until it is fenced or returns"
         case .needsFenceDevice(let node):
             "may still run on \(name(node)), which no fence device can fence (haven stonith create)"
         case .needsConfirmation(let node):
@@ -38,6 +38,9 @@ enum NoticeText {
         case .fencePostponed(let node):
             "the leader has lost \(name(node)), but another node can reach it: leadership may move there "
                 + "before it is fenced"
+        case .fenceAwaitsReturn(let node): "\(name(node)) is lost, and will be fenced unless it returns (fence-grace)"
+        case .flapping(let node):
+            "\(name(node)) is flapping: resources return to it once it is steady, or with haven resource move"
         case .noFenceDevice(let node): "\(name(node)) must be fenced, but no fence device can fence it"
         case .fenceFailing(let node, let reason): "fencing \(name(node)) failed and is being retried: \(reason)"
         case .notificationFailed(let resource, let node, let reason):

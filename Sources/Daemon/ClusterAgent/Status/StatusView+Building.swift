@@ -271,7 +271,7 @@ struct StatusBuilder {
         let properties = configuration.properties
         let time = properties.watchdogTimeout ?? ClusterProperties.defaultWatchdogTimeout
         return properties.selfFence == .watchdog && properties.stonithEnabled
-            && time.duration < ExecutorLimits.noQuorumPatience
+            && time.duration < state.graceTimes.noQuorumTimeout
     }
 
     /// The warnings about current faults that no other part of the status shows.
@@ -323,7 +323,7 @@ struct StatusBuilder {
         if quorum.voters.count % 2 == 0, isWatchdogHasty {
             warnings.append(
                 "watchdogs may reset half of the voters before they have fenced the other half: haven property "
-                    + "set stonith-watchdog-timeout=20s"
+                    + "set stonith-watchdog-timeout=\(state.graceTimes.noQuorumTimeout.components.seconds + 5)s"
             )
         }
         warnings += loopWarnings + state.unownedServerWarnings

@@ -36,9 +36,14 @@ struct EntryEvents {
         case .stopAll: return action("stopped all nodes", nil, nil)
         case .useKey(let generation): return notice("the cluster key was rotated to generation \(generation)")
         case .raiseLevel(let level): return notice("the cluster is now at protocol level \(level)")
+        case .fenceCancelled(let node, _, let reason):
+            guard entry.before.fences[node] != entry.after.fences[node] else { return nil }
+            var event: TimelineEvent = notice("\(name(node)) has returned, so its fence was cancelled")
+            (event.node, event.reason) = (name(node), reason)
+            return event
         case .historyGaveWay: return notice("a diverged branch of the log was discarded")
         case .assign, .release, .announce, .left, .stopAllEnded, .watchdog, .attributes, .moveEnded, .installKey,
-            .retireKeys, .addresses, .drain, .adopt, .fenceHosts:
+            .retireKeys, .addresses, .drain, .adopt, .fenceHosts, .policyAcknowledged:
             return nil
         }
     }

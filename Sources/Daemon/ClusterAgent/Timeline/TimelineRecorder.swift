@@ -98,7 +98,7 @@ final class TimelineRecorder {
     /// Call it in every iteration of the loop; it needs no deadline of its own.
     func tick(_ core: NodeCore, isLeaving: Bool, now: Instant) {
         reportMembers(core, now: now)
-        let grace: Duration = core.consensus.timing.lostAfter * 2
+        let grace: Duration = core.consensus.isQuorate ? .zero : Self.toleratedQuorumLoss(core)
         if !isLeaving, let change = quorum.update(isQuorate: core.consensus.isQuorate, grace: grace, now: now) {
             let unreachable: [NodeName] = core.otherNodes.filter { !core.isHeard($0) }.map(core.nodeName)
             record(.quorum(change, unreachable: unreachable), core: core)
@@ -163,6 +163,13 @@ final class TimelineRecorder {
 
     private func record(_ happening: Happening, core: NodeCore) {
         worker.put(.happening(happening, Self.context(core)))
+    }
+
+    /// A loss of quorum is not an event while the other nodes would still take this node back.
+    private static func toleratedQuorumLoss(_ core: NodeCore) -> Duration {
+        let times: GraceTimes = core.state.graceTimes
+        let delay: Duration = .milliseconds(core.state.fencingPlan(for: core.id, at: 0).delayRange.lowerBound)
+        return max(core.consensus.timing.lostAfter * 2, times.fence, min(delay, times.noQuorumTimeout))
     }
 
     private static func context(_ core: NodeCore) -> TimelineContext {

@@ -204,6 +204,15 @@ public struct ClusterProperties: Hashable, Codable, Sendable {
     public var statsSockets: [String]?
     /// `default-action-timeout`: replaces the timeouts of the resource classes; nil: each class has its own.
     public var actionTimeout: Milliseconds?
+    /// `fence-grace`: how long a lost node may take to return; nil: the profile's default.
+    public var fenceGrace: Milliseconds?
+    /// `startup-fence-grace`: the same for a node that is absent when quorum is gained; nil: the default.
+    public var startupFenceGrace: Milliseconds?
+
+    /// `fence-grace` as it is used.
+    public var effectiveFenceGrace: Milliseconds { fenceGrace ?? (profile == .wan ? 15_000 : 5000) }
+    /// `startup-fence-grace` as it is used.
+    public var effectiveStartupFenceGrace: Milliseconds { startupFenceGrace ?? (fenceGrace == 0 ? 0 : 20_000) }
 
     /// See `drainTimeout`.
     public static let defaultDrainTimeout: Milliseconds = 30_000

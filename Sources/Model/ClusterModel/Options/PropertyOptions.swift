@@ -17,9 +17,12 @@ extension ClusterProperties {
     /// Every property with the value that applies.
     public var listed: [(name: String, value: String, isDefault: Bool)] {
         let settings: [Setting] = Self.options.settings(of: self)
+        let derived: [String: Milliseconds] = [
+            "fence-grace": effectiveFenceGrace, "startup-fence-grace": effectiveStartupFenceGrace,
+        ]
         return Self.options.descriptions.map { option in
             let value: String? = settings.first { $0.name == option.name }?.value
-            return (option.name, value ?? option.defaultText, value == nil)
+            return (option.name, value ?? derived[option.name]?.description ?? option.defaultText, value == nil)
         }
     }
 }
@@ -61,8 +64,8 @@ private enum PropertyOptions {
             level: 2,
             help: """
                 What a node without quorum does with its resources.
-                Virtual IPs and resources with `requires=lease` always stop at once. For the others the policy applies
-                after 15s, and not in maintenance.
+                Virtual IPs fall silent and resources with `requires=lease` stop at once. For the others the policy
+                applies after 15s, or 10s after a longer `fence-grace`, and not in maintenance.
 
                 - `demote`: stop resources that run on one node at a time, and demote promoted instances. Clone
                   instances keep running.
@@ -163,8 +166,8 @@ private enum PropertyOptions {
             default: initial.maintenanceMode,
             help: """
                 Start, stop, monitor, move and fence nothing.
-                Operations under way finish, and `haven stonith fence` still works. A node that loses its lease still
-                releases its virtual IPs.
+                Operations under way finish, and `haven stonith fence` still works. A node's virtual IPs are silent while it
+                has no lease.
                 """
         ),
         .optional(
@@ -271,6 +274,30 @@ private enum PropertyOptions {
 
     static let fencing: [OptionEntry<ClusterProperties>] = [
         .optional(
+            "fence-grace",
+            \.fenceGrace,
+            .duration(ConfigurationLimits.fencingDelay),
+            default: .value(initial.effectiveFenceGrace),
+            level: 4,
+            help: """
+                How long a lost node may take to return before it is fenced.
+                The default is 15s with `profile=wan`. Virtual IPs and load-balanced servers do not wait for it, nor does
+                the fence of a node whose BMC reports it off. With `stonith-enabled=false`, it is how long resources keep
+                running without a lease. With 0 there is no wait.
+                """
+        ),
+        .optional(
+            "startup-fence-grace",
+            \.startupFenceGrace,
+            .duration(0...3_600_000),
+            default: .value(initial.effectiveStartupFenceGrace),
+            level: 4,
+            help: """
+                How long absent nodes may take to appear after a cold start or a regained quorum before they are fenced.
+                They get at least `fence-grace`. The default is 0 with `fence-grace=0`.
+                """
+        ),
+        .optional(
             "priority-fencing-delay",
             \.priorityFencingDelay,
             .duration(ConfigurationLimits.fencingDelay),
@@ -312,8 +339,8 @@ private enum PropertyOptions {
             default: initial.stonithEnabled,
             help: """
                 Whether a lost node is fenced before its resources are recovered.
-                With `false`, every resource is killed when its node's lease ends and then starts elsewhere. Each of two
-                voters then continues alone, so a partition runs everything twice; see `arbiter`.
+                With `false`, a node stops its resources after `fence-grace` without a lease, and they then start
+                elsewhere. Each of two voters continues alone, so a partition runs everything twice; see `arbiter`.
                 """
         ),
         .optional(
@@ -352,7 +379,7 @@ private enum PropertyOptions {
                 It applies with `self-fence=watchdog`. A lost node counts as fenced 2.5 times this long after its lease
                 ended, and its resources with `requires=lease`, except virtual IPs, wait 1.25 times this long. Use 20s
                 with an even number of voters, where the surviving half has no lease until it has fenced the other;
-                `haven status` warns below 15s there.
+                `haven status` warns there below the time after which `no-quorum-policy` applies.
                 """
         ),
     ]

@@ -106,6 +106,11 @@ struct ClusterObserver: Sendable {
         histories[leader.history].decides(change, leader, hosts, at: time)
     }
 
+    /// S11: no needless fence. `host` is about to fence `target` for its silence.
+    mutating func checkNeed(toFence target: SimulatedHost, by host: SimulatedHost, at time: TrueTime) {
+        histories[host.history].checkNeed(toFence: target, by: host, at: time)
+    }
+
     mutating func fences(_ target: NodeID, _ incarnation: Incarnation, by host: SimulatedHost) {
         histories[host.history].fences(target, incarnation, by: host.id)
     }
@@ -182,8 +187,10 @@ struct ClusterObserver: Sendable {
         if host.isRunning, host.disk.incarnation == activity.incarnation {
             // Without fences a process has as long as its stop takes, which is not promised to be short. An agent whose
             // pause ends in this moment has not looked at its clock yet, and nobody hears an address beyond its lease.
-            return isAddress(name) && host.wakeAt != time || host.holdsLease(at: time)
+            return isAddress(name) ? host.wakeAt != time || host.holdsLease(at: time) : host.sparesProcesses(at: time)
         }
-        return host.holdsLease(at: time, lateness: histories[host.history].lateness)
+        let lateness: Duration = histories[host.history].lateness
+        return isAddress(name)
+            ? host.holdsLease(at: time, lateness: lateness) : host.sparesProcesses(at: time, lateness: lateness)
     }
 }

@@ -24,6 +24,8 @@ public struct ClusterOptions: Sendable {
     public var clusterLevel: UInt8? = ProtocolLevel.newest
     /// Whether the clones that operators create are ordered.
     public var ordersClones: Bool = false
+    /// Whether operators change `fence-grace`.
+    var changesGrace: Bool = false
     /// Whether a node may stay away by a full disk when the other faults end.
     var keepsDisksFull: Bool = false
     /// Mistakes to be found.

@@ -129,6 +129,8 @@ extension ClusterSimulator {
         if agent.core.observedAppliedIndex() > host.applied {
             observer.applied(on: index, hosts, table, unwritten: effects)
             followDrains(agent, index)
+            let grace: Duration = agent.core.state.graceTimes.fence
+            if grace != agent.grace.time { agent.grace = (grace, now) }
         }
         carryOut(effects, index)
         if agent.core.state.version != host.knownVersion {
@@ -174,11 +176,14 @@ extension ClusterSimulator {
             case .cancel(let operation): cancel(operation, index)
             case .fence(let node, let incarnation, _): fence(index, node, incarnation)
             case .powerOn(let node, _): powerOnByController(index, node)
+            case .readPower(let query, _): readPower(index, query)
+            case .deferKills(let deadline): hosts[index].killDeadline = deadline
             // A simulated controller has the order already: the worst case.
             case .withdrawFence: break
             case .checkFenceDevices(let number, let checks): checkControllers(index, number, checks)
             case .fenceForQuorum(let node, let incarnation, _):
                 observer.fencesForQuorum(node, incarnation, by: hosts[index])
+                if let target = self.index(of: node) { observer.checkNeed(toFence: hosts[target], by: hosts[index], at: now) }
                 powerOffByController(index, node, incarnation)
             case .answer, .changed, .keepAnnouncing, .retain: break
             case .event(let event): observe(agent, index, event)

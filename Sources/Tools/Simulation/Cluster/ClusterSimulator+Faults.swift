@@ -13,6 +13,7 @@ extension ClusterSimulator {
         endAgent(index)
         hosts[index].isPowered = false
         hosts[index].leaseWord = nil
+        hosts[index].killDeadline = .zero
         hosts[index].active = [:]
         hosts[index].falselyDead = 0
         hosts[index].watchdog.end()
@@ -23,6 +24,7 @@ extension ClusterSimulator {
     public mutating func powerOn(_ node: NodeID) {
         guard let index = index(of: node), !hosts[index].isPowered, !hosts[index].isHeldDown else { return }
         hosts[index].isPowered = true
+        hosts[index].poweredOnAt = now
         queue.insert(.start(index), at: now)
     }
 
@@ -197,10 +199,16 @@ extension ClusterSimulator {
             record.outcome == .ordered && !isBeyondReach(node, leader)
         }
         if underWay { return "a fence is under way" }
-        let fails = leader.notices.contains { notice in
-            if case .fenceFailing = notice { true } else { false }
+        for notice in leader.notices {
+            switch notice {
+            case .fenceFailing: return "a fence fails"
+            case .fenceAwaitsReturn(let node): return "\(node) is in its grace"
+            case .flapping(let node): return "\(node) is not steady yet"
+            default: continue
+            }
         }
-        return fails ? "a fence fails" : nil
+        let spared: NodeID? = away.sorted().first { leader.isSpared($0) }
+        return spared.map { "\($0) is in its grace" }
     }
 
     private func unfinished(_ resource: Resource, _ leader: NodeCore, _ core: Set<NodeID>) -> String? {

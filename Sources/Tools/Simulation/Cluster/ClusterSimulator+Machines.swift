@@ -137,7 +137,7 @@ extension ClusterSimulator {
 
     /// Where nothing is ever fenced, a guard has killed what ran when the lease of an agent that could not do it ended.
     mutating func guardProcesses(_ index: Int) {
-        guard !observer.isFencing, !hosts[index].holdsLease(at: now) else { return }
+        guard !observer.isFencing, !hosts[index].sparesProcesses(at: now) else { return }
         // With what is being started.
         for (id, operation) in hosts[index].operations where operation.kind == .start { hosts[index].killed.insert(id) }
         for name in hosts[index].active.keys.sorted() where !observer.isAddress(name) {

@@ -16,6 +16,9 @@ extension ClusterSimulator {
         guard let leader, let name = resource(fault.amount)?.name else { return false }
         let before = requestCount
         switch fault.kind {
+        case .configure where options.changesGrace && fault.amount % 5 == 4:
+            let graces: [Milliseconds?] = [0, 1000, 8000, nil]
+            configure { $0.properties.fenceGrace = graces[fault.amount / 5 % graces.count] }
         case .configure:
             let knowsGroups = state.protocolLevel >= 2
             let ordersClones = options.ordersClones

@@ -1,5 +1,6 @@
 import NodeCore
 import Primitives
+import Recovery
 
 /// Power controllers, sound and otherwise.
 extension ClusterSimulator {
@@ -93,9 +94,18 @@ extension ClusterSimulator {
             node: host.id,
             incarnation: command.incarnation,
             failure: failure,
-            devices: ["bmc-n\(host.id.rawValue)"]
+            devices: ["bmc-n\(host.id.rawValue)"],
+            offAfter: lies ? nil : hosts[command.asker].clock.local(now)
         )
         queue.insert(.tell(command.asker, command.askerIncarnation, input), at: now)
+    }
+
+    /// Reads the power of a node in its grace.
+    mutating func readPower(_ index: Int, _ query: PowerQuery) {
+        guard let target: SimulatedHost = self.index(of: query.node).map({ hosts[$0] }) else { return }
+        let isOff: Bool? = target.controller.failsUntil > now ? nil : !target.isPowered
+        let answer: Happening = .tell(index, hosts[index].disk.incarnation, .powerRead(query, isOff: isOff))
+        queue.insert(answer, at: now + fenceDelay(of: target.controller) / 20)
     }
 
     /// Logs in to a controller of each node; one that lies answers like any other.

@@ -48,6 +48,8 @@ enum ClusterText {
             "fence of n\(node.rawValue) incarnation \(incarnation): \(reason)"
         case .fenceEnded(let node, let incarnation, let failure, _):
             "end of fence of n\(node.rawValue) incarnation \(incarnation): \(failure ?? "verified off")"
+        case .fenceCancelled(let node, _, _): "the fence of n\(node.rawValue) is cancelled"
+        case .policyAcknowledged(let version): "all nodes with resources know configuration \(version)"
         case .fenceConfirmed(let node, let incarnation):
             "operator: n\(node.rawValue) incarnation \(incarnation) is off"
         case .stopAll: "stop all"

@@ -1,3 +1,4 @@
+import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
@@ -13,6 +14,9 @@ extension ObservedHistory {
     ///   - hosts: All machines.
     ///   - time: When.
     mutating func decides(_ change: Change, _ leader: SimulatedHost, _ hosts: [SimulatedHost], at time: TrueTime) {
+        if case .fenceOrdered(let node, _, Self.silence) = change, let target = hosts.first(where: { $0.id == node }) {
+            checkNeed(toFence: target, by: leader, at: time)
+        }
         guard case .fenceOrdered(let node, let incarnation, Self.silence) = change, let agent = leader.agent,
             let host = hosts.first(where: { $0.id == node }), host.disk.incarnation <= incarnation,
             // What an earlier agent left of a lease does not make one that does not hear the leader less lost.
@@ -26,6 +30,23 @@ extension ObservedHistory {
         let silence = time - agent.heard[Int(node.rawValue)]
         if silence < lostAfter / 2 {
             fail("S5: \(leader.id) powers \(node) off, which it heard \(silence / 1_000_000) ms ago")
+        }
+    }
+
+    /// S11: a node that has had power throughout is not fenced in maintenance, or within the grace after it was healthy.
+    mutating func checkNeed(toFence target: SimulatedHost, by host: SimulatedHost, at time: TrueTime) {
+        guard let agent: SimulatedHost.Agent = host.agent, let before: ClusterConfiguration = host.known else { return }
+        let state: ClusterState = agent.core.state
+        if state.configuration.isInMaintenance(target.id), before.isInMaintenance(target.id) {
+            return fail("S11: \(host.id) fences \(target.id) in maintenance")
+        }
+        guard let healthy: TrueTime = agent.heardHealthy[Int(target.id.rawValue)], target.isPowered,
+            target.poweredOnAt < healthy, target.falselyDead == 0,
+            agent.grace.time == state.graceTimes.fence, agent.grace.since < healthy
+        else { return }
+        // The fencing node's clock may be fast.
+        if time - healthy < state.graceTimes.fence.nanoseconds * 9 / 10 {
+            fail("S11: \(host.id) fences \(target.id), which was healthy \((time - healthy) / 1_000_000) ms ago")
         }
     }
 

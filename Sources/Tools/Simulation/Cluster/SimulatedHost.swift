@@ -16,8 +16,12 @@ final class SimulatedHost {
         var sessions: [Incarnation]
         /// When it last heard each node, by its number.
         private(set) var heard: [TrueTime]
+        /// When each node last said that it holds a lease under this leader, by its number.
+        private(set) var heardHealthy: [Int: TrueTime] = [:]
         /// The newest heartbeat of each.
         private var beats: [(incarnation: Incarnation, sentAt: ClockEcho)]
+        /// The `fence-grace` that the core has applied, and since when.
+        var grace: (time: Duration, since: TrueTime) = (.zero, 0)
         /// Nodes whose fence is ordered, by what the core has applied.
         private(set) var orderedFences = NodeSet()
         /// The newest drain that its proxy has begun, and when that ends.
@@ -38,6 +42,7 @@ final class SimulatedHost {
             if case .consensus(.heartbeat(let beat)) = message {
                 guard (beat.incarnation, beat.sentAt) > beats[number] else { return }
                 beats[number] = (beat.incarnation, beat.sentAt)
+                if beat.holdsLease, beat.leader == core.id { heardHealthy[number] = time }
             }
             heard[number] = time
         }
@@ -73,12 +78,16 @@ final class SimulatedHost {
     /// Whether an earlier start had the number of this one.
     var isRepeated = false
     var isPowered = true
+    /// When it was last powered on.
+    var poweredOnAt: TrueTime = 0
     /// nil while no agent runs.
     var agent: Agent?
     /// Until when the agent is paused, and since when.
     var pause: (since: TrueTime, until: TrueTime)?
     /// The lease as the machine knows it: it outlives the agent that took it.
     var leaseWord: Instant?
+    /// Until when the guard lets processes run without a lease.
+    var killDeadline: Instant = .zero
     /// Since when it has held one without a gap.
     var leaseSince: TrueTime = 0
     var wakeAt: TrueTime?
@@ -243,6 +252,11 @@ final class SimulatedHost {
     func holdsLease(at time: TrueTime, lateness: Duration) -> Bool {
         guard isPowered, let leaseWord else { return false }
         return leaseWord + lateness > clock.local(time)
+    }
+
+    /// Whether the guard still lets leased processes run.
+    func sparesProcesses(at time: TrueTime, lateness: Duration = .zero) -> Bool {
+        holdsLease(at: time, lateness: lateness) || isPowered && killDeadline + lateness > clock.local(time)
     }
 
     static func session(_ node: NodeID, _ incarnation: Incarnation) -> SessionID {

@@ -138,6 +138,7 @@ extension World {
         case .fence(let node, let incarnation, let plan):
             "fences node \(node.rawValue) incarnation \(incarnation) by \(plan.devices.map(\.name).joined(separator: ", "))"
         case .denyLease(let nodes): "denies leases to \(nodes.map { Int($0.rawValue) }.sorted())"
+        case .readPower, .withdrawFence: "\(effect)"
         case .stepDown(let reason): "steps down: \(reason)"
         case .notice(let notice): "notice \(notice)"
         }
@@ -167,6 +168,7 @@ extension World {
         case .found(let resource, let node, _, let besides):
             "\(resource) found on node \(node.rawValue)" + (besides.map { ", besides node \($0.rawValue)" } ?? "")
         case .moveEnded(let resource): "end of move of \(resource)"
+        case .fenceCancelled, .policyAcknowledged: "\(change)"
         case .fenceConfirmed(let node, _): "node \(node.rawValue) is confirmed off"
         case .stopAll, .stopAllEnded: "stop of all nodes"
         case .historyGaveWay: "end of another history"

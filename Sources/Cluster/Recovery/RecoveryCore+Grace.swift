@@ -1,0 +1,125 @@
+import ClusterModel
+import Placement
+import Primitives
+import ReplicatedState
+
+/// Waiting for a disturbed node, and leaving the rest of the cluster undisturbed meanwhile.
+extension RecoveryCore {
+    /// Whether the fence of a lost node still waits for its return.
+    mutating func awaitsReturn(of node: NodeID, _ incarnation: Incarnation, _ round: inout Round) -> Bool {
+        guard round.state.supportsGrace, !faults.skipFenceGrace, !watchdogHasReset(node, incarnation, &round) else {
+            return false
+        }
+        // A retry: had the node returned since the first attempt, the record would be closed.
+        if let record: FenceRecord = round.state.fences[node], record.incarnation == incarnation, record.isForLoss {
+            return false
+        }
+        let plan: FencingPlan = round.state.fencingPlan(for: node, at: 0)
+        let (grace, startup): (Duration, Instant) = (
+            round.state.graceTimes.fence, absences.graceEnd(of: node, in: round.state)
+        )
+        let verdict: FenceGrace.Verdict = fenceGrace.review(node, plan: plan, now: round.now) { since, delay in
+            max(since + max(grace, delay), startup)
+        }
+        guard case .wait(let until, let query) = verdict else { return false }
+        if let query { round.effects.append(.readPower(query, plan)) }
+        round.wake(at: until)
+        round.conditions.append(.fenceAwaitsReturn(node))
+        return true
+    }
+
+    /// Gives a new grace to the nodes that have returned.
+    ///
+    /// Being heard for a moment is not enough, or an agent that crashes at every start would block recovery for ever.
+    mutating func resetGraces(_ round: inout Round) {
+        for node in fenceGrace.nodes {
+            var isOver: Bool =
+                nodes[node]?.holdsLease == true || round.state.configuration.isInMaintenance(node)
+                || round.state.isProvenDead(node, newestIncarnation(of: node, round.state))
+            if !isOver, let since: Instant = nodes[node]?.presentSince {
+                round.wake(at: since + RecoveryLimits.returnTime)
+                isOver = round.now >= since + RecoveryLimits.returnTime
+            }
+            if isOver { fenceGrace.reset(node) }
+        }
+    }
+
+    /// Whether a node with resources is missing just after quorum was regained: links never return at the same moment.
+    func awaitsAbsentNodes(_ round: inout Round) -> Bool {
+        guard round.state.graceTimes.fence > .zero else { return false }
+        for (index, node) in nodes.keys.enumerated() where nodes.values[index].isLost {
+            guard let since: Instant = absences.since(node), round.now < since + RecoveryLimits.regainSettleTime,
+                round.state.assignments.values.contains(where: { $0.node == node })
+            else { continue }
+            round.wake(at: since + RecoveryLimits.regainSettleTime)
+            return true
+        }
+        return false
+    }
+
+    /// Plans as if disturbed nodes kept what cannot be recovered yet, so that nothing else stops or moves for it.
+    mutating func spareDisturbedNodes(in input: inout PlacementInput, _ graph: ColocationGraph, _ round: inout Round) {
+        sparedNodes = []
+        for (node, availability) in input.nodes where isInGrace(node, availability, &round) {
+            let state: ClusterState = round.state
+            var kept: Set<ResourceName> = []
+            for unit in graph.namesInOrder {
+                guard let assignment: Assignment = state.assignments[unit], assignment.node == node else { continue }
+                let stays: Bool =
+                    withdrawals[unit]?.epoch != assignment.epoch && outlastsLease(unit, graph, state)
+                    && graph.mandatoryPrimaries(of: unit, on: node, in: state).allSatisfy(kept.contains)
+                if stays { kept.insert(unit) }
+                input.current[unit] = stays ? CurrentPlace(node: node, active: true) : nil
+            }
+            if kept.isEmpty { continue }
+            input.nodes[node] = .keepsOnly
+            sparedNodes.insert(node)
+            round.spared.formUnion(kept)
+        }
+    }
+
+    private func isInGrace(_ node: NodeID, _ availability: NodeAvailability, _ round: inout Round) -> Bool {
+        guard availability == .unavailable(.lost) || availability == .unavailable(.withoutLease),
+            let view: NodeView = nodes[node], view.report?.storageFault == nil
+        else { return false }
+        if round.conditions.contains(.fenceAwaitsReturn(node)) { return true }
+        let since: Instant
+        if let lost: Instant = view.lostSince {
+            // This leader may have been elected long after the loss.
+            guard round.state.fences[node]?.outcome ?? .verified == .verified,
+                let silent: Instant = view.heard == nil ? absences.lostAt[node] : lost
+            else { return false }
+            since = silent
+        } else if availability == .unavailable(.withoutLease), let leaseless: Instant = view.leaselessSince {
+            since = max(leaseless, view.presentSince ?? leaseless)
+        } else {
+            return false
+        }
+        round.wake(at: since + round.state.graceTimes.fence)
+        return round.now < since + round.state.graceTimes.fence
+    }
+
+    private func outlastsLease(_ unit: ResourceName, _ graph: ColocationGraph, _ state: ClusterState) -> Bool {
+        switch state.configuration.requirement(of: unit, in: graph) {
+        case .fencing: true
+        case .lease: state.graceTimes.stopDelay > .zero && !isAddress(unit, state.configuration)
+        case .nothing: state.configuration.resource(named: unit)?.copy?.node != nil
+        }
+    }
+
+    /// Drops the former settings once every node with resources has applied the new ones.
+    mutating func acknowledgePolicy(_ round: inout Round) {
+        guard let version: ConfigurationVersion = round.state.formerPolicy?.version,
+            round.state.assignments.values.allSatisfy({ report(of: $0.node)?.version ?? 0 >= version })
+        else { return }
+        want(.policyAcknowledged(version), .policyAcknowledged(version), &round)
+    }
+}
+
+extension FenceRecord {
+    /// The `reason` of a fence for silence.
+    static let lossReason: String = "the node is lost"
+
+    /// Whether only the node's silence asks for this fence.
+    var isForLoss: Bool { request == nil && reason == Self.lossReason }
+}

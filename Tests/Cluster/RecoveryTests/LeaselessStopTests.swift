@@ -1,0 +1,73 @@
+import ClusterModel
+import Primitives
+import Recovery
+import ReplicatedState
+import Testing
+
+/// The order of stops that no leader sequences.
+@Suite
+struct LeaselessStopTests {
+    private static let relations = ["group", "order", "colocation", "stop order"]
+
+    /// `db` must stop before `disk`.
+    private func configuration(_ relation: String, fencing: Bool = true) -> ClusterConfiguration {
+        let base = Clusters.three(fencing: fencing).with(Clusters.process("disk"), Clusters.process("db")).changed {
+            for index in $0.resources.indices { $0.resources[index].operations.monitorInterval = 0 }
+        }
+        return switch relation {
+        case "group": base.changed { $0.groups = [ResourceGroup(name: "shop", resources: ["disk", "db"])] }
+        case "order": base.ordered("disk", then: "db")
+        case "colocation": base.colocated("db", with: "disk", .infinity)
+        default:
+            base.ordered("db", then: "disk", symmetrical: false).changed {
+                $0.orders?[0].firstAction = .stop
+                $0.orders?[0].thenAction = .stop
+            }
+        }
+    }
+
+    private func leaseless(_ configuration: ClusterConfiguration) -> ExecutorScript {
+        var script = ExecutorScript(configuration)
+        let times = GraceTimes(fence: .seconds(5), isFencing: configuration.properties.stonithEnabled)
+        script.executor.prepare(times, retainsAddresses: true, now: .zero)
+        script.lease()
+        script.order(["disk": 1, "db": 2], 1)
+        script.end("start disk")
+        script.end("start db")
+        script.wait(480)
+        #expect(script.pending.isEmpty)
+        return script
+    }
+
+    @Test(arguments: relations, [false, true])
+    func `Dependents stop first without quorum`(relation: String, leaves: Bool) {
+        var script = leaseless(configuration(relation))
+        if leaves { script.give(.leave) } else { script.wait(15_000) }
+        #expect(script.pending == ["stop db"])
+        script.end("stop db")
+        #expect(script.pending == ["stop disk"])
+    }
+
+    @Test(arguments: relations)
+    func `So do those that a restarted agent finds`(relation: String) {
+        var script = ExecutorScript(configuration(relation))
+        script.executor.prepare(.immediate, retainsAddresses: true, now: .zero)
+        for name in ["db", "disk"] {
+            script.give(.touched(name))
+            script.end("probe \(name)")
+        }
+        script.wait(15_000)
+        #expect(script.pending == ["stop db"])
+        script.end("stop db")
+        #expect(script.pending == ["stop disk"])
+    }
+
+    @Test
+    func `Without fencing the order holds until the guard kills`() {
+        var script = leaseless(configuration("group", fencing: false))
+        script.wait(5000)
+        #expect(script.pending == ["stop db"])
+        script.wait(2000)
+        #expect(script.pending == ["stop db", "stop disk"])
+    }
+}

@@ -1,0 +1,233 @@
+import ClusterModel
+import Primitives
+import ReplicatedState
+import Simulation
+import Testing
+
+/// A settled cluster in which `holder` runs `vip` with `app`, and `solo`; `client` starts after `solo` on another node.
+private struct Site {
+    var cluster: ClusterSimulator
+    let holder: NodeID
+    private var stopsBefore: [ResourceName: Int] = [:]
+
+    init(
+        nodes: Int = 3,
+        onLeader: Bool = false,
+        seed: UInt64 = 1,
+        _ edit: (inout ClusterOptions) -> Void = { _ in }
+    ) throws {
+        var options = ClusterOptions(ClusterOptions.example(nodes: nodes))
+        options.configuration.resources[1] = Resource(name: "client", kind: .process(.init(command: ["/bin/client"])))
+        options.configuration.colocations = [.init(id: "with", resource: "app", with: "vip", score: .infinity)]
+        options.configuration.orders = [OrderConstraint(id: "after", first: "solo", then: "client")]
+        options.fenceDelay = 1_000_000_000...1_000_000_000
+        options.machines.clockErrorPercent = 0
+        edit(&options)
+        var cluster = ClusterSimulator(options: options, seed: seed)
+        try cluster.run(for: .seconds(4))
+        let leader = try #require(cluster.leader)
+        let holder = try #require(cluster.voters.first { ($0 == leader) == onLeader })
+        let other = try #require(cluster.voters.last { $0 != holder })
+        for (name, node) in [("vip", holder), ("solo", holder), ("client", other)] {
+            cluster.change(.move(resource: name, to: node), on: leader)
+            try cluster.run(for: .seconds(1))
+        }
+        (self.cluster, self.holder) = (cluster, holder)
+        for name in ["vip", "app", "solo", "client"] { stopsBefore[name] = cluster.stops(of: name) }
+    }
+
+    var others: [NodeID] { cluster.voters.filter { $0 != holder } }
+    var stopped: [ResourceName] { stopsBefore.filter { cluster.stops(of: $0.key) > $0.value }.keys.sorted() }
+
+    mutating func isolateHolder() { cluster.partition([[holder], others]) }
+    mutating func isolateAll() { cluster.partition(cluster.voters.map { [$0] }) }
+    mutating func run(_ seconds: Double) throws { try cluster.run(for: .seconds(seconds)) }
+
+    mutating func heal(after seconds: Double) throws {
+        try run(seconds)
+        cluster.heal()
+        try run(12)
+    }
+
+    /// The virtual seconds until a resource runs on another node than the holder.
+    mutating func takeover(of name: ResourceName) throws -> Double {
+        let (start, holder) = (cluster.now, holder)
+        try cluster.run(for: .seconds(40)) { $0.places(of: name).contains { $0 != holder } }
+        return Double(cluster.now - start) / 1e9
+    }
+}
+
+/// Short disturbances cost no node, and real losses are still recovered in time.
+@Suite
+struct GraceTests {
+    @Test(arguments: ["cut", "deaf", "mute", "paused", "killed"], [false, true])
+    func `A node that returns within the grace keeps all but its virtual IP`(fault: String, onLeader: Bool) throws {
+        var site = try Site(onLeader: onLeader)
+        switch fault {
+        case "cut": site.isolateHolder()
+        case "deaf": for other in site.others { site.cluster.cut(from: other, to: site.holder) }
+        case "mute": for other in site.others { site.cluster.cut(from: site.holder, to: other) }
+        case "paused": site.cluster.pause(site.holder, for: .seconds(4))
+        default: site.cluster.killAgent(site.holder)
+        }
+        let moved = try site.takeover(of: "vip")
+        #expect(moved < (fault == "deaf" ? 2.5 : 0.9))
+        try site.run(4 - moved)
+        site.cluster.startAgent(site.holder)
+        try site.heal(after: 0)
+        #expect(site.cluster.fences == 0 && site.cluster.unfinished == nil)
+        #expect(site.stopped == ["app", "vip"])
+    }
+
+    @Test(
+        arguments: [(true, nil, 1.5...2.0), (false, nil, 6.4...7.0), (false, 0, 1.4...2.0)]
+            as [(Bool, Milliseconds?, ClosedRange<Double>)]
+    )
+    func `Only a node with power is waited for`(isOff: Bool, grace: Milliseconds?, expected: ClosedRange<Double>) throws
+    {
+        var site = try Site { $0.configuration.properties.fenceGrace = grace }
+        if isOff { site.cluster.powerOff(site.holder) } else { site.isolateHolder() }
+        let took = try site.takeover(of: "solo")
+        #expect(expected.contains(took))
+    }
+
+    @Test(arguments: [2, 3], [false, true])
+    func `A device's delay spares a node that returns`(nodes: Int, isAgents: Bool) throws {
+        var site = try Site(nodes: nodes) { options in
+            for index in 0..<nodes where isAgents {
+                options.configuration.fenceDevices[index].parameters["delay"] = "15"
+            }
+            for index in 0..<nodes where !isAgents { options.configuration.fenceDevices[index].delay = 15_000 }
+        }
+        site.isolateHolder()
+        try site.heal(after: 12)
+        #expect(site.cluster.fences == 0 && !site.stopped.contains("solo"))
+    }
+
+    @Test(arguments: [2, 3, 4, 5], [false, true])
+    func `An outage of the whole heartbeat network stops nothing`(nodes: Int, onLeader: Bool) throws {
+        var site = try Site(nodes: nodes, onLeader: onLeader)
+        site.isolateAll()
+        try site.run(nodes == 2 ? 4 : 12)
+        site.cluster.heal()
+        site.isolateHolder()
+        try site.heal(after: 0.5)
+        #expect(site.cluster.fences == 0 && site.stopped.isEmpty)
+        #expect(site.cluster.answering(for: "vip") == [site.holder])
+    }
+
+    @Test(arguments: [TimingProfile.lan, .wan], 1...3 as ClosedRange<UInt64>)
+    func `Of two nodes the leader still fences first`(profile: TimingProfile, seed: UInt64) throws {
+        var site = try Site(nodes: 2, onLeader: true, seed: seed)
+        site.cluster.configure { $0.properties.profile = profile }
+        try site.run(4)
+        site.isolateHolder()
+        try site.run(30)
+        #expect(site.cluster.fences == 1 && site.cluster.leader == site.holder && !site.stopped.contains("solo"))
+    }
+
+    @Test(arguments: [TimingProfile.lan, .wan])
+    func `The survivor of two keeps its resources while a hung leader has its grace`(profile: TimingProfile) throws {
+        var site = try Site(nodes: 2)
+        site.cluster.configure { $0.properties.profile = profile }
+        try site.run(4)
+        site.cluster.pause(site.others[0], for: .seconds(60))
+        try site.run(30)
+        #expect(site.cluster.fences == 1 && site.stopped.isEmpty)
+    }
+
+    @Test(arguments: [false, true])
+    func `A node that is absent when quorum is gained gets the startup grace`(isColdStart: Bool) throws {
+        var site = try Site()
+        site.isolateAll()
+        for node in site.others where isColdStart { site.cluster.powerOff(node) }
+        try site.run(8)
+        site.cluster.heal()
+        site.isolateHolder()
+        for node in site.others { site.cluster.powerOn(node) }
+        try site.run(19)
+        #expect(site.cluster.fences == 0 && site.cluster.answering(for: "vip").count == 1)
+        try site.run(3)
+        #expect(site.cluster.fences == 1)
+    }
+
+    @Test(arguments: [2, 3], [4.0, 25])
+    func `In maintenance nothing is fenced or stopped, and the virtual IP resumes`(nodes: Int, outage: Double) throws {
+        var site = try Site(nodes: nodes)
+        site.cluster.configure { $0.properties.maintenanceMode = true }
+        try site.run(1)
+        site.isolateAll()
+        try site.heal(after: outage)
+        #expect(site.cluster.fences == 0 && site.stopped.isEmpty)
+        #expect(site.cluster.answering(for: "vip") == [site.holder])
+    }
+
+    @Test
+    func `A node that missed the end of maintenance and of fencing is not recovered by time`() throws {
+        var site = try Site()
+        site.cluster.configure { $0.properties.maintenanceMode = true }
+        try site.run(1)
+        site.isolateHolder()
+        site.cluster.configure { ($0.properties.maintenanceMode, $0.properties.stonithEnabled) = (false, false) }
+        try site.run(30)
+        #expect(site.cluster.places(of: "solo") == [site.holder])
+    }
+
+    @Test
+    func `An agent that restarts during its fence is not fenced again`() throws {
+        var site = try Site { $0.bootDelay = 20_000_000_000...20_000_000_000 }
+        site.cluster.killAgent(site.holder)
+        try site.cluster.run(for: .seconds(10)) { $0.fences == 1 }
+        site.cluster.startAgent(site.holder)
+        try site.run(15)
+        #expect(site.cluster.fences == 1 && site.cluster.state.pastFences == nil)
+        #expect(site.cluster.state.isProvenDead(site.holder, 2))
+    }
+
+    @Test(arguments: [2, 3])
+    func `Without fencing an election stops no service`(nodes: Int) throws {
+        var site = try Site(nodes: nodes) { $0.configuration.properties.stonithEnabled = false }
+        site.cluster.powerOff(try #require(site.cluster.leader))
+        try site.run(12)
+        #expect(site.cluster.places(of: "solo") == [site.holder] && Set(site.stopped).isSubset(of: ["client"]))
+    }
+
+    @Test(arguments: [false, true])
+    func `Without fencing a shorter grace counts once the node has confirmed it`(isConfirmed: Bool) throws {
+        var site = try Site { $0.configuration.properties.stonithEnabled = false }
+        if !isConfirmed { site.isolateHolder() }
+        site.cluster.configure { $0.properties.fenceGrace = 0 }
+        if isConfirmed { try site.run(1) }
+        site.isolateHolder()
+        let took = try site.takeover(of: "solo")
+        #expect(isConfirmed ? took < 1 : (9...10).contains(took))
+    }
+
+    @Test(arguments: [false, true])
+    func `Resources return to a flapping node once it is steady`(losesHeartbeats: Bool) throws {
+        var site = try Site()
+        let (name, holder) = ("n\(site.holder.rawValue)", site.holder)
+        site.cluster.configure { $0.locations = [.init(id: "home", resource: "vip", node: name, score: Score(1000))] }
+        for flap in 0..<5 {
+            if losesHeartbeats { site.isolateHolder() } else { site.cluster.cutCarrier(of: holder, for: .seconds(1.5)) }
+            try site.run(1.5)
+            site.cluster.heal()
+            try site.run(1.5)
+            #expect((site.cluster.answering(for: "vip") == [holder]) == (flap == 0))
+        }
+        try site.run(30)
+        #expect(site.cluster.answering(for: "vip") == [holder] && site.cluster.fences == 0)
+    }
+
+    @Test
+    func `A flapping node is used when no other is left`() throws {
+        var site = try Site()
+        for _ in 0..<3 {
+            site.cluster.cutCarrier(of: site.holder, for: .seconds(1))
+            try site.run(2)
+        }
+        for other in site.others { site.cluster.cutCarrier(of: other, for: .seconds(10)) }
+        try site.run(1)
+        #expect(site.cluster.answering(for: "vip") == [site.holder])
+    }
+}
