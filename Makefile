@@ -53,10 +53,10 @@ lab: ground build
 
 # Random, overlapping faults against a lab cluster of NODES (3) for MINUTES (30), judged from outside. Needs root.
 # SEED=n repeats a plan, and HAVEN_BIN=directory tests those programs without a build. See docs/internals/endurance.md.
-.PHONY: endure endure-scale endure-prove
+.PHONY: endure endure-scale endure-memory endure-prove
 ENDURE = HAVEN_BIN="$(or $(HAVEN_BIN),$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path))" \
   Tests/Endure/run $(if $(NODES),--nodes $(NODES))
-endure endure-scale endure-prove: ground $(if $(HAVEN_BIN),,build)
+endure endure-scale endure-memory endure-prove: ground $(if $(HAVEN_BIN),,build)
 endure:
 	$(ENDURE) faults $(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED)) $(ARGS)
 
@@ -64,6 +64,10 @@ endure:
 # fenced.
 endure-scale:
 	$(ENDURE) scale $(ARGS)
+
+# The agents' memory must level off over 10,000 configuration changes.
+endure-memory:
+	$(ENDURE) memory $(ARGS)
 
 # Breaks each invariant on purpose; every checker of `make endure` must notice.
 endure-prove:

@@ -227,6 +227,10 @@ tests:
       - {series: 'haven_alert_failing{job="haven", instance="ctl2", alert="pager"}', values: 1x20}
       - {series: 'haven_agent_stalls_total{job="haven", instance="ctl1"}', values: 0+1x20}
       - {series: 'haven_agent_stalls_total{job="haven", instance="ctl2"}', values: 7x20}
+      - {series: 'haven_disk_syncs_total{job="haven", instance="ctl1"}', values: 0+4x20}
+      - {series: 'haven_disk_syncs_total{job="haven", instance="ctl2"}', values: 0+400x20}
+      - {series: 'haven_disk_sync_seconds_total{job="haven", instance="ctl1"}', values: 0+1x20}
+      - {series: 'haven_disk_sync_seconds_total{job="haven", instance="ctl2"}', values: 0+1x20}
       - {series: 'haven_feed_up{job="haven", instance="ctl1"}', values: 1x20}
       - {series: 'haven_feed_up{job="haven", instance="ctl2"}', values: 1x20}
       - {series: 'haven_feed_up{job="haven", instance="ctl3"}', values: 0x20}
@@ -238,6 +242,7 @@ tests:
           - {labels: '{alertname="HavenAgentFault"}', value: 1}
           - {labels: '{alertname="HavenAlertDeliveryFailing", alert="pager"}', value: 1}
           - {labels: '{alertname="HavenAgentStalls", instance="ctl1"}', value: 1}
+          - {labels: '{alertname="HavenDiskSlow", instance="ctl1"}', value: 1}
           - {labels: '{alertname="HavenAgentDown", instance="ctl3"}', value: 1}
 
   - name: a failing scrape of an online node

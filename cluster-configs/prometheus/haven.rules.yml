@@ -203,6 +203,13 @@ groups:
           summary: "The agent on {{ $labels.instance }} stalls repeatedly"
           description: The node is overloaded or its virtual machine is paused. A longer stall gets it fenced.
 
+      - alert: HavenDiskSlow
+        expr: rate(haven_disk_sync_seconds_total[15m]) / rate(haven_disk_syncs_total[15m]) > 0.1
+        labels: {severity: warning}
+        annotations:
+          summary: "Disk syncs on {{ $labels.instance }} are slow"
+          description: Changes and failovers wait for several syncs. Check the storage under /var/lib/haven.
+
       - alert: HavenScrapeFailing
         expr: |
           (up == 0) * on (cluster, job, instance) group_right

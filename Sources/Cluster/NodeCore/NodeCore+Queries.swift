@@ -47,6 +47,8 @@ extension NodeCore {
     public var standingOrders: TimedOrders<StandingOrder> { timers.bans }
     /// Why this node cannot write its log; nil while it can.
     public var storageFault: String? { disk.fault }
+    /// How long this node's writes have taken.
+    public var diskStatistics: DiskStatistics { disk.statistics }
     /// Why this half of the voters cannot fence the other half; nil if it need not or has not tried.
     public var quorumFencingFailure: String? { quorumFencing.failure }
     /// The voters that must be proven dead before this half has quorum.

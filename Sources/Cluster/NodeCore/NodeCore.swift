@@ -42,6 +42,9 @@ public struct NodeCore: Sendable {
 
     @usableFromInline var applier: LogApplier
     var replay: ReplayDetector
+    /// Present while entries are applied whose result has not been passed on.
+    var unpublished: UnpublishedChanges?
+    var replayCost: ReplayCost = ReplayCost()
     var proposals: ProposalTracker = ProposalTracker()
     var levelGate: ProtocolLevelGate
     var timers: ExpiryTimers = ExpiryTimers()
@@ -120,6 +123,8 @@ public struct NodeCore: Sendable {
             seed: seed,
             now: now
         )
+        // One change of a large configuration can take tens of milliseconds, and heartbeats must go on.
+        consensus.commandsPerTurn = 1
         executor = NodeExecutor(node: id, incarnation: incarnation, session: session)
         applier = LogApplier(durable)
         replay = ReplayDetector(now: now)
@@ -188,6 +193,7 @@ public struct NodeCore: Sendable {
         case .confirmedOff(let node, let origin): confirmOff(node, origin, now: now, into: &effects)
         case .stalled(let duration):
             effects.append(.event(.stalled(duration)))
+            disk.agentStalled(for: duration, now: now)
             step(.stalled(duration), now: now, into: &effects)
         case .operationEnded(let resource, let operation, let outcome):
             execute(.operationEnded(resource, operation: operation, outcome), now: now, into: &effects)
@@ -233,7 +239,7 @@ public struct NodeCore: Sendable {
     private mutating func tick(now: Instant, into effects: inout [NodeEffect]) {
         if let deadline = consensus.nextDeadline, deadline <= now { step(.tick, now: now, into: &effects) }
         if let deadline = disk.deadline, deadline <= now {
-            disk.timedOut()
+            disk.check(isOutpaced: consensus.isOutpaced, now: now)
             diskChanged(from: nil, now: now, into: &effects)
         }
         if let deadline = executor.nextDeadline, deadline <= now { execute(.tick, now: now, into: &effects) }

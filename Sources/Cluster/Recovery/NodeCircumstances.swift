@@ -2,7 +2,7 @@ import ClusterModel
 import ConfigurationSchema
 import LoadBalancerModel
 public import Primitives
-import ReplicatedState
+public import ReplicatedState
 
 /// What a node knows about itself apart from its resources.
 ///
@@ -16,6 +16,8 @@ public struct NodeCircumstances: Hashable, Sendable {
     public var obstacles: [ResourceName: String] = [:]
     /// Why the node cannot write its log; nil while it can.
     public var storageFault: String?
+    /// How slow its disk is; nil while writes are fast.
+    public var diskDelay: DiskDelay?
     /// The node's own addresses; nil until they are known.
     public var addresses: [IPAddress]?
     /// The node's proxy has finished all drains up to this id.
@@ -35,6 +37,7 @@ public struct NodeCircumstances: Hashable, Sendable {
         report.storageFault = storageFault.map { String($0.prefix(length)) }
         report.addresses = addresses.map { Array($0.prefix(ConfigurationLimits.nodeAddresses)) }
         report.drainedThrough = drainedThrough
+        report.diskDelay = diskDelay
         report.hears = hears.isEmpty ? nil : hears
     }
 }

@@ -163,7 +163,11 @@ extension RecoveryCore {
         guard let record: FenceRecord = round.state.fences[node], case .failed(let reason) = record.outcome,
             hasReturned(node, record, round.state)
         else { return false }
-        want(.fenceCancelled(node), .fenceCancelled(node: node, incarnation: record.incarnation, reason: reason), &round)
+        want(
+            .fenceCancelled(node),
+            .fenceCancelled(node: node, incarnation: record.incarnation, reason: reason),
+            &round
+        )
         return true
     }
 

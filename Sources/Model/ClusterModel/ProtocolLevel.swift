@@ -20,7 +20,7 @@
 /// orders that override the stop order of a colocation, the kept versions of the configuration, and more settings.
 ///
 /// Level 4 added `fence-grace` with the waits that derive from it, the entries ``Change/fenceCancelled(node:incarnation:reason:)``
-/// and ``Change/policyAcknowledged(_:)``, and `FenceMeans.through`.
+/// and ``Change/policyAcknowledged(_:)``, `FenceMeans.through`, `NodeReport.diskDelay` and `NodeProgress.log`.
 public enum ProtocolLevel {
     /// The oldest level that this build speaks.
     public static let oldest: UInt8 = 1

@@ -102,6 +102,8 @@ public struct NodeReport: Hashable, Codable, Sendable {
     public var drainedThrough: UInt64?
     /// The incarnations in which it hears nodes that are to be fenced; nil for none.
     public var hears: [NodeID: Incarnation]?
+    /// How slow its disk is; nil while writes are fast.
+    public var diskDelay: DiskDelay?
 
     /// Builds a report.
     public init(

@@ -57,32 +57,39 @@ public enum ProcessTable {
     ///   - group: The process group that was made for it; nil when that is not known.
     /// - Returns: Their ids, without any order.
     public static func members(of resource: String?, group: Int32?) -> [Int32] {
-        let marks = Set([resource].compactMap(\.self).map(mark))
-        return select { $0.group == group || (resource != nil && isMarked($0.pid, marks)) }
+        members(ofEach: [(resource, group)])[0]
+    }
+
+    /// `members(of:group:)` for several resources, from one pass over the processes.
+    public static func members(ofEach wanted: [(resource: String?, group: Int32?)]) -> [[Int32]] {
+        var byGroup: [Int32?: [Int32]] = [:]
+        var byMark: [[UInt8]?: [Int32]] = [:]
+        let needsMarks: Bool = wanted.contains { $0.resource != nil }
+        for process in living() {
+            byGroup[process.group, default: []].append(process.pid)
+            for mark in needsMarks ? marks(of: process.pid) : [] { byMark[mark, default: []].append(process.pid) }
+        }
+        return wanted.map { Array(Set(byGroup[$0.group] ?? []).union(byMark[$0.resource.map(mark)] ?? [])) }
     }
 
     /// The living processes that carry the mark of any of these resources, without any order.
     public static func marked(with resources: Set<String>) -> [Int32] {
         if resources.isEmpty { return [] }
-        let marks = Set(resources.map(mark))
-        return select { isMarked($0.pid, marks) }
+        let wanted: Set<[UInt8]> = Set(resources.map(mark))
+        return living().map(\.pid).filter { !wanted.isDisjoint(with: marks(of: $0)) }
     }
 
     private static func mark(_ resource: String) -> [UInt8] { Array("\(ProcessMark.variable)=\(resource)".utf8) }
 
-    private static func select(_ condition: (ProcessFacts) -> Bool) -> [Int32] {
-        listDirectory("/proc").compactMap { name in
-            guard let pid = Int32(name), pid != getpid(), let facts = ProcessFacts(of: pid), !facts.isDead,
-                condition(facts)
-            else { return nil }
-            return pid
-        }
+    private static func living() -> [ProcessFacts] {
+        let others: [Int32] = listDirectory("/proc").compactMap { Int32($0) }.filter { $0 != getpid() }
+        return others.compactMap { ProcessFacts(of: $0) }.filter { !$0.isDead }
     }
 
-    private static func isMarked(_ pid: Int32, _ marks: Set<[UInt8]>) -> Bool {
-        guard let bytes = readFile("/proc/\(pid)/environ", limit: longestEnvironment) else { return false }
+    private static func marks(of pid: Int32) -> [[UInt8]] {
+        guard let bytes = readFile("/proc/\(pid)/environ", limit: longestEnvironment) else { return [] }
         let start = Array("\(ProcessMark.variable)=".utf8)
-        return bytes.split(separator: 0).contains { $0.starts(with: start) && marks.contains(Array($0)) }
+        return bytes.split(separator: 0).filter { $0.starts(with: start) }.map { Array($0) }
     }
 }
 

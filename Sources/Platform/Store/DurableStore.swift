@@ -80,14 +80,19 @@ public final class DurableStore: Sendable {
     }
 
     /// Makes the batch durable.
-    public func write(_ batch: DurableBatch) throws(StoreError) {
-        if batch.isEmpty { return }
+    public func write(_ batch: DurableBatch) throws(StoreError) { try write([batch]) }
+
+    /// Makes the batches durable in order, with one sync: all of them or none.
+    public func write(_ batches: [DurableBatch]) throws(StoreError) {
+        if batches.allSatisfy(\.isEmpty) { return }
         try transaction { database in
-            if let vote = batch.vote { try database.replaceVote(vote) }
-            if let snapshot = batch.snapshot { try database.replaceSnapshot(snapshot) }
-            if let index = batch.truncateFrom { try database.truncate(from: index) }
-            if !batch.entries.isEmpty { try database.append(batch.entries) }
-            for (name, value) in batch.facts { try database.replaceFact(name, value) }
+            for batch in batches {
+                if let vote = batch.vote { try database.replaceVote(vote) }
+                if let snapshot = batch.snapshot { try database.replaceSnapshot(snapshot) }
+                if let index = batch.truncateFrom { try database.truncate(from: index) }
+                if !batch.entries.isEmpty { try database.append(batch.entries) }
+                for (name, value) in batch.facts { try database.replaceFact(name, value) }
+            }
         }
     }
 

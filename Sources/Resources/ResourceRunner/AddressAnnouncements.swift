@@ -9,6 +9,17 @@ extension AddressOperations {
     /// The shortest time between two bursts that link events cause.
     private static let burstSpacing: Duration = .milliseconds(50)
 
+    /// The interval between the announcements after the first burst doubles within this range.
+    private static let repeatIntervals: ClosedRange<Duration> = .seconds(2) ... .seconds(10)
+
+    /// Announces an address for as long as it is held: a gateway that missed the burst may cache its entry for hours.
+    func repeatAnnouncement(_ entry: HeldAddress, after interval: Duration = repeatIntervals.lowerBound) {
+        entry.repeatTimer = loop.schedule(at: Clock.monotonic() + interval) { [weak self] in
+            self?.announceIfActive(entry)
+            self?.repeatAnnouncement(entry, after: min(interval * 2, Self.repeatIntervals.upperBound))
+        }
+    }
+
     /// Announces everything that is held again.
     func announceAgain() {
         for entry in held.values where entry.finishStart == nil { announce(entry, after: entry.virtual.announcements) }

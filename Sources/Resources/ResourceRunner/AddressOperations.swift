@@ -153,13 +153,20 @@ final class AddressOperations {
         return .succeeded
     }
 
-    /// Adds a held address again that went with its link.
+    /// Adds a held address again that went with its link, or that a network manager removed.
     private func restore(_ name: ResourceName, in snapshot: NetworkSnapshot) throws(SystemError) -> OperationOutcome {
-        guard let entry = held[name], entry.hadOutage, isActive(entry) else { return .notRunning }
+        guard let entry = held[name], isActive(entry) else { return .notRunning }
         switch snapshot.choose(entry.virtual) {
         case .obstructed(let reason): return .obstructed(reason)
         case .invalid(let reason): return .failed(reason)
         case .usable(let binding):
+            if !entry.hadOutage {
+                let address: IPAddress = entry.virtual.address
+                guard entry.admitRemoval(now: Clock.monotonic()) else {
+                    return .failed("another program keeps removing \(address) from \(entry.link.name)")
+                }
+                sink(.network(.warning("another program removed \(address) from \(entry.link.name); adding it again")))
+            }
             guard try add(entry.virtual, at: binding, in: snapshot, drops: entry.drops) else { return .notRunning }
             entry.link = binding.link
             entry.hadOutage = false
@@ -314,6 +321,7 @@ final class AddressOperations {
             gate.count == drops && keeper?.holds(address) ?? true
         }
         watchForConflicts(name, entry, after: ConflictProbes.firstDelay)
+        if entry.virtual.repeatsAnnouncements { repeatAnnouncement(entry) }
         watch.evaluate(at: Clock.monotonic())
         let waits: Bool = entry.virtual.options?.arpBackground == false && !resumes
         if !waits { endStart(entry, .succeeded) }
@@ -379,6 +387,7 @@ final class AddressOperations {
 
     private func forget(_ name: ResourceName) {
         guard let entry = held.removeValue(forKey: name) else { return }
+        loop.remove(entry.repeatTimer)
         loop.remove(entry.timer)
         endStart(entry, .cancelled)
     }

@@ -23,11 +23,25 @@ final class HeldAddress {
     var finishStart: ((OperationOutcome) -> Void)?
     /// The time limit of that start.
     var startTimer: EventLoop.Token?
+    /// The next periodic announcement.
+    var repeatTimer: EventLoop.Token?
+    /// When another program removed the address, within `removalWindow`.
+    private var removals: [Instant] = []
+
+    /// How often the address is restored within `removalWindow` before that counts as a failure.
+    static let mostRemovals: Int = 10
+    private static let removalWindow: Duration = .seconds(30)
 
     init(_ virtual: VirtualIP, on link: Link, drops: UInt64) {
         self.virtual = virtual
         self.link = link
         self.drops = drops
+    }
+
+    /// Records a removal from a working link, and returns whether to add the address again.
+    func admitRemoval(now: Instant) -> Bool {
+        removals = removals.filter { now - $0 < Self.removalWindow }.suffix(Self.mostRemovals) + [now]
+        return removals.count <= Self.mostRemovals
     }
 }
 
@@ -41,6 +55,9 @@ extension VirtualIP {
         guard options?.arpCount != nil || options?.arpInterval != nil else { return AddressOperations.announcements }
         return announcements(count: options?.arpCount ?? Self.defaultARPCount)
     }
+
+    /// Whether announcements are repeated periodically; `arp_count_refresh` replaces that.
+    var repeatsAnnouncements: Bool { options?.arpRefreshCount == nil && !announcements.isEmpty }
 
     /// When announcements are sent after a monitor.
     var refreshAnnouncements: [Duration] { announcements(count: options?.arpRefreshCount ?? 0) }

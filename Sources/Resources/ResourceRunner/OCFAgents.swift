@@ -10,6 +10,7 @@ internal import Supervision
 /// Runs OCF agents as they are.
 final class OCFAgents {
     private let loop: EventLoop
+    private lazy var sweeps: ProcessSweep = ProcessSweep(loop: loop)
     private let environment: OCFEnvironment
     private let calls: ProcessRecords
     /// The resources for which nothing of an earlier agent goes on.
@@ -57,7 +58,7 @@ final class OCFAgents {
         case .notify: action = .notify
         case .reload: return reload(operation, specification, finish)
         case .kill:
-            ProcessSweep.kill(operation.resource.instance, group: nil, loop: loop) { finish($0, nil) }
+            sweeps.kill(operation.resource.instance, group: nil) { finish($0, nil) }
             return nil
         }
         if operation.announcement != nil { return announce(action, operation, specification, finish) }
@@ -207,11 +208,11 @@ final class OCFAgents {
         case .record(let record):
             guard let process = record.process else {
                 // It died while it started the agent: whatever carries the mark is part of it, or is stopped anyway.
-                return ProcessSweep.kill(resource, group: nil, loop: loop, completion: swept)
+                return sweeps.kill(resource, group: nil, completion: swept)
             }
             guard ProcessFacts(of: process.pid)?.startTime == process.startTime else { return swept(.succeeded) }
-            ProcessSweep.kill(nil, group: process.pid, loop: loop, completion: swept)
-        case .unreadable: ProcessSweep.kill(resource, group: nil, loop: loop, completion: swept)
+            sweeps.kill(nil, group: process.pid, completion: swept)
+        case .unreadable: sweeps.kill(resource, group: nil, completion: swept)
         }
     }
 

@@ -12,6 +12,7 @@ internal import Supervision
 /// is not, and outlives its resource.
 final class ProcessSupervisor {
     private let loop: EventLoop
+    private lazy var sweeps: ProcessSweep = ProcessSweep(loop: loop)
     private let records: ProcessRecords
     private let logs: ProcessLogs
     private let sink: @Sendable (RunnerEvent) -> Void
@@ -181,7 +182,7 @@ final class ProcessSupervisor {
         group: Int32?,
         _ completion: @escaping (OperationOutcome) -> Void
     ) {
-        ProcessSweep.kill(resource, group: group, loop: loop) { [weak self] outcome in
+        sweeps.kill(resource, group: group) { [weak self] outcome in
             if outcome == .succeeded { self?.records.remove(resource) }
             completion(outcome)
         }

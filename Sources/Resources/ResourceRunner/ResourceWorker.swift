@@ -55,7 +55,7 @@ final class ResourceWorker {
         self.sink = sink
         processes = ProcessSupervisor(loop: loop, settings: settings, sink: sink)
         agents = OCFAgents(loop: loop, settings: settings)
-        units = SystemdUnits(loop: loop, settings: settings)
+        units = SystemdUnits(loop: loop, settings: settings) { sink(.warning($0)) }
         addresses = AddressOperations(
             loop: loop,
             network: AddressNetwork(),

@@ -11,6 +11,8 @@ public enum RunnerEvent: Hashable, Sendable {
     case rival(ResourceName, IPAddress, hardwareAddress: String)
     /// Something about this node's network or its virtual IPs.
     case network(NetworkEvent)
+    /// A line for the log.
+    case warning(String)
 }
 
 /// The end of an operation, with what history wants to know.

@@ -13,17 +13,10 @@ struct SystemdDropIn {
     let directory: String
 
     private var folder: String { "\(directory)/\(unit.name).d" }
-    private var path: String { "\(folder)/50-haven.conf" }
-
-    /// Whether a unit can be ordered before the agent without a cycle, going by the output of `systemctl show`.
-    ///
-    /// systemd breaks a cycle by dropping a job, which could be the agent's stop job.
-    static func canBeOrdered(_ properties: [Substring]) -> Bool {
-        let prefix: String = "After="
-        let after: Substring = properties.first { $0.hasPrefix(prefix) }?.dropFirst(prefix.count) ?? ""
-        let later: Set<String> = [agentUnit, "multi-user.target", "graphical.target"]
-        return !after.split(separator: " ").contains { later.contains(String($0)) }
-    }
+    /// Drop-ins apply in the order of their names, and `Restart=no` must win over `override.conf`.
+    private var path: String { "\(folder)/zzzz-haven.conf" }
+    /// What earlier releases wrote.
+    private var formerPath: String { "\(folder)/50-haven.conf" }
 
     /// Leaves restarts to the cluster.
     ///
@@ -37,12 +30,14 @@ struct SystemdDropIn {
         try Directories.make(folder, mode: 0o755)
         // Replaced in one step: a reload for another unit may read it at any time.
         try DurableFile.replace(path, content: Array(text.utf8), mode: 0o644)
+        _ = unlink(formerPath)
         return true
     }
 
     /// Removes the file, and its directory unless that holds other drop-ins.
     func remove() {
         _ = unlink(path)
+        _ = unlink(formerPath)
         _ = rmdir(folder)
     }
 }

@@ -13,13 +13,19 @@ final class SystemdUnits {
     private let loop: EventLoop
     private let program: String
     private let directory: String
+    private let ordering: SystemdOrdering
+    private let warn: (String) -> Void
+    /// The units that were seen active and whose stop has not begun.
+    private var active: Set<String> = []
     private var isReloading: Bool = false
     private var needsReload: Bool = false
 
-    init(loop: EventLoop, settings: RunnerSettings) {
+    init(loop: EventLoop, settings: RunnerSettings, warn: @escaping (String) -> Void) {
+        self.warn = warn
         self.loop = loop
         program = settings.systemctl
         directory = settings.systemdDirectory
+        ordering = SystemdOrdering(loop: loop, program: settings.systemctl)
     }
 
     /// Runs an operation.
@@ -51,12 +57,14 @@ final class SystemdUnits {
                 return nil
             }
             call.begin((changed ? [Self.reload] : []) + [["start", unit.name]]) { [self] in
+                ordering.invalidate()
                 order(dropIn, properties: $0)
             }
         case .stop, .kill:
             // While systemd stops the agent, the ordering would queue this stop behind the agent's own. The reload
             // is unconditional, because an earlier attempt may have removed the file and got no further.
             dropIn.remove()
+            active.remove(unit.name)
             // The queued stop job keeps systemd from restarting what is killed.
             let kill: [[String]] = [["stop", "--no-block", unit.name], ["kill", "--signal=SIGKILL", unit.name]]
             call.begin([Self.reload] + (operation.kind == .kill ? kill : []) + [["stop", unit.name]])
@@ -92,8 +100,18 @@ final class SystemdUnits {
     ///
     /// This waits until the unit is active, because the restart of a crashed agent would queue behind its start job.
     private func order(_ dropIn: SystemdDropIn, properties: [Substring]) {
-        // The next monitor tries again after a failure.
-        if (try? dropIn.write(isOrdered: SystemdDropIn.canBeOrdered(properties))) == true { reloadInBackground() }
+        let isNew: Bool = active.insert(dropIn.unit.name).inserted
+        ordering.findLateUnits(in: properties) { [self] late in
+            // The next monitor tries again after a failure.
+            guard let late, active.contains(dropIn.unit.name) else { return }
+            if isNew, let first: String = late.first {
+                warn(
+                    "at shutdown, systemd will stop \(dropIn.unit) before the cluster moves it, because "
+                        + "After=\(first) orders it after the agent: remove that ordering"
+                )
+            }
+            if (try? dropIn.write(isOrdered: late.isEmpty)) == true { reloadInBackground() }
+        }
     }
 
     /// One reload at a time, which serves all units that changed meanwhile.
@@ -129,6 +147,8 @@ final class SystemdCall {
     private var run: ProgramRun?
     private var timer: EventLoop.Token?
     private var stopJob: SystemdStopJob?
+    /// What systemctl reported about a start that failed.
+    private var startFailure: String?
     private var whenActive: ([Substring]) -> Void = { _ in }
 
     init(
@@ -163,18 +183,34 @@ final class SystemdCall {
     private func next(_ calls: ArraySlice<[String]>) {
         guard let words = calls.first else { return look() }
         call(words) { [self] exit, _, errors in
-            // Whatever was said about a stop, the unit itself tells whether it is down.
+            if !exit.isSuccess, Self.isDisconnection(errors.text) { return retry { [self] in next(calls) } }
+            // Whatever systemctl reports, the unit's state decides.
             if !exit.isSuccess, operation.kind == .start {
                 let reason = errors.text.split(separator: "\n").first ?? "systemctl \(words[0]) failed (\(exit))"
-                return end(.failed("start failed: \(reason)"))
+                startFailure = "start failed: \(reason)"
+                return look()
             }
             next(calls.dropFirst())
         }
     }
 
+    /// Whether systemctl lost its connection, as it does while systemd re-executes or D-Bus restarts; jobs go on.
+    private static func isDisconnection(_ errors: String) -> Bool {
+        [
+            "connection terminated", "Connection reset", "Connection refused", "Connection timed out",
+            "Failed to connect to", "is not connected", "recipient disconnected", "peer disconnected",
+        ].contains { errors.contains($0) }
+    }
+
+    /// The operation's deadline ends the retries.
+    private func retry(_ step: @escaping () -> Void) {
+        timer = loop.schedule(at: Clock.monotonic() + RunnerLimits.unitInterval, step)
+    }
+
     private func look() {
         call(["show", "--property=\(SystemdUnitState.properties),After", unit.name]) { [self] exit, output, errors in
             guard exit.isSuccess, let state = SystemdUnitState(parsing: output.bytes) else {
+                if Self.isDisconnection(errors.text) { return retry(look) }
                 let reason = errors.text.split(separator: "\n").first ?? "it did not report the state of \(unit)"
                 return end(.failed("systemctl: \(reason)"))
             }
@@ -184,10 +220,8 @@ final class SystemdCall {
             let condition: SystemdUnitState.Condition =
                 isObserved && properties.contains("ActiveState=active") ? .active : state.condition
             if condition == .active { whenActive(properties) }
-            guard let outcome = judge(condition) else {
-                timer = loop.schedule(at: Clock.monotonic() + RunnerLimits.unitInterval) { [self] in look() }
-                return
-            }
+            if let startFailure, condition != .active, condition != .changing { return end(.failed(startFailure)) }
+            guard let outcome = judge(condition) else { return retry(look) }
             end(outcome)
         }
     }

@@ -31,7 +31,11 @@ public struct PlantedBug: Sendable {
         /// A story of consensus that chance tells too seldom.
         case story(@Sendable (SimulationOptions, UInt64) throws(SimulationFailure) -> Void)
         /// A story of whole nodes that chance tells too seldom.
-        case clusterStory(nodes: Int, fencing: Bool = true, @Sendable (inout ClusterSimulator) throws(SimulationFailure) -> Void)
+        case clusterStory(
+            nodes: Int,
+            fencing: Bool = true,
+            @Sendable (inout ClusterSimulator) throws(SimulationFailure) -> Void
+        )
     }
 
     /// What a search for it ended with.

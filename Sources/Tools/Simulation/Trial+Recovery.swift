@@ -12,6 +12,8 @@ extension Trial {
     private static let operatorPatience = Duration.seconds(30)
     /// How long the cluster is then watched for starts, stops and changes of leader that nothing asks for (L4).
     private static let quietTime = Duration.seconds(5)
+    /// The most writes in a row that work under way may still need.
+    private static let settlingWrites: Int = 20
 
     func checkRecovery(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         var random = SeededGenerator(seed: seed ^ 0x11FE)
@@ -57,7 +59,8 @@ extension Trial {
         // What was under way when the last resource came up may still end, and leadership may move once more by what nodes
         // knew of their links before; then nothing moves any more.
         let timing = ConsensusTiming(simulator.state.configuration.properties.profile)
-        try simulator.run(for: .seconds(2) + timing.reachSettlesAfter)
+        let writes: Duration = (options.syncTimes.values.max() ?? .zero) * Self.settlingWrites
+        try simulator.run(for: .seconds(2) + timing.reachSettlesAfter + writes)
         let before = (simulator.moves(without: away), simulator.leader)
         try simulator.run(for: Self.quietTime)
         guard before == (simulator.moves(without: away), simulator.leader) else {

@@ -110,6 +110,7 @@ public struct Trial: Sendable {
             options.addQueriedDevices(seed: seed)
         }
         options.drawGrace(seed: seed, isMixed: isMixed)
+        if seed >= Self.firstGraceSeed { options.drawSyncTimes(seed: seed) }
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/internals/safety.md,
         // docs/guide/quorum.md), and nothing that rests on one history would mean anything. So controllers lie only

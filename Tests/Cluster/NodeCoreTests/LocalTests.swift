@@ -89,15 +89,44 @@ struct CircumstanceTrackerTests {
 
 @Suite
 struct DiskWatchTests {
+    private func run(_ disk: inout DiskWatch, until end: Instant, isOutpaced: Bool) {
+        while let due = disk.deadline, due <= end { disk.check(isOutpaced: isOutpaced, now: due) }
+    }
+
     @Test
     func `A write that ends a stall restarts the timeout of the writes behind it`() {
         var disk = DiskWatch()
         disk.began(1, now: at(0))
         disk.began(2, now: at(1))
-        #expect(disk.deadline == at(0) + DiskWatch.timeout)
-        disk.timedOut()
+        run(&disk, until: at(3), isOutpaced: true)
         #expect(disk.fault != nil && disk.deadline == nil)
         disk.written(through: 1, now: at(10))
-        #expect(disk.fault == nil && disk.deadline == at(10) + DiskWatch.timeout)
+        run(&disk, until: at(12), isOutpaced: true)
+        #expect(disk.fault == nil)
+        run(&disk, until: at(13), isOutpaced: true)
+        #expect(disk.fault != nil)
+    }
+
+    @Test
+    func `A stall that the others share is reported, and counts only once they go on`() {
+        var disk = DiskWatch()
+        disk.began(1, now: at(0))
+        run(&disk, until: at(60), isOutpaced: false)
+        run(&disk, until: at(62), isOutpaced: true)
+        #expect(disk.fault == nil && disk.delay == DiskDelay(milliseconds: 62_000, isStalled: true))
+    }
+
+    @Test(arguments: [([150], nil), ([150, 120], 120), ([700], 700), ([700, 5], nil)] as [([Int64], Int64?)])
+    func `Slow writes are reported until one is fast or ten minutes pass`(times: [Int64], reported: Int64?) {
+        var (disk, now) = (DiskWatch(), at(0))
+        for (id, time) in times.enumerated() {
+            disk.began(UInt64(id), now: now)
+            now = now + .milliseconds(time)
+            disk.written(through: UInt64(id), now: now)
+        }
+        #expect(disk.delay?.milliseconds == reported)
+        #expect(disk.statistics.total == .milliseconds(times.reduce(0, +)))
+        run(&disk, until: at(602), isOutpaced: false)
+        #expect(disk.delay == nil)
     }
 }

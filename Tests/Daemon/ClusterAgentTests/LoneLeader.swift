@@ -62,6 +62,7 @@ struct LoneLeader {
             switch effect {
             case .persist(let batch): feed(.persisted(batch.write { disk.apply($0) }))
             case .answer(let request, let outcome): answers.append((request, outcome))
+            case .snapshot(let index, let state): feed(.snapshot(upTo: index, data: WireCodec.codec.encodeState(state)))
             case .mustStop(let reason): stops.append(reason)
             case .run(let operation):
                 let outcome = operation.kind == .probe ? OperationOutcome.notRunning : .succeeded

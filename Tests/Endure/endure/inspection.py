@@ -12,7 +12,7 @@ from .lab import PROGRAMS, Lab, clock
 from .probes import VIPS
 
 # Warnings that outlast their cause by design. Fail counts have a checker of their own.
-LINGERING = re.compile(r"haven-proxy.*restarted|stalled|not scheduled|resource .* has failed on|slow disk|is flapping")
+LINGERING = re.compile(r"haven-proxy.*restarted|stalled|not scheduled|resource .* has failed on|is flapping")
 EXITS = {"havend": "the agent ended", "haven-proxy": "haven-proxy: .*restarting", "haven-guard": "haven-guard ended"}
 # What a host may use beyond the first measurement.
 ALLOWANCE = {"KiB": 24_000, "descriptors": 30, "threads": 6, "processes": 1, "disk-KiB": 64_000}

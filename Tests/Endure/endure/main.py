@@ -17,6 +17,7 @@ from random import Random
 
 from . import plan
 from .lab import Lab, SetupError
+from .memory import check_memory
 from .proof import prove
 from .scale import check_scale
 from .trial import running
@@ -36,6 +37,8 @@ def parse_arguments() -> argparse.Namespace:
     scale = modes.add_parser("scale", help="a standby and a killed agent in a large cluster")
     scale.add_argument("--listeners", type=int, default=400)
     scale.add_argument("--resources", type=int, default=300)
+    memory = modes.add_parser("memory", help="the agents' memory over many changes")
+    memory.add_argument("--changes", type=int, default=10_000)
     modes.add_parser("prove", help="show that every checker can fail")
     return parser.parse_args()
 
@@ -88,6 +91,8 @@ def run(options: argparse.Namespace, directory: Path) -> bool:
     if options.mode == "faults":
         return endure(options, directory)
     with running(new_lab(options.nodes, directory / options.mode), Counter()) as trial:
+        if options.mode == "memory":
+            return check_memory(trial, options.changes)
         return prove(trial) if options.mode == "prove" else check_scale(trial, options.listeners, options.resources)
 
 

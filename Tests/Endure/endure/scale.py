@@ -73,7 +73,7 @@ def check_killed_agent(trial: Trial) -> bool:
     return not trial.judge("kill", faults)
 
 
-def check_scale(trial: Trial, listeners: int, resources: int) -> bool:
+def enlarge(trial: Trial, listeners: int, resources: int) -> None:
     lab = trial.lab
     # A node's memory and descriptors follow the hundreds of resources that move here.
     trial.checks_growth = False
@@ -81,4 +81,8 @@ def check_scale(trial: Trial, listeners: int, resources: int) -> bool:
     (lab.directory / "large.yaml").write_text(cluster_file(listeners, resources))
     must(lab.on("client", f"nginx -c {lab.directory}/nginx.conf"))
     timed(lab, f"apply -f {lab.directory}/large.yaml")
+
+
+def check_scale(trial: Trial, listeners: int, resources: int) -> bool:
+    enlarge(trial, listeners, resources)
     return all([check_standby(trial), check_killed_agent(trial)])

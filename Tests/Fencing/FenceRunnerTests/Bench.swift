@@ -118,7 +118,7 @@ final class Stand: Sendable {
         var result: [FenceEvent] = []
         for await event in events {
             result.append(event)
-            if case .ended(_, .verified(_, _, staysOff: false)) = event { continue }
+            if case .ended(_, .verified(_, _, staysOff: false, _)) = event { continue }
             break
         }
         return result

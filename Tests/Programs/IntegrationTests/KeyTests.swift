@@ -15,12 +15,13 @@ extension IntegrationTests {
                 $0.online.count == 3 && $0.quorum.isQuorate
             }
             let lost = try lostLines(cluster)
-            try cluster.haven("ctl2", "key", "rotate")
+            // The last heartbeats of the followers are still behind the first change.
+            try cluster.shell("ctl2", "haven node attribute ctl1 rack=7 && haven key rotate")
             try used(2, cluster)
             #expect(try keys(cluster, "ctl1").oldest == 1)
             try cluster.haven("ctl3", "key", "retire")
             for host in ["ctl1", "ctl2", "ctl3"] {
-                try cluster.wait("\(host) has retired it") { try keys(cluster, host).oldest == 2 }
+                #expect(try keys(cluster, host).oldest == 2, "in force on \(host) when the command returns")
             }
             let after = try #require(cluster.status("ctl1"))
             #expect(after.online.count == 3 && after.quorum.term == before.quorum.term)

@@ -78,12 +78,25 @@ struct AddressWatchTests {
     }
 
     @Test
-    func `An address that is deleted from a working interface has failed`() async throws {
+    func `An address that is deleted from a working interface is restored, unless that keeps happening`() async throws {
         let vip = try configure("10.9.9.100")
         #expect(try await stand.run(.start, vip) == .succeeded)
         try await network.ip("addr del 10.9.9.100/24 dev v0")
         #expect(try await stand.sees(.check("vip")))
-        #expect(try await stand.run(.monitor, vip) == .notRunning)
+        for _ in 0..<HeldAddress.mostRemovals {
+            #expect(try await stand.run(.monitor, vip) == .succeeded)
+            #expect(try await network.ip("-o addr show dev v0").contains("10.9.9.100/24"))
+            try await network.ip("addr del 10.9.9.100/24 dev v0")
+        }
+        #expect(try await stand.run(.monitor, vip) == .failed("another program keeps removing 10.9.9.100 from v0"))
+    }
+
+    @Test
+    func `An address is announced again after its burst, without a monitor`() async throws {
+        let vip = try configure("10.9.9.100") { $0.arpCount = 1 }
+        #expect(try await stand.run(.start, vip) == .succeeded)
+        let ear = try await network.listen()
+        #expect(try ear.announcements(of: try ip("10.9.9.100"), wanted: 4, within: .seconds(40)) >= 4)
     }
 
     @Test

@@ -162,4 +162,39 @@ struct SystemdTests {
         let reason = "start failed: systemd is not running on this node"
         #expect(try await stand.run(.start, unit("web")) == .failed(reason))
     }
+
+    @Test
+    func `A unit that comes after the agent through other units is not ordered before it`() async throws {
+        try scratch.write("run/systemd/system/a\\x2db.target", "[Unit]\nAfter=late.service\n")
+        try override("[Unit]\nAfter=a\\x2db.target")
+        systemd.run("start", "web")
+        #expect(try await stand.run(.monitor, unit("web")) == .succeeded)
+        #expect(try await eventually { systemd.run("show", "--property=DropInPaths", "web").contains("haven.conf") })
+        #expect(!isOrdered("web"))
+    }
+
+    @Test
+    func `An override does not give restarts back to systemd`() async throws {
+        try override("[Service]\nRestart=always")
+        #expect(try await stand.run(.start, unit("web")) == .succeeded)
+        #expect(systemd.run("show", "--property=Restart", "--value", "web") == "no\n")
+    }
+
+    @Test
+    func `A start outlasts a re-execution of systemd`() async throws {
+        try override("[Service]\nExecStartPre=-/bin/sleep 1000")
+        let (stand, web) = (stand, unit("web"))
+        async let outcome = stand.run(.start, web)
+        try #require(try await eventually { systemd.run("is-active", "web") == "activating\n" })
+        systemd.run("daemon-reexec")
+        try #require(try await eventually { systemd.run("is-active", "web") == "activating\n" })
+        systemd.run("kill", "--kill-who=control", "web")
+        #expect(try await outcome == .succeeded)
+    }
+
+    private func override(_ text: String) throws {
+        try Directories.make("\(systemd.directory)/web.service.d", mode: 0o755)
+        try scratch.write("run/systemd/system/web.service.d/override.conf", text + "\n")
+        systemd.run("daemon-reload")
+    }
 }

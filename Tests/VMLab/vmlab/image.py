@@ -13,7 +13,7 @@ from .shell import DOWNLOAD_TIMEOUT, run
 SUITE: str = "bookworm"
 PACKAGES: list[str] = [
     "linux-image-cloud-amd64", "systemd-sysv", "udev", "dbus", "kmod", "e2fsprogs", "iproute2", "procps",
-    "netbase", "openssh-server", "firewalld", "nftables", "nginx-light",
+    "netbase", "openssh-server", "firewalld", "nftables", "nginx-light", "iputils-ping",
 ]
 PREPARE: Path = CHECKOUT / "Tests/VMLab/guest/prepare"
 KEYRING: Path = Path("/usr/share/keyrings/debian-archive-keyring.gpg")

@@ -3,13 +3,13 @@ import Primitives
 extension ConsensusCore {
     /// Finds out anew when the next `.tick` is due.
     mutating func updateDeadline() {
-        var next = heartbeatDue
+        var next = hasUnappliedEntries ? clock + .nanoseconds(1) : heartbeatDue
         if currentRole == .leader {
             if let deadline = checkQuorumDeadline { next = min(next, deadline) }
             if let deadline = leadership?.transfer?.deadline { next = min(next, deadline) }
-            if let due = leadership?.firstLeasesAt { next = min(next, due) }
+            if let due = leadership?.firstLeasesAt, !hasUnappliedEntries { next = min(next, due) }
             if leadership?.isQuorate == true, let end = quorumLeaseEnd { next = min(next, end) }
-        } else if mayStand {
+        } else if isElectionTimerRunning {
             next = min(next, election.deadline)
         }
         if holding != nil, let deadline = holdingDeadline { next = min(next, deadline) }
@@ -30,11 +30,12 @@ extension ConsensusCore {
 
     /// Does whatever is due, in an order in which nothing acts on a time that has already passed.
     mutating func tick() {
+        awaitsTurn = false
         if let end = lease.end, end <= clock { endLease() }
         for slot in records.indices { updateState(slot) }
         if currentRole == .leader { leaderTick() }
         if let deadline = holdingDeadline, deadline <= clock { endHolding() }
-        if currentRole != .leader, mayStand, election.deadline <= clock { stand() }
+        if currentRole != .leader, isElectionTimerRunning, election.deadline <= clock { electionTimedOut() }
         if let leaveBy = own.leaveBy, !own.hasLeft, leaveBy <= clock { finishLeaving() }
         if let sayUntil = own.sayUntil, sayUntil <= clock { end() }
         if heartbeatDue <= clock { beat() }
@@ -46,7 +47,7 @@ extension ConsensusCore {
             return
         }
         if let transfer = leadership?.transfer, transfer.deadline <= clock { abandonTransfer() }
-        if let due = leadership?.firstLeasesAt, due <= clock { grantFirstLeases() }
+        if let due = leadership?.firstLeasesAt, due <= clock, !hasUnappliedEntries { grantFirstLeases() }
     }
 
     private mutating func beat() {

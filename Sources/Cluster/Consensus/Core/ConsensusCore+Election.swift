@@ -10,6 +10,10 @@ struct ElectionState: Sendable {
     var promisedUntil: Instant?
     var promisedTo: NodeID?
     var votes = NodeSet()
+    /// The voters that granted this candidate's pre-vote and have not answered its vote request.
+    var awaited: NodeSet = NodeSet()
+    /// When this node last became a candidate.
+    var campaignedAt: Instant = .zero
     /// The smallest q among the votes.
     var leastSinceAcknowledgement: Duration = .zero
 
@@ -170,13 +174,15 @@ extension ConsensusCore {
         if currentLeader != nil { setLeader(nil) }
         agreedIndex = 0
         election.leastSinceAcknowledgement = sinceAcknowledgement
+        election.awaited = isTransfer ? votingNodes : election.votes
+        election.campaignedAt = clock
         election.votes = NodeSet()
         currentTerm += 1
         votedFor = id
         currentRole = .candidate
         saveVote()
         outbox.ownVote = currentTerm
-        // Long enough for a slow disk on both sides, with chance against a second tie.
+        // Random, against a second tie. `voteWritten` and `electionTimedOut` add the time that disks need.
         election.deadline =
             clock + timing.electionTimeout / 3
             + .nanoseconds(Int64.random(in: 0...(timing.electionTimeout / 3).nanoseconds, using: &random))
@@ -185,6 +191,30 @@ extension ConsensusCore {
             sendAfterPersist(.vote(request), to: record.id)
         }
         if faults.sendBeforePersist { countOwnVote(currentTerm) }
+    }
+
+    /// Whether the election timer runs: a new term would only queue another write behind that of the last vote.
+    var isElectionTimerRunning: Bool { mayStand && pending.vote == nil }
+
+    /// Gives the other nodes as long for their writes as this node's term or vote took.
+    mutating func voteWritten(after time: Duration) {
+        guard time > timing.heartbeatInterval else { return }
+        election.deadline = max(election.deadline, clock + min(time, ConsensusLimits.slowestSync) + rankDelay())
+    }
+
+    /// Starts another election, unless the votes that would win this one are still being written.
+    mutating func electionTimedOut() {
+        guard currentRole == .candidate, clock < election.campaignedAt + ConsensusLimits.longestCampaign else {
+            return stand()
+        }
+        let writing: [NodeID] = records.filter {
+            election.awaited.contains($0.id) && $0.isHeard && $0.said?.term == currentTerm
+        }.map(\.id)
+        guard quorum.isReached(by: election.votes.union(NodeSet(writing))) else { return stand() }
+        election.deadline = clock + timing.electionTimeout / 3 + jitter()
+        // The request or its answer may also have been lost.
+        let request: VoteRequest = VoteRequest(term: currentTerm, last: log.last, isTransfer: false)
+        for peer in writing { send(.vote(request), to: peer) }
     }
 
     mutating func countOwnVote(_ term: Term) {
@@ -218,6 +248,7 @@ extension ConsensusCore {
             becomeFollower(term: answer.term, leader: nil)
             return
         }
+        if answer.term == currentTerm { election.awaited.remove(records[slot].id) }
         guard answer.term == currentTerm, answer.granted else { return }
         election.votes.insert(records[slot].id)
         let since = Duration.nanoseconds(Int64(clamping: answer.sinceAcknowledgement))
@@ -228,7 +259,8 @@ extension ConsensusCore {
     // MARK: Voting
 
     mutating func answerPreVote(_ request: VoteRequest, from slot: Int) {
-        guard takesPart, !abstains else { return }
+        // The election whose term or vote is being written must get its chance first.
+        guard takesPart, !abstains, pending.vote == nil else { return }
         let candidate = records[slot].id
         let promise = promiseLeft(against: candidate)
         let granted = promise == .zero && request.term > currentTerm && isComplete(request)
@@ -248,6 +280,10 @@ extension ConsensusCore {
         if request.term > currentTerm, !request.isTransfer, promiseLeft(against: candidate) > .zero { return }
         if request.term > currentTerm { becomeFollower(term: request.term, leader: nil) }
         let isFree = votedFor == nil || votedFor == candidate || faults.voteTwice
+        // Heartbeats carry a candidate's term at once, and its request follows only after its write.
+        if request.term == currentTerm, currentRole == .preCandidate, isFree, isComplete(request) {
+            becomeFollower(term: currentTerm, leader: nil)
+        }
         let granted =
             request.term == currentTerm && isFree && isComplete(request) && currentRole == .follower
             && currentLeader == nil

@@ -19,7 +19,7 @@ extension ConsensusCore {
     /// that was proposed after asking is committed.
     public func leaseOver(of node: NodeID) -> Instant {
         // Before its first entry is committed a leader does not know all that earlier leaders did, their times included.
-        guard let leadership, leadership.grantsLeases else {
+        guard let leadership, leadership.grantsLeases, !awaitsTurn else {
             return max(leadership?.earlierLeasesOver ?? clock, clock + leaseCeiling)
         }
         let earlier = leadership.earlierLeasesOver

@@ -35,6 +35,8 @@ struct PendingWrites: Sendable {
 
     var flights: [Flight] = []
     var nextID: PersistID = 1
+    /// The newest batch with a term or vote that is not written yet.
+    var vote: (id: PersistID, since: Instant)?
     /// The own log is on the disk up to here.
     var writtenIndex: LogIndex = 0
 
@@ -67,6 +69,10 @@ extension ConsensusCore {
     /// A disk that was full works again when a write has succeeded: the shell tries for as long as it takes.
     mutating func persisted(_ receipt: PersistReceipt) {
         if !own.storageWorks, !own.isStopped { setStorage(working: true) }
+        if let vote = pending.vote, vote.id <= receipt.id {
+            pending.vote = nil
+            voteWritten(after: clock - vote.since)
+        }
         var count = 0
         for flight in pending.flights {
             guard flight.id <= receipt.id else { break }
@@ -84,11 +90,7 @@ extension ConsensusCore {
     /// Turns what the input has brought about into the shell's work.
     mutating func makeReady() -> Ready {
         if recordsAreDue { refreshRecords() }
-        var entries: [LogEntry] = []
-        if committed > handedOut {
-            entries = Array(log.entries(handedOut + 1...committed))
-            handedOut = committed
-        }
+        let entries: [LogEntry] = hasUnappliedEntries && !awaitsTurn ? takeCommitted() : []
         askForSnapshot()
         var batch: PersistBatch?
         if faults.sendBeforePersist { releaseHeld() }
@@ -103,6 +105,7 @@ extension ConsensusCore {
                 beginsAnew: outbox.beginsAnew
             )
             pending.flights.append(flight)
+            if outbox.writes.vote != nil { pending.vote = (flight.id, clock) }
             pending.nextID += 1
             outbox.writes = DurableWrites()
         } else if outbox.held.isEmpty {
@@ -116,6 +119,32 @@ extension ConsensusCore {
         }
         defer { outbox.forgetAllButWrites() }
         return Ready(persist: batch, sendNow: outbox.sendNow, events: outbox.events, committed: entries)
+    }
+
+    /// Whether committed entries have not been handed to the shell yet.
+    public var hasUnappliedEntries: Bool { handedOut < committed }
+
+    /// Whether the cluster has committed entries that this node's disk lacks, and is not waiting for a disk itself.
+    public var isOutpaced: Bool {
+        if currentRole == .leader { return committed > pending.writtenIndex && committed == log.last.index }
+        guard let slot: Int = currentLeader.flatMap(slot(of:)), let leader: Heartbeat = records[slot].said else {
+            return false
+        }
+        return leader.commitIndex > pending.writtenIndex && leader.commitIndex == leader.lastIndex
+    }
+
+    /// A leader gets the entries of its own term at once, because it decides on the applied state.
+    private mutating func takeCommitted() -> [LogEntry] {
+        var entries: [LogEntry] = []
+        var commands: Int = 0
+        for entry in log.entries(handedOut + 1...committed) {
+            if case .command = entry.payload, currentRole != .leader || entry.term != currentTerm { commands += 1 }
+            if commands > commandsPerTurn { break }
+            entries.append(entry)
+        }
+        handedOut += UInt64(entries.count)
+        awaitsTurn = hasUnappliedEntries
+        return entries
     }
 
     private mutating func releaseHeld() {

@@ -24,9 +24,9 @@ extension ConsensusCore {
     // MARK: Own log
 
     mutating func askForSnapshot() {
-        guard !snapshotWanted, committed > (snapshot?.lastIndex ?? 0) else { return }
-        guard log.count > bounds.logEntries || log.byteCount > ConsensusLimits.logBytes else { return }
-        snapshotWanted = true
+        guard !snapshotWanted, !hasUnappliedEntries, committed > (snapshot?.lastIndex ?? 0) else { return }
+        guard isSnapshotDue || log.count > bounds.logEntries || log.byteCount > ConsensusLimits.logBytes else { return }
+        (snapshotWanted, isSnapshotDue) = (true, false)
         emit(.wantSnapshot)
     }
 

@@ -106,6 +106,8 @@ extension ConsensusCore {
         else { return }
         let set = history.newest.set
         guard history.isSettled || faults.changeVotersEarly, !settings.keepsVoters else { return }
+        // During a replay the settings are those of an old configuration.
+        guard leadership.firstLeasesAt == nil || faults.changeVotersEarly else { return }
         guard set.nodes.contains(id), settings.eligible.contains(id) else {
             // This node is no voter any more, or shall be none: another leads on, if there is one who shall vote.
             if let best = bestSuccessor(), settings.eligible.contains(best) || !set.nodes.contains(id) {

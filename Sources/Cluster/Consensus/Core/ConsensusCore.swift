@@ -48,6 +48,12 @@ public struct ConsensusCore: Sendable {
     var committed: LogIndex
     /// Entries handed to the shell.
     var handedOut: LogIndex
+    /// Whether further committed entries wait for the next tick.
+    var awaitsTurn: Bool = false
+    /// The most commands that a node which is catching up gets at once; the rest follow tick by tick.
+    package var commandsPerTurn: Int = .max
+    /// Set when the entries since the last snapshot are costly to replay, however few and short they are.
+    package var isSnapshotDue: Bool = false
     var election: ElectionState
     var leadership: LeadershipState?
     var holding: HoldingState?

@@ -25,7 +25,9 @@ struct FenceDeviceAudit: Sendable {
         if incarnation > starts[node]?.incarnation ?? 0 { starts[node] = (incarnation, now) }
     }
 
-    /// Records a successful fence. It also covers an incarnation that was heard before the node was read as off.
+    /// Records a successful fence.
+    ///
+    /// It also covers an incarnation that was heard before the node was read as off.
     mutating func fenced(_ node: NodeID, _ incarnation: Incarnation, by devices: [String], offAfter: Instant? = nil) {
         var last: Incarnation = incarnation
         if let offAfter, let start = starts[node], start.heardAt < offAfter { last = max(last, start.incarnation) }

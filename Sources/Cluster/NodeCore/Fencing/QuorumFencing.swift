@@ -71,7 +71,13 @@ struct QuorumFencing: Sendable {
     ) -> Bool {
         graceDeadline = nil
         for check in checks {
-            guard case .wait(let until, let query) = grace.review(check.node, plan: check.plan, now: now, deadline: deadline)
+            guard
+                case .wait(let until, let query) = grace.review(
+                    check.node,
+                    plan: check.plan,
+                    now: now,
+                    deadline: deadline
+                )
             else { continue }
             if let query { effects.append(.readPower(query, check.plan)) }
             graceDeadline = .earlier(graceDeadline, until)

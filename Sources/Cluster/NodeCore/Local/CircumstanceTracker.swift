@@ -12,7 +12,7 @@ struct CircumstanceTracker: Sendable {
         case drained(through: UInt64)
     }
 
-    private var reported: NodeCircumstances = NodeCircumstances()
+    private(set) var reported: NodeCircumstances = NodeCircumstances()
 
     /// Returns the circumstances for the executor to report; nil if they are unchanged.
     ///
@@ -21,6 +21,7 @@ struct CircumstanceTracker: Sendable {
         _ observation: Observation?,
         clusterLevel: UInt8,
         storageFault: String?,
+        diskDelay: DiskDelay? = nil,
         fences: [NodeID: FenceRecord],
         heardIncarnation: (NodeID) -> Incarnation?
     ) -> NodeCircumstances? {
@@ -33,6 +34,7 @@ struct CircumstanceTracker: Sendable {
         }
         current.clusterLevel = clusterLevel
         current.storageFault = storageFault
+        current.diskDelay = diskDelay
         current.hears = [:]
         for (node, fence) in fences where fence.outcome != .verified { current.hears[node] = heardIncarnation(node) }
         guard current != reported else { return nil }

@@ -1,35 +1,81 @@
 import Consensus
 import Primitives
+import ReplicatedState
 
-/// Whether the disk takes writes soon enough for the node to take part.
+/// Times the writes to the log, and decides whether the node can take part.
 ///
-/// A node that cannot write steps aside: it does not vote, acknowledges nothing and gets no lease, so that the others decide
-/// without it. It returns with the next write that succeeds.
+/// A node that cannot write steps aside: it does not vote, acknowledges nothing and gets no lease, so that the others
+/// decide without it. It returns with the next write that succeeds. A stall counts only while the others commit
+/// entries: if they cannot, nothing could take over from this node.
 struct DiskWatch: Sendable {
-    /// How long a write may take: far longer than the sync of a healthy disk, and than an election.
+    /// How long a write may take; longer than `ConsensusLimits.slowestSync`.
     static let timeout: Duration = .seconds(3)
+    /// How often a write in progress is checked.
+    static let checkInterval: Duration = .milliseconds(500)
+    /// Two such writes in a row are reported, or one that takes `checkInterval`.
+    private static let slowWrite: Duration = .milliseconds(100)
+    /// How long a slow write is reported if no other follows.
+    private static let reportTime: Duration = .seconds(600)
 
     /// Why the node steps aside; nil while it takes part.
     private(set) var fault: String?
-    /// The batches that are not written yet, oldest first.
-    ///
-    /// Consensus bounds their number.
-    private var pending: [(id: PersistID, since: Instant)] = []
+    private(set) var delay: DiskDelay?
+    private(set) var statistics: DiskStatistics = DiskStatistics()
+    /// The newest unwritten batch, and when the disk began its current write.
+    private var pending: (id: PersistID, since: Instant)?
+    /// For how long of that write the others were seen to go on.
+    private var outpacedFor: Duration = .zero
+    private var nextCheck: Instant?
 
-    /// When the oldest write times out.
-    var deadline: Instant? { fault == nil ? pending.first.map { $0.since + Self.timeout } : nil }
+    /// When `check` is due.
+    var deadline: Instant? { fault == nil ? nextCheck : nil }
 
-    mutating func began(_ id: PersistID, now: Instant) { pending.append((id, now)) }
-
-    mutating func written(through id: PersistID, now: Instant) {
-        pending.removeAll { $0.id <= id }
-        guard fault != nil else { return }
-        fault = nil
-        // The remaining batches only waited behind the one that was held up.
-        for index in pending.indices { pending[index].since = now }
+    mutating func began(_ id: PersistID, now: Instant) {
+        if pending == nil { nextCheck = now + Self.checkInterval }
+        pending = (id, pending?.since ?? now)
     }
 
-    mutating func failed(_ reason: String) { fault = reason }
+    mutating func written(through id: PersistID, now: Instant) {
+        (fault, outpacedFor) = (nil, .zero)
+        guard let (newest, since): (PersistID, Instant) = pending.take() else { return }
+        let time: Duration = now - since
+        let isSlow: Bool = time >= Self.checkInterval || min(time, statistics.last) >= Self.slowWrite
+        delay = isSlow ? DiskDelay(milliseconds: time.milliseconds, isStalled: false) : nil
+        (statistics.writes, statistics.total, statistics.last) = (statistics.writes + 1, statistics.total + time, time)
+        nextCheck = isSlow ? now + Self.reportTime : nil
+        if newest > id { began(newest, now: now) }
+    }
 
-    mutating func timedOut() { fault = "the disk has not completed a write for \(Self.timeout.components.seconds) s" }
+    /// A refused write says nothing about the disk's speed.
+    mutating func failed(_ reason: String) { (fault, delay, pending, nextCheck) = (reason, nil, nil, nil) }
+
+    /// The receipt may have been waiting for the agent.
+    mutating func agentStalled(for time: Duration, now: Instant) {
+        pending = pending.map { ($0.id, min(now, $0.since + time)) }
+    }
+
+    mutating func check(isOutpaced: Bool, now: Instant) {
+        guard let since: Instant = pending?.since else {
+            (delay, nextCheck) = (nil, nil)
+            return
+        }
+        nextCheck = now + Self.checkInterval
+        if now - since >= Self.timeout { delay = DiskDelay(milliseconds: (now - since).milliseconds, isStalled: true) }
+        if isOutpaced { outpacedFor += Self.checkInterval }
+        guard outpacedFor >= Self.timeout else { return }
+        (fault, delay) = ("the disk has not completed a write for \(Self.timeout.components.seconds) s", nil)
+    }
+}
+
+/// The writes to a node's log since its agent started.
+public struct DiskStatistics: Sendable {
+    /// How many have completed.
+    public var writes: UInt64 = 0
+    /// The time that they took, including their syncs.
+    public var total: Duration = .zero
+    /// The time that the last one took.
+    public var last: Duration = .zero
+
+    /// No writes yet.
+    public init() {}
 }

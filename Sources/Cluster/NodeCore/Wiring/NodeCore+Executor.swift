@@ -34,7 +34,9 @@ extension NodeCore {
 
     /// Wakes the executor if the entry that it waits for is applied.
     mutating func notifyExecutorOfAppliedIndex(now: Instant, into effects: inout [NodeEffect]) {
-        guard let awaited: LogIndex = executor.awaitedEntry, applier.appliedIndex >= awaited else { return }
+        guard let awaited: LogIndex = executor.awaitedEntry, unpublished == nil, applier.appliedIndex >= awaited else {
+            return
+        }
         execute(.applied(applier.appliedIndex), now: now, into: &effects)
     }
 
@@ -59,6 +61,7 @@ extension NodeCore {
             observation,
             clusterLevel: state.protocolLevel,
             storageFault: disk.fault,
+            diskDelay: disk.delay,
             fences: state.fences
         ) { [id] node in
             guard node != id, consensus.isHeard(node) else { return nil }
@@ -69,7 +72,7 @@ extension NodeCore {
 
     /// Withdraws from consensus if the disk has failed, and reports a change of its state.
     mutating func diskChanged(from formerFault: String?, now: Instant, into effects: inout [NodeEffect]) {
-        guard disk.fault != formerFault else { return }
+        guard disk.fault != formerFault || disk.delay != circumstances.reported.diskDelay else { return }
         if (disk.fault == nil) != (formerFault == nil) { effects.append(.event(.storage(fault: disk.fault))) }
         if disk.fault != nil { step(.storage(working: false), now: now, into: &effects) }
         updateCircumstances(now: now, into: &effects)

@@ -45,7 +45,10 @@ extension NodeCore {
     /// Proposes one of the leader's own decisions.
     mutating func proposeOwn(_ change: Change, now: Instant, into effects: inout [NodeEffect]) {
         guard objection(to: change) == nil else { return }
-        let entry: Change = deviceAudit.addingDevices(to: change.compacted(against: state), coversLater: state.supportsGrace)
+        let entry: Change = deviceAudit.addingDevices(
+            to: change.compacted(against: state),
+            coversLater: state.supportsGrace
+        )
         let command: Command = quorumFencing.substitutingConfirmation(in: Command(change: entry, proposedAt: wallClock))
         step(.propose(codec.encodeCommand(command), token: proposals.takeToken()), now: now, into: &effects)
     }
@@ -99,10 +102,9 @@ extension NodeCore {
     }
 
     mutating func apply(_ entries: [LogEntry], now: Instant, into effects: inout [NodeEffect]) {
-        let revision: ConfigurationRevision = ConfigurationRevision(state)
-        let bans: [StandingOrder]? = state.standingOrders
+        let before: UnpublishedChanges = unpublished.take() ?? UnpublishedChanges(to: state, isCurrent: hasCaughtUp)
         let wasLeading: Bool = isLeading
-        let isCurrent: Bool = hasCaughtUp
+        let isCurrent: Bool = before.isCurrent
         for entry in entries where entry.index > applier.appliedIndex {
             leadership.applied(entryOf: entry.term)
             do {
@@ -113,15 +115,23 @@ extension NodeCore {
                 return stop(for: error, in: "log entry \(entry.index)", into: &effects)
             }
         }
+        // The executor must not act on the outdated configurations that a replay passes through.
+        if consensus.hasUnappliedEntries {
+            unpublished = before
+            return
+        }
+        if replayCost.add(changes: state.version - before.revision.version, to: state.configuration) {
+            consensus.isSnapshotDue = true
+        }
         if isLeading { replay.noteUpToDate(now: now) }
-        if state.version != revision.version {
+        if state.version != before.revision.version {
             timers.trackDrains(in: state.configuration, isCurrent: isCurrent, now: now, wallClock: wallClock)
         }
-        if state.standingOrders != bans {
+        if state.standingOrders != before.bans {
             timers.trackBans(state.standingOrders, isCurrent: isCurrent, now: now, wallClock: wallClock)
         }
         stateChanged(
-            isReconfigured: ConfigurationRevision(state) != revision,
+            isReconfigured: ConfigurationRevision(state) != before.revision,
             beganLeading: isLeading && !wasLeading,
             now: now,
             into: &effects
@@ -151,6 +161,7 @@ extension NodeCore {
         } catch {
             return stop(for: error, in: "a snapshot", into: &effects)
         }
+        (unpublished, replayCost) = (nil, ReplayCost())
         restoreTimers(now: now)
         stateChanged(isReconfigured: true, beganLeading: false, now: now, into: &effects)
     }
@@ -227,6 +238,18 @@ extension NodeCore {
         } else if isLeading {
             proposeOwn(.stopAllEnded, now: now, into: &effects)
         }
+    }
+}
+
+/// What the state was before a run of entries, which may be applied over several ticks.
+struct UnpublishedChanges: Sendable {
+    fileprivate let revision: ConfigurationRevision
+    fileprivate let bans: [StandingOrder]?
+    /// Whether the node had caught up with the log.
+    fileprivate let isCurrent: Bool
+
+    fileprivate init(to state: ClusterState, isCurrent: Bool) {
+        (revision, bans, self.isCurrent) = (ConfigurationRevision(state), state.standingOrders, isCurrent)
     }
 }
 

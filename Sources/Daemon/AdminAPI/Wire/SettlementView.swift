@@ -90,6 +90,19 @@ public struct NodeProgress: Hashable, Codable, Sendable {
     public var proxyFaults: [String] = []
     /// The resources that wait for an operation, or are in one other than a monitor.
     public var busy: [ResourceName] = []
+    /// How far it has followed the log; nil from a node below protocol level 4.
+    public var log: Log?
+
+    /// Two indexes of the replicated log.
+    public struct Log: Hashable, Codable, Sendable {
+        /// The last entry that the agent has applied.
+        public var applied: UInt64
+        /// The last entry that its proxy acts on too, if one runs.
+        public var inForce: UInt64
+
+        /// States both.
+        public init(applied: UInt64, inForce: UInt64) { (self.applied, self.inForce) = (applied, inForce) }
+    }
 
     /// Describes a node with nothing to do.
     public init(version: ConfigurationVersion?) { self.version = version }

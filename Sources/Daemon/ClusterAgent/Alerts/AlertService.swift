@@ -69,7 +69,7 @@ final class AlertService {
         ) { [outbox, inbox] bytes, peer in
             // One wake-up for all, so that alerts cannot fill the inbox.
             let isFirst: Bool = outbox.messages.withLock { $0.updateValue(bytes, forKey: peer) == nil && $0.count == 1 }
-            if isFirst, !inbox.put(.alertMessages) { outbox.messages.withLock { $0 = [:] } }
+            if isFirst { inbox.put(.alertMessages) }
         }
         // The thread keeps its closure, which must not keep the stored log alive.
         let node: Handoff = Handoff(parts.core)

@@ -1,5 +1,6 @@
 import AdminAPI
 import BuildVersion
+import NodeCore
 import Primitives
 import ProxyControl
 import Statistics
@@ -8,6 +9,7 @@ import Statistics
 struct AgentMetrics {
     let cluster: String
     let agent: AgentView
+    let load: AgentLoad
     /// When the agent started, in milliseconds since 1970.
     let startedAt: Int64
     let certificates: [CertificateExpiry]
@@ -28,8 +30,21 @@ struct AgentMetrics {
         writer.counter("haven_peers_lost_total", agent.peersLost, help: "Times that a peer was declared lost.")
         writer.counter("haven_leader_changes_total", agent.leaderChanges, help: "Elections that this node has seen.")
         writer.counter("haven_leases_lost_total", agent.leasesEnded, help: "Times that this node's lease ended.")
+        writeLoad(to: &writer)
         writeCertificates(to: &writer)
         writeAlerts(to: &writer)
+    }
+
+    private func writeLoad(to writer: inout MetricsWriter) {
+        writer.family("haven_agent_dropped_events_total", .counter, help: "Advisory events dropped under overload.")
+        writer.sample(load.droppedEvents)
+        writer.family("haven_disk_syncs_total", .counter, help: "Completed writes to the replicated log.")
+        writer.sample(load.disk.writes)
+        writer.family("haven_disk_sync_seconds_total", .counter, help: "The time that those writes took.")
+        writer.sample(milliseconds: load.disk.total.milliseconds)
+        writer.family("haven_disk_last_sync_seconds", .gauge, help: "The time that the last write took.")
+        writer.sample(milliseconds: load.disk.last.milliseconds)
+        writer.gauge("haven_disk_stalled", load.isDiskStalled, help: "Whether a write is overdue or was refused.")
     }
 
     private func writeCertificates(to writer: inout MetricsWriter) {

@@ -12,6 +12,7 @@ struct ClusterReport {
     let health: ClusterHealth
     /// The wall clock, in milliseconds since 1970.
     let time: Int64
+    let load: AgentLoad
 
     /// This node's name.
     var node: NodeName { status.agent?.node ?? status.answeredBy }
@@ -37,5 +38,6 @@ struct ClusterReport {
         self.status = status
         placements = summary?.placements ?? []
         self.time = time
+        load = local.load
     }
 }

@@ -40,6 +40,7 @@ struct FeedRenderer {
             AgentMetrics(
                 cluster: report.status.cluster,
                 agent: agent,
+                load: report.load,
                 startedAt: startedAt,
                 certificates: certificates,
                 recipients: recipients

@@ -42,7 +42,9 @@ final class FenceDesk: Sendable {
                     let names = devices.joined(separator: " and ")
                     let rest = staysOff ? ", and stays off" : ""
                     inbox.put(.remark("\(order.name) was powered off by \(names) in \(took.milliseconds) ms\(rest)"))
-                    inbox.put(.fenceEnded(order.node, order.incarnation, failure: nil, devices: devices, offAfter: offAfter))
+                    inbox.put(
+                        .fenceEnded(order.node, order.incarnation, failure: nil, devices: devices, offAfter: offAfter)
+                    )
                     // Nothing more is said of a node that stays off.
                     if staysOff { _ = table.content.withLock { $0.orders.removeValue(forKey: number) } }
                 case .failed(let reason):

@@ -11,6 +11,7 @@ extension AgentLoop {
     func execute(_ effects: [NodeEffect]) {
         for effect in effects {
             switch effect {
+            case .send(.report(let report), let leader): unsentReport = (.report(report), leader)
             case .send(let message, let peer): links.send(.core(message), to: peer, now: Clock.monotonic())
             case .persist(let batch): storage.write(batch)
             case .snapshot(let index, let state): storage.encodeSnapshot(of: state, upTo: index)

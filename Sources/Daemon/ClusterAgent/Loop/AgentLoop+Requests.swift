@@ -128,7 +128,11 @@ extension AgentLoop {
         // A cluster that cannot drain has nothing to skip.
         case .skipDrain where core.state.protocolLevel < request.declaration.protocolLevel || !statusBuilder.isQuorate:
             reply(done)
-        default: submit(request, uid: uid, reply: reply)
+        default:
+            submit(request, uid: uid) { [inbox] response in
+                guard case .done(let version, let notes) = response else { return reply(response) }
+                inbox.put(.changeDone(ChangeBarrier.Result(version: version, notes: notes), reply: reply))
+            }
         }
     }
 
@@ -161,7 +165,12 @@ extension AgentLoop {
             links: links.views(configuration),
             offline: configuration.nodes.filter { NodeStanding($0, core: core).state == .lost }.map(\.name),
             warnings: diagnostics.alarms + links.warnings(now: Clock.monotonic()),
-            faults: localFaults + addresses.warnings(configuration)
+            faults: localFaults + addresses.warnings(configuration),
+            load: AgentLoad(
+                disk: core.diskStatistics,
+                isDiskStalled: core.storageFault != nil || core.reports[core.id]?.diskDelay?.isStalled == true,
+                droppedEvents: diagnostics.droppedEvents
+            )
         )
     }
 

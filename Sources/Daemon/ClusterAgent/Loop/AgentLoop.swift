@@ -19,6 +19,8 @@ final class AgentLoop {
     static let inboxCapacity: Int = 4096
     /// The longest wait, so that wall-clock times and derived views stay fresh.
     private static let longestWait: Duration = .seconds(1)
+    /// How long one iteration handles events from other threads before heartbeats and timers get their turn.
+    private static let inboxTimeSlice: Duration = .milliseconds(10)
 
     private(set) var core: NodeCore
     let log: Logger
@@ -27,6 +29,7 @@ final class AgentLoop {
     let links: PeerLinks
     let membership: PeerMembership
     let peerRequests: PeerRequests
+    let barriers: ChangeBarriers
     let arbiter: ArbiterClient
     let resources: ResourceExecutor
     let addresses: VirtualIPMonitor
@@ -45,6 +48,8 @@ final class AgentLoop {
     let alerts: AlertService
     let reports: ReportCollector
     var leaderRequests: RequestDesk
+    /// This node's newest report; a burst of operations sends one per iteration, because each is complete.
+    var unsentReport: (message: PeerMessage, leader: NodeID)?
     var attributes: AttributeWriter
     var feedSampler: FeedSampler = FeedSampler()
     private let sources: EventSources
@@ -74,6 +79,7 @@ final class AgentLoop {
         storage = NodeStorage(disk: parts.disk, paths: parts.paths, inbox: inbox)
         membership = PeerMembership(parts, sources: sources)
         peerRequests = PeerRequests(links: links)
+        barriers = ChangeBarriers(links: links, proxy: proxy)
         arbiter = ArbiterClient(sources: sources, log: log)
         resources = ResourceExecutor(parts)
         addresses = VirtualIPMonitor(operations: parts.operations, links: links, log: log)
@@ -104,6 +110,7 @@ final class AgentLoop {
         execute(effects)
         var events: [Poller.Event] = []
         while exit == nil {
+            sendReport()
             refreshIfNeeded()
             let beforeWait: Instant = Clock.monotonic()
             let linksDue: Instant? = links.nextDeadline
@@ -148,7 +155,7 @@ final class AgentLoop {
 
     private func handle(_ event: Poller.Event) {
         switch EventSources.source(of: event.token) {
-        case .inbox: for event in inbox.takeAll() { handle(event) }
+        case .inbox: handleInbox()
         case .joins: membership.receiveJoins()
         case .arbiter: arbiter.receive(token: event.token, feed: feed)
         case .link: for event in links.receive(token: event.token, now: Clock.monotonic()) { handle(event) }
@@ -160,9 +167,25 @@ final class AgentLoop {
         }
     }
 
+    private func handleInbox() {
+        let end: Instant = Clock.monotonic() + Self.inboxTimeSlice
+        inbox.drain { event in
+            handle(event)
+            return Clock.monotonic() < end
+        }
+        // One of the dropped events may have been the wake-up for stick tables.
+        if diagnostics.recordDrops(total: inbox.dropped) { sticks.send(core: core) }
+    }
+
+    private func sendReport() {
+        guard let (message, leader): (PeerMessage, NodeID) = unsentReport.take() else { return }
+        links.send(.core(message), to: leader, now: Clock.monotonic())
+    }
+
     private func handle(_ event: AgentNews) {
         switch event {
         case .request(let request, let uid, let reply): route(request, uid: uid, reply: reply)
+        case .changeDone(let result, let reply): barriers.begin(result, core: core, reply: reply)
         case .stopRecorded(let uid, let reply): stopAllAgents(uid: uid, reply: reply)
         case .peerResponse(let response, let id, let peer): respond(response, id: id, to: peer)
         case .disk(.written(let receipt)): feed(.persisted(receipt))
@@ -177,7 +200,15 @@ final class AgentLoop {
             feed(.processExited(resource, startedBy: startedBy, reason: reason))
         case .fenceEnded(let node, let incarnation, let failure, let devices, let offAfter):
             if failure == nil { timeline.fenceVerified(node, incarnation, devices: devices, core: core) }
-            feed(.fenceEnded(node: node, incarnation: incarnation, failure: failure, devices: devices, offAfter: offAfter))
+            feed(
+                .fenceEnded(
+                    node: node,
+                    incarnation: incarnation,
+                    failure: failure,
+                    devices: devices,
+                    offAfter: offAfter
+                )
+            )
         case .powerRead(let query, let isOff): feed(.powerRead(query, isOff: isOff))
         case .fenceDevicesChecked(let number, let failure): feed(.fenceDevicesChecked(number: number, failure: failure))
         case .deviceChecked(let number, let result): fencing.monitor(.ended(number: number, result), feed: feed)
@@ -198,7 +229,7 @@ final class AgentLoop {
         case .recalled(let response, let requester): finishHistoryQuery(response, for: requester)
         case .network(let event): if let input = addresses.handle(event, core: core) { feed(input) }
         case .timelineMessage(let message, let peers): timeline.send(message, to: peers)
-        case .rival(let text), .timelineWarning(let text): log.warning("\(text)")
+        case .warning(let text): log.warning("\(text)")
         case .alertMessages: alerts.sendMessages()
         case .alertTestEnded(let id, let report): alerts.testEnded(id, report)
         case .remark(let text): log.info("\(text)")
@@ -232,6 +263,7 @@ final class AgentLoop {
         case .answer(let id, let response):
             leaderRequests.takeAnswer(id, response)
             peerRequests.take(response, id: id, from: peer)
+            barriers.take(response, id: id, from: peer)
         case .stalled(let time): diagnostics.recordStall(.milliseconds(Int64(time)), of: peer, core: core)
         case .network(let message): addresses.handle(message, from: peer)
         case .timeline(let message): timeline.receive(message, from: peer)
@@ -244,7 +276,8 @@ final class AgentLoop {
 
     /// Passes the state on to the subsystems, once per iteration however often it changed.
     private func refreshIfNeeded() {
-        guard needsRefresh else { return }
+        // A replay passes through outdated configurations.
+        guard needsRefresh, !core.consensus.hasUnappliedEntries else { return }
         needsRefresh = false
         membership.follow(core)
         timeline.follow(core)
@@ -264,7 +297,7 @@ final class AgentLoop {
         ruleIndex.follow(core.state.configuration)
         let view: ProxyView = ProxyView(core: core, index: ruleIndex)
         sticks.tables.follow(view.listeners)
-        proxy.update(view, version: core.state.version, secret: links.sealingSecret)
+        proxy.update(view, version: core.state.version, index: core.appliedIndex, secret: links.sealingSecret)
         sticks.send(core: core)
         resources.follow(view.drains)
     }
@@ -277,7 +310,7 @@ final class AgentLoop {
             .earliest(core.nextDeadline, leaderRequests.nextDeadline, linksDue, membership.nextDeadline),
             .earliest(peerRequests.nextDeadline, keyRotation.nextDeadline, fencing.nextDeadline, arbiter.nextDeadline),
             .earliest(resources.nextDeadline, sticks.nextDeadline, attributesDue, poll),
-            .earlier(feedSampler.nextDeadline, now + Self.longestWait)
+            .earlier(.earlier(feedSampler.nextDeadline, barriers.nextDeadline), now + Self.longestWait)
         )
         return next ?? now + Self.longestWait
     }
@@ -299,6 +332,7 @@ final class AgentLoop {
         advanceAttributes(now: now)
         timeline.tick(core, isLeaving: shutdown.isLeaving, now: now)
         advanceLeaderRequests()
+        if !barriers.isIdle { barriers.advance(core: core, now: now) }
         if !peerRequests.isIdle { peerRequests.advance(core: core, now: now) }
         sampleForFeed(now: Clock.monotonic())
         alerts.follow(core)
@@ -320,6 +354,8 @@ final class AgentLoop {
     }
 
     private func shutDown() {
+        sendReport()
+        barriers.finishAll(core: core)
         // The next agent adopts what is retained.
         let restarts: Bool = if case .restart? = exit { true } else { false }
         resources.endLease(keepsRetention: restarts)

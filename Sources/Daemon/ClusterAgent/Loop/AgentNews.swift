@@ -5,11 +5,13 @@ import Recovery
 import ResourceRunner
 
 /// What other threads tell the core thread.
-enum AgentNews: Sendable {
+enum AgentNews: InboxEvent {
     /// An operator's request.
     case request(AdminRequest, uid: UInt32, reply: AdminReply)
     /// It is written down that all nodes stop; now each is asked to, and then the operator is answered.
     case stopRecorded(uid: UInt32, reply: AdminReply)
+    /// The leader has carried out an operator's change; the reply waits until it is in force.
+    case changeDone(ChangeBarrier.Result, reply: AdminReply)
     /// The response to a peer's query, which another thread may have produced.
     case peerResponse(AdminResponse, id: Random128, to: NodeID)
     /// News of the disk.
@@ -32,8 +34,6 @@ enum AgentNews: Sendable {
     case deviceAsked(FenceDevice, CheckResult)
     /// A fence device was asked for its nodes.
     case fenceHosts(device: String, FenceHosts)
-    /// Another machine answers for an address of this node, as a sentence.
-    case rival(String)
     /// Something about this node's network or its virtual IPs.
     case network(NetworkEvent)
     /// The proxy has said something new of where clients go.
@@ -52,12 +52,22 @@ enum AgentNews: Sendable {
     case attributesRecorded(AttributeDesk.End)
     /// An encoded message of the timeline, to be sent.
     case timelineMessage([UInt8], to: [NodeID])
-    /// A problem of the timeline, for the log.
-    case timelineWarning(String)
+    /// A worker's warning for the log.
+    case warning(String)
     /// The alert thread has messages for peers.
     case alertMessages
     /// This node's part of an alert test has ended.
     case alertTestEnded(Random128, AlertTestReport)
     /// Something of a worker for the log.
     case remark(String)
+
+    var isDroppable: Bool {
+        switch self {
+        // Refused, repeated, polled, or only for the log.
+        case .request, .summaries, .timelineMessage, .network(.connections), .network(.conflict), .sticks,
+            .drainProgress, .warning, .remark, .network(.warning):
+            true
+        default: false
+        }
+    }
 }

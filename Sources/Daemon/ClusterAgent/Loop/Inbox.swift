@@ -1,11 +1,21 @@
 import LinuxIO
 import Synchronization
 
-/// A bounded queue into the core thread's loop; any thread may put things in and thereby wakes the loop.
-final class Inbox<Element: Sendable>: Sendable {
+/// An event for the core thread.
+protocol InboxEvent: Sendable {
+    /// Whether nothing waits for this event, or its sender handles a refusal.
+    var isDroppable: Bool { get }
+}
+
+/// The queue into the core thread's loop; any thread may add events, and thereby wakes the loop.
+///
+/// The capacity bounds droppable events. Completions are always taken: the limits on work in progress bound them.
+final class Inbox<Element: InboxEvent>: Sendable {
     private struct Queue {
-        var elements: [Element] = []
-        var dropped = 0
+        var incoming: [Element] = []
+        /// Older than `incoming`, the oldest last.
+        var outgoing: [Element] = []
+        var dropped: UInt64 = 0
     }
 
     /// For registering with the loop's poller.
@@ -18,28 +28,36 @@ final class Inbox<Element: Sendable>: Sendable {
         wakeUp = try WakeUp()
     }
 
-    /// Puts something in; false when it is full, and then the element is gone and counted.
+    /// How many events were dropped.
+    var dropped: UInt64 { queue.withLock { $0.dropped } }
+
+    /// Adds an event; false if it is droppable and the inbox is full.
     @discardableResult
     func put(_ element: Element) -> Bool {
         let taken = queue.withLock { queue in
-            guard queue.elements.count < capacity else {
+            if element.isDroppable, queue.incoming.count + queue.outgoing.count >= capacity {
                 queue.dropped += 1
                 return false
             }
-            queue.elements.append(element)
+            queue.incoming.append(element)
             return true
         }
         wakeUp.ring()
         return taken
     }
 
-    /// Everything that waits, oldest first.
-    func takeAll() -> [Element] {
+    /// Handles events, oldest first, until `handle` returns false; the loop is then woken again for the rest.
+    func drain(while handle: (Element) -> Bool) {
         wakeUp.clear()
-        return queue.withLock { queue in
-            let taken = queue.elements
-            queue.elements.removeAll(keepingCapacity: true)
-            return taken
+        while let element: Element = next() {
+            guard handle(element) else { return wakeUp.ring() }
+        }
+    }
+
+    private func next() -> Element? {
+        queue.withLock { queue in
+            if queue.outgoing.isEmpty { queue.outgoing = exchange(&queue.incoming, with: []).reversed() }
+            return queue.outgoing.popLast()
         }
     }
 }

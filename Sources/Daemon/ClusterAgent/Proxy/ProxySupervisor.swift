@@ -22,6 +22,8 @@ final class ProxySupervisor: Sendable {
         var version: ConfigurationVersion = 0
         /// The newest view that the proxy has answered.
         var delivered: ProxyView?
+        /// The log entries that `wanted` and `delivered` were made from.
+        var index: (wanted: UInt64, delivered: UInt64) = (0, 0)
         /// What keys of session tickets come from.
         var secret: SecretBytes?
         var generation: UInt64 = 0
@@ -78,9 +80,9 @@ final class ProxySupervisor: Sendable {
 
     /// Makes the proxy do what this view says, with keys of session tickets that come from the cluster's secret; returns at
     /// once.
-    func update(_ view: ProxyView, version: ConfigurationVersion = 0, secret: SecretBytes? = nil) {
+    func update(_ view: ProxyView, version: ConfigurationVersion = 0, index: UInt64 = 0, secret: SecretBytes? = nil) {
         let changed = shared.withLock { shared in
-            shared.version = version
+            (shared.version, shared.index.wanted) = (version, index)
             guard shared.wanted != view || shared.secret !== secret else { return false }
             shared.wanted = view
             shared.secret = secret
@@ -110,7 +112,14 @@ final class ProxySupervisor: Sendable {
         var faults: [String] = state.faults + state.failedBinds.map { "cannot listen on \($0.place): \($0.reason)" }
         if let refusal: String = state.refusal { faults.append("rejected the listeners: \(refusal)") }
         if program == nil, !isIdle { faults.append("is not installed next to havend") }
-        return ProxyProgress(version: isCurrent ? state.version : nil, isRunning: state.isRunning, faults: faults)
+        // A proxy that failed is not waited for: the next one starts with the newest view.
+        let hasFailed: Bool = !state.isRunning && !state.lastFault.isEmpty
+        return ProxyProgress(
+            version: isCurrent ? state.version : nil,
+            index: isCurrent || hasFailed || state.isClosed ? state.index.wanted : state.index.delivered,
+            isRunning: state.isRunning,
+            faults: faults
+        )
     }
 
     var expiries: [CertificateExpiry] { shared.withLock { $0.expiries } }
@@ -279,7 +288,7 @@ final class ProxySupervisor: Sendable {
                 try client.heartbeat(patience: Self.hangPatience, busyPatience: Self.busyPatience)
                 nextHeartbeat = Clock.monotonic() + Self.heartbeatInterval
             }
-            let (view, secret) = shared.withLock { ($0.wanted, $0.secret) }
+            let (view, index, secret) = shared.withLock { ($0.wanted, $0.index.wanted, $0.secret) }
             if let view { drains.follow(view.drains, now: Clock.monotonic()) }
             let withdrawn: Set<ServerKey> = drains.withdrawn
             let isDue: Bool = Clock.monotonic() >= nextLook || names.version != seenNames || withdrawn != seenWithdrawn
@@ -296,7 +305,7 @@ final class ProxySupervisor: Sendable {
                 let isOwed = shared.withLock { !$0.failedBinds.isEmpty || $0.refusal != nil }
                 if listeners != applied || isOwed { try apply(listeners, client, remembers: isNew) }
                 applied = listeners
-                shared.withLock { $0.delivered = view }
+                shared.withLock { ($0.delivered, $0.index.delivered) = (view, index) }
             }
             if applied != nil {
                 try sticks.exchange(with: client, wantsAll: isUnheard, patience: Self.patience, hear: handover.hear)

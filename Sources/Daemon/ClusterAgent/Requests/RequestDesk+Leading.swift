@@ -22,6 +22,10 @@ extension RequestDesk {
             request.stage = .waitsForLeader(nextTry: now + Self.retryInterval)
             return
         }
+        if awaitsFollowers(&request, core: core, now: now) {
+            request.stage = .waitsForLeader(nextTry: now + core.consensus.timing.heartbeatInterval / 2)
+            return
+        }
         if case .skipDrain(let scope) = request.request, let target = Self.target(of: scope, core.state.configuration) {
             actions.append(.skipDrain(target))
         }
@@ -39,6 +43,18 @@ extension RequestDesk {
                 actions.append(.change(change, RequestOrigin(id: number, node: source, uid: request.uid)))
             }
             request.stage = .proposed(waiting)
+        }
+    }
+
+    /// Whether a request that needs every node waits for reachable ones whose last heartbeat was behind.
+    private func awaitsFollowers(_ request: inout Pending, core: NodeCore, now: Instant) -> Bool {
+        switch request.request {
+        case .rotateKey, .retireKey:
+            let deadline: Instant = request.catchUpDeadline ?? now + ChangeBarrier.timeout
+            request.catchUpDeadline = deadline
+            let behind: [NodeID] = core.nodesBehind(absentCount: true).compactMap(core.otherNode(named:))
+            return now < deadline && behind.contains(where: core.isHeard)
+        default: return false
         }
     }
 

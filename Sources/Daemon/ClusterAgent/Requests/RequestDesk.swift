@@ -50,6 +50,8 @@ struct RequestDesk {
         var settled: UInt64 = 0
         /// Whether a leader may have taken it: then nobody can say any more that nothing was changed.
         var mayBeUnderWay = false
+        /// Until when a change of keys waits for nodes that are catching up.
+        var catchUpDeadline: Instant?
         var notes: [String] = []
     }
 

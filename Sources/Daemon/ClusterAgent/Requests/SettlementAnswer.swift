@@ -139,6 +139,8 @@ struct SettlementAnswer {
 struct ProxyProgress {
     /// The configuration that it serves; nil while it has not taken the newest plan.
     let version: ConfigurationVersion?
+    /// The last log entry that it acts on, or that it will start with.
+    let index: UInt64
     let isRunning: Bool
     let faults: [String]
 }
@@ -147,5 +149,6 @@ extension NodeProgress {
     init(core: NodeCore, proxy: ProxyProgress) {
         self.init(version: proxy.version)
         (proxyRuns, proxyFaults, busy) = (proxy.isRunning, proxy.faults, core.busyResources)
+        log = Log(applied: core.appliedIndex, inForce: proxy.index)
     }
 }

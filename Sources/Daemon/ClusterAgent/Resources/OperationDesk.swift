@@ -46,8 +46,9 @@ final class OperationDesk {
             case .processExited(let resource, let startedBy, let reason):
                 inbox.put(.processExited(resource, startedBy: startedBy, reason: reason))
             case .rival(let resource, let address, let hardwareAddress):
-                inbox.put(.rival("\(resource): another host (\(hardwareAddress)) answers for \(address)"))
+                inbox.put(.warning("\(resource): another host (\(hardwareAddress)) answers for \(address)"))
             case .network(let event): inbox.put(.network(event))
+            case .warning(let text): inbox.put(.warning(text))
             }
         }
         dropper = try AddressDropper(for: runner)

@@ -13,6 +13,8 @@ final class AgentDiagnostics {
 
     /// Warnings that stay for as long as the agent runs.
     private(set) var alarms: [String]
+    /// The events that the inbox has dropped.
+    private(set) var droppedEvents: UInt64 = 0
     private var counters: AgentCounters
     private var stalls: StallHistory = StallHistory()
     private let links: PeerLinks
@@ -33,6 +35,14 @@ final class AgentDiagnostics {
         counters.note(event)
         guard !core.isReplay(event, now: Clock.monotonic()) else { return }
         for line in EventText(state: core.state).lines(for: event) { log.log(level: line.level, "\(line.text)") }
+    }
+
+    /// Returns whether the inbox has dropped further events.
+    func recordDrops(total: UInt64) -> Bool {
+        guard total > droppedEvents else { return false }
+        log.warning("the agent is overloaded: it dropped \(total - droppedEvents) requests, log lines or statistics")
+        droppedEvents = total
+        return true
     }
 
     func raiseAlarm(_ text: String) {

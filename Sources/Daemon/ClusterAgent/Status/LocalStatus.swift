@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import LinuxIO
+import NodeCore
 import Primitives
 import TransportCore
 
@@ -12,6 +13,7 @@ struct LocalStatus: Sendable {
     let offline: [NodeName]
     let warnings: [String]
     let faults: [String]
+    var load: AgentLoad = AgentLoad()
 
     /// A warning of one node, as an operator on another must read it.
     static func attributing(_ warning: String, to node: NodeName) -> String {
@@ -60,4 +62,11 @@ extension PeerLinks {
             return view
         }
     }
+}
+
+/// How the agent keeps up with its work, for the metrics.
+struct AgentLoad: Sendable {
+    var disk: DiskStatistics = DiskStatistics()
+    var isDiskStalled: Bool = false
+    var droppedEvents: UInt64 = 0
 }

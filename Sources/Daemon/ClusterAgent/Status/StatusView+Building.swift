@@ -292,7 +292,7 @@ struct StatusBuilder {
     }
 
     private func warnings(quorum: QuorumView) -> [String] {
-        var warnings = ownWarnings + levelWarnings
+        var warnings = ownWarnings + levelWarnings + CircumstanceWarnings.disks(core, stalled: false)
         if !quorum.isQuorate {
             let missing = quorum.voters.filter { !$0.isHeard }.map(\.node)
             warnings.append(

@@ -7,7 +7,7 @@ import Synchronization
 
 /// The only thread that writes durable state, so that no sync to a disk is ever waited for on the core thread.
 ///
-/// Batches that wait while one is written are acknowledged together.
+/// Batches that wait while one is written share the next sync.
 final class DiskWorker: Sendable {
     /// What became of batches.
     enum Outcome: Sendable {
@@ -72,7 +72,7 @@ final class DiskWorker: Sendable {
             }
             do {
                 let receipt = try PersistBatch.writeTogether(waiting) { batches in
-                    for batch in batches { try store.write(DurableBatch(batch.writes, seal)) }
+                    try store.write(batches.map { try DurableBatch($0.writes, seal) })
                 }
                 waiting.removeAll(keepingCapacity: true)
                 if let receipt { report(.written(receipt)) }

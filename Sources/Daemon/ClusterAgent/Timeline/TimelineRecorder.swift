@@ -29,7 +29,7 @@ final class TimelineRecorder {
 
     init(_ parts: AgentParts, feed: TimelineFeed) {
         links = parts.links
-        let warn: @Sendable (String) -> Void = { [inbox = parts.inbox] in inbox.put(.timelineWarning($0)) }
+        let warn: @Sendable (String) -> Void = { [inbox = parts.inbox] in inbox.put(.warning($0)) }
         let file: TimelineFile = TimelineFile(
             directory: "\(parts.paths.state)/timeline",
             name: parts.identity.cluster.description

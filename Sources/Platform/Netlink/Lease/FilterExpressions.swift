@@ -23,6 +23,13 @@ struct FilterExpressions {
     /// Loads bytes of the network header.
     mutating func loadNetwork(offset: Int, length: Int) { load(base: 1, offset: offset, length: length) }
 
+    /// Goes on if the packet is of this family, and loads its source or destination address.
+    mutating func loadAddress(_ family: IPAddress.Family, source: Bool) {
+        let (offset, length): (Int, Int) = family == .v4 ? (12, 4) : (8, 16)
+        isProtocol(family)
+        loadNetwork(offset: source ? offset : offset + length, length: length)
+    }
+
     private mutating func load(base: UInt32, offset: Int, length: Int) {
         add("payload") { payload in
             payload.number(1, Self.register)
@@ -56,11 +63,14 @@ struct FilterExpressions {
     }
 
     /// Goes on if source or destination is an address of this node's own (`fib … type local`).
-    mutating func isLocal(source: Bool) {
+    ///
+    /// `onInterface` asks for an address of the packet's interface (`iif` or `oif`), whichever VRF that is in.
+    mutating func isLocal(source: Bool, onInterface: Bool) {
+        let interface: UInt32 = onInterface ? (source ? 16 : 8) : 0
         add("fib") { fib in
             fib.number(1, Self.register)
             fib.number(2, UInt32(3))
-            fib.number(3, UInt32(source ? 1 : 2))
+            fib.number(3, UInt32(source ? 1 : 2) | interface)
         }
         // RTN_LOCAL, in the machine's order as the kernel stores it.
         isEqual(withUnsafeBytes(of: UInt32(2)) { Array($0) })

@@ -5,12 +5,14 @@ internal import Primitives
 /// In `nft` syntax, for IPv4 in the table `inet haven`; IPv6 and the table `arp haven` are alike:
 ///
 ///     chain arriving { type filter hook prerouting priority -310
-///         ip daddr @virtual4 ip daddr != @held4 fib daddr type local drop
-///         ip daddr @held4 fib daddr type local jump leased }
-///     chain leaving { type filter hook postrouting priority 310; the same for saddr }
+///         ip daddr @virtual4 ip daddr != @held4 jump unheld_arriving
+///         ip daddr @held4 jump leased }
+///     chain unheld_arriving { fib daddr type local drop; fib daddr . iif type local drop }
+///     chain receiving { type filter hook input priority -310; ip daddr @virtual4 ip daddr != @held4 drop }
+///     chains leaving (postrouting), unheld_leaving and sending (output): the same for saddr, at priority 310
 ///     chain leased { jump verify; 0 != @lease drop }
-///     chain verify { IDENTITY != @original meta mark set IDENTITY jump unknown }
-///     chain unknown { 0 != @original add @original { meta mark } add @original { 0 }; drop }
+///     chain verify { IDENTITY != @rule_identity meta mark set IDENTITY jump unknown }
+///     chain unknown { 0 != @rule_identity add @rule_identity { meta mark } add @rule_identity { 0 }; drop }
 ///     chain renewals { type filter hook prerouting priority -1000
 ///         iif lo ip protocol 253 ip saddr TOKEN jump renew }
 ///     chain renew { jump verify
@@ -23,6 +25,9 @@ internal import Primitives
 /// established connection has no way around, nor has one that is forwarded into a container. `type local` lets a node
 /// that only forwards for an address of another node do so. ARP from the network is not filtered, so that every node
 /// learns of a new owner.
+///
+/// In Linux 6.1 and earlier, `type local` misses the addresses of a VRF. So held addresses are filtered without it,
+/// and the others also by their interface and at the local hooks.
 struct LeaseRules {
     /// A chain; only base chains have a hook.
     struct Chain {
@@ -65,7 +70,7 @@ struct LeaseRules {
 
     /// Drops every packet if these rules were loaded from a saved ruleset.
     ///
-    /// The first packet records the rule's identity in `original`, and a zero that closes the set. A saved ruleset
+    /// The first packet records the rule's identity in `rule_identity`, and a zero that closes the set. A saved ruleset
     /// restores both elements, but its rule has another identity.
     private mutating func addCopyCheck() {
         let original: LeaseTables.Set = LeaseTables.original(family)
@@ -155,15 +160,20 @@ struct LeaseRules {
 
     private mutating func addIPFilter() {
         for isLeaving in [false, true] {
-            chain(isLeaving ? "leaving" : "arriving", hook: isLeaving ? (4, 310) : (0, -310))
-            for sets in [LeaseTables.ipv4, LeaseTables.ipv6] {
-                let (source, length): (Int, Int) = sets.family == .v4 ? (12, 4) : (8, 16)
-                filter(sets) { rule in
-                    rule.isProtocol(sets.family)
-                    rule.loadNetwork(offset: isLeaving ? source : source + length, length: length)
-                } provided: {
-                    $0.isLocal(source: isLeaving)
+            let (name, priority): (String, Int32) = isLeaving ? ("leaving", 310) : ("arriving", -310)
+            let families: [LeaseTables.AddressSets] = [LeaseTables.ipv4, LeaseTables.ipv6]
+            chain("unheld_\(name)")
+            for onInterface in [false, true] {
+                rule { rule in
+                    rule.isLocal(source: isLeaving, onInterface: onInterface)
+                    rule.drop()
                 }
+            }
+            chain(isLeaving ? "sending" : "receiving", hook: (isLeaving ? 3 : 1, priority))
+            for sets in families { filterUnheld(sets) { $0.loadAddress(sets.family, source: isLeaving) } }
+            chain(name, hook: (isLeaving ? 4 : 0, priority))
+            for sets in families {
+                filter(sets, unheld: "unheld_\(name)") { $0.loadAddress(sets.family, source: isLeaving) }
             }
         }
         // The kernel advertises an address of its own from that address. `nft` 1.0.6 cannot load a lookup of
@@ -178,21 +188,28 @@ struct LeaseRules {
     /// Drops packets of a virtual address that is not held, and those of a held one unless the lease is valid.
     private mutating func filter(
         _ sets: LeaseTables.AddressSets,
-        loadAddress: (inout FilterExpressions) -> Void,
-        provided condition: (inout FilterExpressions) -> Void = { _ in }
+        unheld chain: String? = nil,
+        loadAddress: (inout FilterExpressions) -> Void
+    ) {
+        filterUnheld(sets, by: chain, loadAddress: loadAddress)
+        rule { rule in
+            loadAddress(&rule)
+            rule.lookUp(sets.held)
+            rule.jump(to: "leased")
+        }
+    }
+
+    /// Drops packets of a virtual address that is not held, or has a chain decide on them.
+    private mutating func filterUnheld(
+        _ sets: LeaseTables.AddressSets,
+        by chain: String? = nil,
+        loadAddress: (inout FilterExpressions) -> Void
     ) {
         rule { rule in
             loadAddress(&rule)
             rule.lookUp(sets.virtual)
             rule.lookUp(sets.held, inverted: true)
-            condition(&rule)
-            rule.drop()
-        }
-        rule { rule in
-            loadAddress(&rule)
-            rule.lookUp(sets.held)
-            condition(&rule)
-            rule.jump(to: "leased")
+            if let chain { rule.jump(to: chain) } else { rule.drop() }
         }
     }
 

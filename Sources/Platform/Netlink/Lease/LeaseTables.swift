@@ -60,7 +60,8 @@ enum LeaseTables {
 
     /// The identity of the rules that the agent created.
     static func original(_ table: FilterBatch.Family) -> Set {
-        Set(name: "original", table: table, keyType: markType, keyLength: 4, flags: dynamic)
+        // `original` is a keyword in nft 0.9.8.
+        Set(name: "rule_identity", table: table, keyType: markType, keyLength: 4, flags: dynamic)
     }
 
     /// Replaces whatever table has our name in a family by one with these rules and empty sets.
@@ -68,7 +69,7 @@ enum LeaseTables {
         make(family, in: &batch)
         remove(family, in: &batch)
         make(family, in: &batch)
-        // `nft` reads sets in this order, so a listing that shows a lease also shows `original` filled.
+        // `nft` reads sets in this order, so a listing that shows a lease also shows `rule_identity` filled.
         let sets: [Set] =
             addressSets.flatMap { [$0.virtual, $0.held] } + [tickets(family), lease(family), original(family)]
         for (index, set) in sets.enumerated() where set.table == family {

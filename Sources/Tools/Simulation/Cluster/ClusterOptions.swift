@@ -26,6 +26,8 @@ public struct ClusterOptions: Sendable {
     public var ordersClones: Bool = false
     /// Whether operators change `fence-grace`.
     var changesGrace: Bool = false
+    /// How long every sync takes on these hosts for the whole run.
+    public var syncTimes: [NodeID: Duration] = [:]
     /// Whether a node may stay away by a full disk when the other faults end.
     var keepsDisksFull: Bool = false
     /// Mistakes to be found.

@@ -59,7 +59,7 @@ extension ClusterSimulator {
         host.isLeaving = false
         host.isToldToGoOn = false
         host.wakeAt = nil
-        host.diskBusyUntil = now
+        (host.diskBusyUntil, host.nextSyncAt) = (now, now)
         host.knowsDiskFull = false
         host.applied = core.appliedIndex
         observer.started(host, core)
@@ -183,7 +183,9 @@ extension ClusterSimulator {
             case .checkFenceDevices(let number, let checks): checkControllers(index, number, checks)
             case .fenceForQuorum(let node, let incarnation, _):
                 observer.fencesForQuorum(node, incarnation, by: hosts[index])
-                if let target = self.index(of: node) { observer.checkNeed(toFence: hosts[target], by: hosts[index], at: now) }
+                if let target = self.index(of: node) {
+                    observer.checkNeed(toFence: hosts[target], by: hosts[index], at: now)
+                }
                 powerOffByController(index, node, incarnation)
             case .answer, .changed, .keepAnnouncing, .retain: break
             case .event(let event): observe(agent, index, event)

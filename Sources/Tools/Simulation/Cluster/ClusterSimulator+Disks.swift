@@ -1,10 +1,18 @@
+import ClusterModel
 import Consensus
 import NodeCore
-import Primitives
+public import Primitives
 import ReplicatedState
 
 /// Disks: what is on them when, and the deaths that happen around a write.
 extension ClusterSimulator {
+    /// Keeps a node's disk from completing further writes for that long.
+    public mutating func stallDisk(of node: NodeID, for time: Duration) {
+        guard let index: Int = index(of: node) else { return }
+        hosts[index].diskBusyUntil = max(hosts[index].diskBusyUntil, now + time.nanoseconds)
+        note(index, "its disk stalls")
+    }
+
     mutating func write(_ index: Int, _ batch: PersistBatch) {
         let host = hosts[index]
         if batch.writes.branch != nil { checkVeto(index) }
@@ -23,6 +31,10 @@ extension ClusterSimulator {
         host.disk.enqueue(batch)
         var delay = Int64.random(in: options.machines.diskDelay, using: &random)
         if host.slowness.until > now { delay *= host.slowness.factor }
+        if let sync: Duration = options.syncTimes[host.id], host.nextSyncAt <= now {
+            host.nextSyncAt = max(now, host.diskBusyUntil)
+            delay += sync.nanoseconds
+        }
         host.diskBusyUntil = max(now, host.diskBusyUntil) + delay
         queue.insert(.written(index, host.disk.incarnation), at: host.diskBusyUntil)
         if let crash = host.crash, crash.point == .within {

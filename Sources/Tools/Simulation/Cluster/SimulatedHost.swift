@@ -43,6 +43,8 @@ final class SimulatedHost {
                 guard (beat.incarnation, beat.sentAt) > beats[number] else { return }
                 beats[number] = (beat.incarnation, beat.sentAt)
                 if beat.holdsLease, beat.leader == core.id { heardHealthy[number] = time }
+                // Half of the voters needs proof that the incarnation which had the lost disk is dead.
+                if beat.isNewcomer { heardHealthy[number] = nil }
             }
             heard[number] = time
         }
@@ -144,6 +146,8 @@ final class SimulatedHost {
     var isHeldDown = false
 
     var diskBusyUntil: TrueTime = 0
+    /// When the last sync that was queued begins; until then further writes join it.
+    var nextSyncAt: TrueTime = 0
     var slowness = Slowness()
     /// Until when the disk takes no writes, and whether the agent was told.
     var diskFullUntil: TrueTime = 0

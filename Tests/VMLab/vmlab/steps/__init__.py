@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 
-from . import failures, firewall, maintenance, service, setup
+from . import failures, firewall, maintenance, service, setup, vrf
 
 Step = Callable[[], None]
 
@@ -16,6 +16,7 @@ CHECKS: dict[str, Step] = {
     "operator": service.operator,
     "firewalld": firewall.firewalld,
     "ruleset": firewall.ruleset,
+    "vrf": vrf.vrf,
     "failover-test": maintenance.failover_test,
     "restart": maintenance.restart,
     "reboot": maintenance.reboot,

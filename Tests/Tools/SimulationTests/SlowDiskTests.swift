@@ -1,0 +1,52 @@
+import ClusterModel
+import Primitives
+import ReplicatedState
+import Simulation
+import Testing
+
+@Suite
+struct SlowDiskTests {
+    @Test(
+        arguments: [
+            [150, 150, 150], [2000, 2000, 2000], [0, 2000, 0], [2000, 0, 900], [2000, 0, 2000, 300, 1900],
+        ],
+        [1, 2] as [UInt64]
+    )
+    func `Nodes with slow disks replace a dead leader, and fence no other node`(times: [Int], seed: UInt64) throws {
+        var site = try Site(nodes: times.count, onLeader: true, seed: seed) { options in
+            for (node, time) in zip(options.configuration.nodes, times) {
+                options.syncTimes[node.id] = .milliseconds(time)
+            }
+        }
+        site.cluster.powerOff(site.holder)
+        #expect(try site.takeover(of: "vip") < 1 + 7 * Double(times.max() ?? 0) / 1000)
+        #expect(try site.takeover(of: "solo") < 20)
+        #expect(site.cluster.state.fences.keys.sorted() == [site.holder])
+    }
+
+    @Test(arguments: [1, 2, 3, 5], [false, true])
+    func `A stall under all nodes delays a change and stops nothing`(nodes: Int, isFenced: Bool) throws {
+        let options = ClusterOptions(ClusterOptions.example(nodes: nodes, fencing: isFenced))
+        var cluster = ClusterSimulator(options: options, seed: 1)
+        try cluster.run(for: .seconds(15))
+        let (leader, starts, version) = (try #require(cluster.leader), cluster.starts, cluster.state.version)
+        for node in cluster.voters {
+            cluster.stallDisk(of: node, for: .milliseconds(30_000 + 500 * Int(node.rawValue)))
+        }
+        var changed = cluster.state.configuration
+        changed.properties.resourceStickiness = Score(777)
+        cluster.change(.configure(expected: version, changed), on: leader)
+        try cluster.run(for: .seconds(29))
+        #expect(cluster.state.version == version && cluster.leader == leader && cluster.places(of: "vip").count == 1)
+        try cluster.run(for: .seconds(10))
+        #expect(cluster.state.version == version + 1 && cluster.starts == starts && cluster.fences == 0)
+    }
+
+    @Test(arguments: [false, true])
+    func `A node whose disk stalls alone hands its virtual IP over`(onLeader: Bool) throws {
+        var site = try Site(onLeader: onLeader)
+        site.cluster.stallDisk(of: site.holder, for: .seconds(100))
+        site.cluster.change(.cleanup(resource: "solo", node: nil), on: try #require(site.cluster.leader))
+        #expect(try site.takeover(of: "vip") < 6)
+    }
+}
