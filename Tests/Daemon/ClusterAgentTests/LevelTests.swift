@@ -106,7 +106,7 @@ struct LevelTests {
         #expect(try #require(LoneLeader(level: 1, disk: disk)).stops == [words])
         #expect(try #require(LoneLeader(disk: disk)).stops.isEmpty)
         // The same from a snapshot.
-        let state = ClusterState(configuration: LoneLeader.configuration, level: 3)
+        let state = ClusterState(configuration: LoneLeader.configuration, level: 4)
         var compacted = DurableState()
         compacted.term = 1
         compacted.snapshot = Snapshot(

@@ -158,10 +158,15 @@ struct LeaseTests {
             #expect(try Self.nft("list table ip mine") == others)
             let own = try Self.nft("-y list table inet haven") + Self.nft("-y list table arp haven")
             for rule in [
-                "ip daddr @virtual4 ip daddr != @held4 fib daddr type local drop",
-                "ip6 daddr @virtual6 ip6 daddr != @held6 fib daddr type local drop",
-                "ip saddr @virtual4 ip saddr != @held4 fib saddr type local drop",
-                "ip6 saddr @virtual6 ip6 saddr != @held6 fib saddr type local drop",
+                "ip daddr @virtual4 ip daddr != @held4 jump unheld_arriving",
+                "ip6 saddr @virtual6 ip6 saddr != @held6 jump unheld_leaving",
+                "fib daddr type local drop", "fib saddr type local drop",
+                // For VRFs on older kernels.
+                "fib daddr . iif type local drop", "fib saddr . oif type local drop",
+                "ip6 daddr @virtual6 ip6 daddr != @held6 drop", "ip saddr @virtual4 ip saddr != @held4 drop",
+                "ip daddr @held4 jump leased", "ip6 saddr @held6 jump leased",
+                // Not `original`, which nft 0.9.8 cannot load.
+                "set rule_identity",
                 "type filter hook prerouting priority -310; policy accept;",
                 "type filter hook postrouting priority 310; policy accept;",
                 "type filter hook output priority 310; policy accept;",

@@ -26,7 +26,7 @@ extension IntegrationTests {
             let fence = try #require(early.fence(of: active))
             #expect(fence.outcome == .ordered, "\(fence)")
             #expect(early.place(of: "Database") == nil)
-            #expect(early.resource("Database")?.reason.contains("being fenced") == true)
+            #expect(early.resource("Database")?.reason.contains("until it is fenced") == true)
             let late = try cluster.waitUntil("the rest is back", on: other) {
                 $0.place(of: "Database").map { $0 != active } == true
             }

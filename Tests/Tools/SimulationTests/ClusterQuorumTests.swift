@@ -62,6 +62,8 @@ struct ClusterQuorumTests {
         let half = [leader, other]
         simulator.partition([half, simulator.voters.filter { !half.contains($0) }])
         try simulator.run(for: .seconds(4))
+        #expect(simulator.fences == 0)
+        try simulator.run(for: .seconds(5))
         #expect(simulator.leader.map(half.contains) == true)
         #expect(simulator.fences == 2)
         simulator.heal()

@@ -66,12 +66,14 @@ struct ClusterStoryTests {
     }
 
     @Test(arguments: 1...3)
-    func `Without fencing a process ends with the lease`(seed: UInt64) throws {
+    func `Without fencing a process ends one grace after the lease`(seed: UInt64) throws {
         var simulator = try started(pinned("solo", to: "n2", fencing: false), seed: seed)
         let place = try #require(simulator.places(of: "solo").first)
         let others = simulator.voters.filter { $0 != place }
         simulator.partition([[place], others])
-        let ended = try simulator.run(for: .milliseconds(700)) { !$0.places(of: "solo").contains(place) }
+        try simulator.run(for: .seconds(4))
+        #expect(simulator.places(of: "solo") == [place])
+        let ended = try simulator.run(for: .milliseconds(2500)) { !$0.places(of: "solo").contains(place) }
         #expect(ended)
     }
 

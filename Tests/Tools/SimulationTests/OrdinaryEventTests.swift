@@ -146,6 +146,8 @@ struct OrdinaryEventTests {
         simulator.setController(of: holder, fails: true)
         simulator.partition([[holder], simulator.voters.filter { $0 != holder }])
         try simulator.run(for: .seconds(4))
+        #expect(simulator.places(of: "app") == [holder] && !simulator.answering(for: "vip").contains(holder))
+        try simulator.run(for: .seconds(14))
         #expect(simulator.places(of: "vip").count == 1 && simulator.answering(for: "vip") != [holder])
         #expect(simulator.places(of: "app").isEmpty)
     }

@@ -98,7 +98,7 @@ enum QuorumText {
         if let wanted = view.wantedDead, !wanted.isEmpty {
             lines.append(
                 view.fencingFailure.map { "They cannot be powered off: \($0)" }
-                    ?? "\(wanted.joined(separator: ", ")): being fenced"
+                    ?? "\(wanted.joined(separator: ", ")): being fenced, unless heard again within fence-grace"
             )
         }
         return lines

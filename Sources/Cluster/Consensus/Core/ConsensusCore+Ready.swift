@@ -68,11 +68,11 @@ extension ConsensusCore {
     ///
     /// A disk that was full works again when a write has succeeded: the shell tries for as long as it takes.
     mutating func persisted(_ receipt: PersistReceipt) {
-        if !own.storageWorks, !own.isStopped { setStorage(working: true) }
         if let vote = pending.vote, vote.id <= receipt.id {
             pending.vote = nil
-            voteWritten(after: clock - vote.since)
+            if own.storageWorks { voteWritten(after: clock - vote.since) }
         }
+        if !own.storageWorks, !own.isStopped { setStorage(working: true) }
         var count = 0
         for flight in pending.flights {
             guard flight.id <= receipt.id else { break }

@@ -1,5 +1,6 @@
 import Foundation
 import Processes
+import ProxyControl
 
 extension ProxySupervisor {
     /// The proxy's user; where there is no such user, it becomes `nobody`.
@@ -18,5 +19,14 @@ extension ProxySupervisor {
         invocation.output = .descriptor(1)
         invocation.errors = .descriptor(2)
         return invocation
+    }
+
+    /// Why a proxy is restarted, for the operator.
+    static func fault(for error: any Error) -> String {
+        switch error as? ProxyControlError {
+        case .closed: "it closed the control connection"
+        case .timeout: "it did not respond"
+        default: "\(error)"
+        }
     }
 }

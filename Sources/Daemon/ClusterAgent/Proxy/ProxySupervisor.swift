@@ -204,12 +204,7 @@ final class ProxySupervisor: Sendable {
 
     /// Ends what is left of a proxy that failed, and waits until it may be started again.
     private func restart(after error: any Error, _ child: inout ChildProcess?) {
-        let fault: String
-        switch error as? ProxyControlError {
-        case .closed: fault = "it closed the control connection"
-        case .timeout: fault = "it did not respond"
-        default: fault = "\(error)"
-        }
+        let fault: String = Self.fault(for: error)
         endHung(&child)
         let pause = shared.withLock { shared in
             shared.lastFault = fault
