@@ -212,7 +212,15 @@ extension RecoveryCore {
                 : order.firsts.allSatisfy { plan.node(of: $0) == nil || !isInMotion($0, besides: target, round) }
             if !isReady { return .waitsForOrder(order.first, order: order.id) }
         }
-        return sequence.serialized(with: resource).first { isInMotion($0, besides: target, round) }
+        // A dependent that kept its assignment starts right after this resource, without another decision.
+        var starting: Set<ResourceName> = [resource]
+        var pending: [ResourceName] = [resource]
+        while let next: ResourceName = pending.popLast() {
+            for order in sequence.orders(after: next) where order.kind == .mandatory && places[order.then] == target {
+                if starting.insert(order.then).inserted { pending.append(order.then) }
+            }
+        }
+        return starting.sorted().flatMap(sequence.serialized).first { isInMotion($0, besides: target, round) }
             .map { .waitsForResource($0) }
     }
 

@@ -191,6 +191,8 @@ struct TrialTests {
             1_000_001_125, 1_000_001_269,
             // A node lost its power after an adoption, before the watchdog of the new agent was on record.
             1_000_011_142,
+            // In an ordered cloned group, a member that had kept its assignment started out of turn.
+            3_000_000_282,
         ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }

@@ -18,7 +18,9 @@ extension ClusterSimulator {
         if batch.writes.branch != nil { checkVeto(index) }
         if host.agent?.core.isLeading == true {
             for case .command(let bytes) in batch.writes.entries.lazy.map(\.payload) {
-                if let command = table.command(bytes) { observer.decides(command.change, host, hosts, at: now) }
+                guard let command: Command = table.command(bytes) else { continue }
+                observer.decides(command.change, host, hosts, at: now)
+                checkLevel(of: command, proposedBy: host)
             }
         }
         if let crash = host.crash, crash.point == .before {

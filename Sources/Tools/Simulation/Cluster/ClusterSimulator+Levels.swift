@@ -59,6 +59,18 @@ extension ClusterSimulator {
         endAgent(index)
     }
 
+    /// S9 for settings: an older version would ignore one that it does not know, and so diverge without an error.
+    mutating func checkLevel(of command: Command, proposedBy host: SimulatedHost) {
+        guard var state: ClusterState = host.agent?.core.state, state.protocolLevel < ProtocolLevel.newest else {
+            return
+        }
+        let allowed: UInt8 = max(state.protocolLevel, state.configuration.level)
+        _ = state.apply(command)
+        if state.configuration.level > allowed {
+            observer.fail("S9: \(host.id) proposes a setting above protocol level \(allowed)")
+        }
+    }
+
     /// Installs another version on a machine and starts its agent anew.
     public mutating func install(level: UInt8, on node: NodeID) {
         guard let index = index(of: node) else { return }
