@@ -110,8 +110,8 @@ final class AgentLoop {
         execute(effects)
         var events: [Poller.Event] = []
         while exit == nil {
-            sendReport()
             refreshIfNeeded()
+            sendReport()
             let beforeWait: Instant = Clock.monotonic()
             let linksDue: Instant? = links.nextDeadline
             let deadline: Instant = nextDeadline(linksDue: linksDue, now: beforeWait)
