@@ -10,8 +10,12 @@ public enum ExecutorLimits {
     public static let resumeTimeout: Duration = .seconds(2)
     /// How many probes and monitors run at once.
     public static let concurrentChecks = 16
-    /// How many starts run at once.
+    /// How many starts run at once; those that a virtual IP waits for are counted separately.
     public static let concurrentStarts = 32
+    /// How many planned stops run at once, apart from those that a virtual IP waits for.
+    public static let concurrentStops: Int = 16
+    /// How long a stop counts towards that limit; a slow one only waits, and must not hold up the rest.
+    public static let stopSlotTime: Duration = .milliseconds(500)
     /// How long beyond its time-out the end of an operation is waited for: the runner needs time to end what runs.
     public static let answerGrace = Duration.seconds(15)
     /// How long a kill may take.

@@ -14,8 +14,9 @@ extension NodeExecutor {
         for cell in cells.values {
             switch cell.operation?.kind {
             case .probe, .monitor, .notify, .reload: pass.checks += 1
-            case .start: pass.starts += 1
-            case .stop, .kill, nil: break
+            case .start: pass.countStart(isOnAddressPath: addressPath.starts.contains(cell.resource.name))
+            case .stop: pass.countStop(cell)
+            case .kill, nil: break
             }
         }
         for name in names {
@@ -126,7 +127,7 @@ extension NodeExecutor {
             mayStart(name), units.contains(name), !hasFormerSelf(name, cell),
             let configured = configuration?.resource(named: name)
         else { return }
-        guard pass.starts < ExecutorLimits.concurrentStarts else { return }
+        guard hasStartSlot(name, pass) else { return }
         cell.resource = configured
         cell.epoch = wanted
         cell.failures = 0
@@ -146,7 +147,7 @@ extension NodeExecutor {
     ) {
         // Meanwhile it may have been deleted, or lost that name.
         guard cell.isWanted, units.contains(name) else { return cell.close(.stopped) }
-        guard pass.isDue(until), mayStart(name), pass.starts < ExecutorLimits.concurrentStarts else { return }
+        guard pass.isDue(until), mayStart(name), hasStartSlot(name, pass) else { return }
         if isAboveStoppingMember(name) { return }
         if let configured = configuration?.resource(named: name) { cell.resource = configured }
         start(&cell, isRequested: false, &pass, into: &effects)
@@ -158,7 +159,7 @@ extension NodeExecutor {
         _ pass: inout Pass,
         into effects: inout [ExecutorEffect]
     ) {
-        pass.starts += 1
+        pass.countStart(isOnAddressPath: addressPath.starts.contains(cell.resource.name))
         cell.phase = .starting
         (cell.wasFound, cell.isNew) = (false, false)
         cell.offered = nil
@@ -175,7 +176,10 @@ extension NodeExecutor {
         into effects: inout [ExecutorEffect]
     ) {
         guard cell.isWanted, let wanted = cell.wanted else {
-            guard mayStop(name, cell) else { return }
+            guard cell.isVoid || addressPath.stops.contains(name) || pass.hasStopSlot(), mayStop(name, cell) else {
+                return
+            }
+            defer { pass.countStop(cell) }
             cell.phase = .stopping(.rest)
             return stop(&cell, name, pass.now, isRequested: !cell.isVoid && sheet != nil, into: &effects)
         }
@@ -264,6 +268,10 @@ extension NodeExecutor {
         return !isObstructed(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)
     }
 
+    private func hasStartSlot(_ name: ResourceName, _ pass: Pass) -> Bool {
+        (addressPath.starts.contains(name) ? pass.addressStarts : pass.starts) < ExecutorLimits.concurrentStarts
+    }
+
     /// Whether a stop may go out now: what must run with it is stopped first, unless the stop is urgent.
     private func mayStop(_ name: ResourceName, _ cell: ResourceCell) -> Bool {
         guard !isStopUrgent(cell), let graph else { return true }
@@ -329,6 +337,7 @@ extension NodeExecutor {
         let until = now + (operation.drainTimeout ?? .zero) + timeout + ExecutorLimits.answerGrace
         cell.operation = ResourceCell.RunningOperation(id: operation.id, kind: kind, until: until)
         cell.operation?.drains = operation.drainTimeout != nil
+        if kind == .stop { cell.operation?.slotEnd = now + ExecutorLimits.stopSlotTime }
         effects.append(.run(operation))
     }
 }
@@ -337,13 +346,29 @@ extension NodeExecutor {
 struct Pass {
     let now: Instant
     var checks: Int
-    var starts: Int
+    private(set) var starts: Int
+    private(set) var addressStarts: Int = 0
+    /// When the occupied stop slots become free.
+    private var stopSlots: [Instant] = []
     private(set) var deadline: Instant?
 
     init(now: Instant, checks: Int, starts: Int) {
         self.now = now
         self.checks = checks
         self.starts = starts
+    }
+
+    mutating func countStart(isOnAddressPath: Bool) {
+        if isOnAddressPath { addressStarts += 1 } else { starts += 1 }
+    }
+
+    mutating func countStop(_ cell: ResourceCell) {
+        if let end: Instant = cell.operation?.slotEnd, now < end { stopSlots.append(end) }
+    }
+
+    /// If no slot is free, asks for another pass when the first one is.
+    mutating func hasStopSlot() -> Bool {
+        stopSlots.count < ExecutorLimits.concurrentStops || isDue(stopSlots.min() ?? now)
     }
 
     /// Whether that moment has come; if not, asks for another look then.

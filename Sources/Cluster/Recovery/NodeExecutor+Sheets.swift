@@ -82,6 +82,7 @@ extension NodeExecutor {
         graph = ColocationGraph(new)
         mostPromoted = max(mostPromoted, (new.clones ?? []).compactMap(\.promoted).max() ?? 0)
         sequence = StartSequence(new)
+        addressPath = AddressPath(new, graph: graph, sequence: sequence, node: node)
         isInMaintenance = new.isInMaintenance(node)
         let configured = new.units(on: node) { cells[$0].map { !$0.isDown && $0.phase != .unprobed } ?? false }
         units = Set(configured.map(\.name))

@@ -36,6 +36,7 @@ public struct NodeExecutor: Sendable {
     var mostPromoted = 0
     /// What starts after what; nil without orders.
     @Indirect var sequence: StartSequence?
+    var addressPath: AddressPath = AddressPath()
     /// What the present sheet wants left alone.
     var left: Set<ResourceName> = []
     /// The names of what is configured to run here, or could be.

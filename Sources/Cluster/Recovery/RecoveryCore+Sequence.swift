@@ -213,12 +213,9 @@ extension RecoveryCore {
             if !isReady { return .waitsForOrder(order.first, order: order.id) }
         }
         // A dependent that kept its assignment starts right after this resource, without another decision.
-        var starting: Set<ResourceName> = [resource]
-        var pending: [ResourceName] = [resource]
-        while let next: ResourceName = pending.popLast() {
-            for order in sequence.orders(after: next) where order.kind == .mandatory && places[order.then] == target {
-                if starting.insert(order.then).inserted { pending.append(order.then) }
-            }
+        let starting: Set<ResourceName> = Precedence.reached(from: [resource]) { next in
+            let ordered: [ResourceName] = sequence.orders(after: next).filter { $0.kind == .mandatory }.map(\.then)
+            return (ordered + (graph?.mandatoryFollowers(of: next, on: target) ?? [])).filter { places[$0] == target }
         }
         return starting.sorted().flatMap(sequence.serialized).first { isInMotion($0, besides: target, round) }
             .map { .waitsForResource($0) }

@@ -111,6 +111,8 @@ struct ResourceCell: Sendable {
         /// When it counts as timed out though nobody said so.
         var until: Instant
         var isCancelled = false
+        /// Until when a stop counts towards `ExecutorLimits.concurrentStops`.
+        var slotEnd: Instant?
         /// Whether it is a stop that begins with a drain.
         var drains: Bool = false
     }
