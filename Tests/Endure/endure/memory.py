@@ -1,5 +1,9 @@
 """Thousands of changes at a site of the usual size: the agents' memory must level off."""
 
+import shutil
+
+from .changes import cycle
+from .cluster import SOURCES
 from .lab import Lab, must
 from .scale import enlarge
 from .trial import Trial
@@ -7,19 +11,6 @@ from .trial import Trial
 SAMPLES = 10
 # What an agent may gain in the second half of the changes. Its bounded histories fill in the first.
 ALLOWANCE_KIB = 3072
-# New names too, which a table that never forgets would keep.
-CYCLE = (
-    "resource create t$n ocf:heartbeat:Dummy",
-    "lb server add l0 t$n 10.99.0.100:8081",
-    "node attribute ctl1 rack=$n",
-    "lb server maint l1 ctl1",
-    "lb server ready l1 ctl1",
-    "lb server drain l2 ctl2",
-    "lb server ready l2 ctl2",
-    "resource meta r1 priority=$n",
-    "lb server remove l0 t$n",
-    "resource delete t$n",
-)
 
 
 def private_kib(lab: Lab, host: str) -> int:
@@ -30,12 +21,12 @@ def private_kib(lab: Lab, host: str) -> int:
 def check_memory(trial: Trial, changes: int) -> bool:
     lab = trial.lab
     enlarge(trial, listeners=40, resources=30)
-    cycles = max(1, changes // SAMPLES // len(CYCLE))
-    commands = "; ".join(f"haven {command}" for command in CYCLE)
+    cycles = max(1, changes // SAMPLES // len(list(cycle(0))))
+    program = shutil.copy(SOURCES / "changes.py", lab.directory)
     samples: list[list[int]] = []
     for part in range(SAMPLES + 1):
         if part:
-            script = f"set -e; for n in $(seq {(part - 1) * cycles + 1} {part * cycles}); do {commands}; done"
+            script = f"/usr/bin/python3 -I {program} {(part - 1) * cycles} {part * cycles}"
             must(lab.on(lab.hosts[part % len(lab.hosts)], script, timeout=30 * cycles))
         samples.append([private_kib(lab, host) for host in lab.hosts])
         lab.report(f"version {lab.query('ctl1', 'status').get('version')}: the agents have {samples[-1]} KiB")
