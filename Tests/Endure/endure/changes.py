@@ -13,19 +13,19 @@ Edit = tuple[str, dict[str, object]]
 
 
 def cycle(number: int) -> Iterator[Edit]:
-    """Each cycle has new names, which a table that never forgets would keep."""
+    """Only the resource keeps its name: with new ones, the timeline would take 20,000 changes to reach its limit."""
     name = f"t{number}"
     kind = {"ocf": {"_0": {"provider": "heartbeat", "type": "Dummy", "parameters": {}}}}
     times = dict.fromkeys(("monitorInterval", "monitorTimeout", "startTimeout", "stopTimeout"), 60_000)
     endpoint = {"address": "10.99.0.100", "port": 8084}
     server = {"name": name, "endpoint": endpoint, "isBackup": False, "state": "ready", "weight": 1}
-    yield "createResource", {"_0": {"name": name, "kind": kind, "enabled": True, "managed": True, "operations": times}}
+    yield "createResource", {"_0": {"name": "t", "kind": kind, "enabled": True, "managed": True, "operations": times}}
     yield "addServer", {"listener": "l0", "_1": server}
     for state, node in (("drain", "ctl1"), ("maint", "ctl2"), ("ready", "ctl3")):
         yield "setServer", {"listener": "l1", "server": "ctl1", "state": state}
         yield "setAttributes", {"node": node, "_1": {"rack": name}}
     yield "removeServer", {"listener": "l0", "server": name}
-    yield "deleteResource", {"_0": name}
+    yield "deleteResource", {"_0": "t"}
 
 
 def send(edit: Edit) -> None:
