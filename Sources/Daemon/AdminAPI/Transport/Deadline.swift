@@ -8,7 +8,9 @@ func within<Value: Sendable>(
     try await withThrowingTaskGroup(of: Value?.self) { group in
         group.addTask { try await body() }
         group.addTask {
-            try await Task.sleep(for: limit)
+            // A cancelled sleep keeps its memory until it would have ended.
+            let end: ContinuousClock.Instant = .now + limit
+            while ContinuousClock.now < end { try await Task.sleep(until: min(end, .now + .seconds(1))) }
             return nil
         }
         defer { group.cancelAll() }
