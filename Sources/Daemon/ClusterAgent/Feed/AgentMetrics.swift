@@ -36,10 +36,12 @@ struct AgentMetrics {
     }
 
     private func writeLoad(to writer: inout MetricsWriter) {
-        writer.family("haven_agent_dropped_events_total", .counter, help: "Advisory events dropped under overload.")
-        writer.sample(load.droppedEvents)
-        writer.family("haven_disk_syncs_total", .counter, help: "Completed writes to the replicated log.")
-        writer.sample(load.disk.writes)
+        writer.counter(
+            "haven_agent_dropped_events_total",
+            load.droppedEvents,
+            help: "Advisory events dropped under overload."
+        )
+        writer.counter("haven_disk_syncs_total", load.disk.writes, help: "Completed writes to the replicated log.")
         writer.family("haven_disk_sync_seconds_total", .counter, help: "The time that those writes took.")
         writer.sample(milliseconds: load.disk.total.milliseconds)
         writer.family("haven_disk_last_sync_seconds", .gauge, help: "The time that the last write took.")

@@ -11,7 +11,7 @@ extension MetricsWriter {
     }
 
     /// Writes a counter without labels.
-    mutating func counter(_ name: String, _ value: Int, help: String) {
+    mutating func counter(_ name: String, _ value: some BinaryInteger, help: String) {
         family(name, .counter, help: help)
         sample(value)
     }

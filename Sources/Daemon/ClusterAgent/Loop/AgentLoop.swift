@@ -310,7 +310,7 @@ final class AgentLoop {
             .earliest(core.nextDeadline, leaderRequests.nextDeadline, linksDue, membership.nextDeadline),
             .earliest(peerRequests.nextDeadline, keyRotation.nextDeadline, fencing.nextDeadline, arbiter.nextDeadline),
             .earliest(resources.nextDeadline, sticks.nextDeadline, attributesDue, poll),
-            .earlier(.earlier(feedSampler.nextDeadline, barriers.nextDeadline), now + Self.longestWait)
+            .earliest(feedSampler.nextDeadline, barriers.nextDeadline, now + Self.longestWait, nil)
         )
         return next ?? now + Self.longestWait
     }
