@@ -17,12 +17,21 @@ extension IntegrationTests {
             try createWork(cluster)
             let active = try placeTogether(cluster)
             let other = try #require(["ctl1", "ctl2", "ctl3"].first { $0 != active })
+            // A fence can take less time than a status query, so the BMC's replies are held back.
+            let survivors = ["ctl1", "ctl2", "ctl3"].filter { $0 != active }
+            let hold = """
+                add table ip hold
+                add chain ip hold replies { type filter hook input priority 0; }
+                add rule ip hold replies ip saddr \(Self.controllerAddress(active)) drop
+                """
+            for host in survivors { try cluster.shell(host, "nft '\(hold)'") }
             try cluster.lab.power(.off, active)
             // The address is back while the fence is still under way: it requires a lease alone.
             // It may even be back before the fence is ordered, which waits until no other voter hears the node.
             let early = try cluster.waitUntil("the address is back", on: other) {
                 $0.place(of: "VirtualIP").map { $0 != active } == true && $0.fence(of: active) != nil
             }
+            for host in survivors { try cluster.shell(host, "nft delete table ip hold") }
             let fence = try #require(early.fence(of: active))
             #expect(fence.outcome == .ordered, "\(fence)")
             #expect(early.place(of: "Database") == nil)
