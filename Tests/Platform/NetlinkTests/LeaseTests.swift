@@ -159,6 +159,8 @@ struct LeaseTests {
             let own = try Self.nft("-y list table inet haven") + Self.nft("-y list table arp haven")
             for rule in [
                 "ip daddr @virtual4 ip daddr != @held4 jump unheld_arriving",
+                "ip6 daddr @virtual6 ip6 daddr != @held6 jump unheld_arriving",
+                "ip saddr @virtual4 ip saddr != @held4 jump unheld_leaving",
                 "ip6 saddr @virtual6 ip6 saddr != @held6 jump unheld_leaving",
                 "fib daddr type local drop", "fib saddr type local drop",
                 // For VRFs on older kernels.

@@ -101,7 +101,7 @@ final class Stand: Sendable {
     func end(of number: UInt64) async throws -> OperationEnd {
         for await event in events {
             if case .ended(let end) = event, end.operation == number { return end }
-            if case .warning = event { continue }
+            if case .warning(let text) = event, text.hasSuffix("remove that ordering") { continue }
             throw Unexpected(event: event)
         }
         throw CancellationError()
