@@ -4,7 +4,8 @@ import ReplicatedState
 /// Changes that were proposed and whose effect has not been seen, so that none is proposed twice in a row.
 ///
 /// In every round the core asks for all changes that it still wants: one that is not asked for any more was applied or
-/// is no longer wanted, and is forgotten; one that is asked for beyond its patience was lost, and is proposed again.
+/// is no longer wanted, and is forgotten. One that is still wanted after its timeout is proposed again, once the entries
+/// that were in the log by then are applied: behind a slow disk it may only be late, and other decisions must fit it.
 /// Applying a change twice is harmless (`ClusterState.apply`), proposing it in every round would be a flood.
 struct Proposals {
     enum Key: Hashable {
@@ -28,13 +29,26 @@ struct Proposals {
 
     private var until: [Key: Instant] = [:]
     private var wanted: Set<Key> = []
+    /// For each proposal past its timeout, the last log index that it can have.
+    private var overdue: [Key: UInt64] = [:]
 
     /// The earliest moment at which a proposal counts as lost.
     var deadline: Instant? { until.values.min() }
 
-    mutating func beginRound() { wanted.removeAll(keepingCapacity: true) }
+    mutating func beginRound(now: Instant, log: LogProgress) {
+        wanted.removeAll(keepingCapacity: true)
+        for (key, end) in until where now >= end {
+            let index: UInt64 = overdue.removeValue(forKey: key) ?? log.last
+            if log.applied < index {
+                (overdue[key], until[key]) = (index, now + RecoveryLimits.overdueProposalInterval)
+            }
+        }
+    }
 
-    mutating func endRound() { until = until.filter { wanted.contains($0.key) } }
+    mutating func endRound() {
+        until = until.filter { wanted.contains($0.key) }
+        if !overdue.isEmpty { overdue = overdue.filter { wanted.contains($0.key) } }
+    }
 
     func isUnderWay(_ key: Key) -> Bool { until[key] != nil }
 
@@ -50,4 +64,12 @@ struct Proposals {
         until[key] = now + RecoveryLimits.proposalPatience
         return true
     }
+}
+
+/// How far the leader's state is behind its log.
+public struct LogProgress: Sendable {
+    /// The last entry in the state that recovery was given.
+    public var applied: UInt64 = 0
+    /// The last entry of the log.
+    public var last: UInt64 = 0
 }

@@ -30,6 +30,8 @@ public struct RecoveryCore: Sendable {
     public var wallTime = WallTime(seconds: 0)
     /// Which nodes get `startup-fence-grace`; the shell keeps it current.
     public var absences: Absences = Absences()
+    /// Tells a late proposal from a lost one; the shell keeps it current.
+    public var log: LogProgress = LogProgress()
     /// When the next `tick` is due.
     public internal(set) var nextDeadline: Instant?
 
@@ -158,7 +160,7 @@ public struct RecoveryCore: Sendable {
             return
         }
         var round = Round(state: state, now: now)
-        proposals.beginRound()
+        proposals.beginRound(now: now, log: log)
         refreshGraph(state)
         announce(&round)
         noteWatchdogs(&round)

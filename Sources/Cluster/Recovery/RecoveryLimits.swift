@@ -13,6 +13,8 @@ public enum RecoveryLimits {
     public static let regainSettleTime: Duration = .seconds(1)
     /// How long a proposal may take before it is made again.
     public static let proposalPatience = Duration.milliseconds(2000)
+    /// The interval at which an overdue proposal is checked while it may still be in the log.
+    public static let overdueProposalInterval: Duration = .milliseconds(250)
     /// The time between repetitions of a sheet that has not been answered.
     public static let sheetInterval = Duration.milliseconds(200)
     /// The shortest time between two copies of one sheet, however many reports arrive.

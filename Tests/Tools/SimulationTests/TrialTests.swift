@@ -193,6 +193,8 @@ struct TrialTests {
             1_000_011_142,
             // In an ordered cloned group, a member that had kept its assignment started out of turn.
             3_000_000_282,
+            // An assignment that waited for a slow disk counted as lost, and another instance started beside it.
+            3_000_011_291,
         ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }

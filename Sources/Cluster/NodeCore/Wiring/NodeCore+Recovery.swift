@@ -121,6 +121,9 @@ extension NodeCore {
         }
         let time: WallTime = wallTime
         recovery?.wallTime = time
+        let (applied, last): (LogIndex, LogIndex) = (applier.appliedIndex, consensus.lastIndex)
+        recovery?.log.last = last
+        if case .applied = input { recovery?.log.applied = applied }
         recovery?.receive(input, now: now, into: &recoveryEffects.effects)
         guard recoveryEffects.begin() else { return }
         while let effect: RecoveryEffect = recoveryEffects.next() { perform(effect, now: now, into: &effects) }
