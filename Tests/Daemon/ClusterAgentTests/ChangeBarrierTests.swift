@@ -38,4 +38,14 @@ struct ChangeBarrierTests {
         let note = "the change is not yet in force on b; see haven status"
         #expect(barrier.response(lagging: ["b"]) == .done(version: 7, notes: ["first", note]))
     }
+
+    @Test
+    mutating func `Under a leader of protocol level 3, an upgraded node is judged by its version too`() {
+        barrier.take(NodeProgress(version: 7), from: leader)
+        var behind = NodeProgress(version: 6)
+        behind.log = .init(applied: 9, inForce: 9)
+        barrier.take(behind, from: follower)
+        #expect(barrier.lagging(of: [leader, follower]) == [follower])
+        #expect(lagging(after: follower, applied: 10, inForce: 10) == [])
+    }
 }

@@ -263,6 +263,8 @@ extension IntegrationTests {
             try cluster.wait("the node says that it steps aside") {
                 try cluster.run("ctl2", ["grep", "-q", "does not participate", "/var/log/haven/havend.log"]).isSuccess
             }
+            let reply = try cluster.run("ctl1", ["haven", "resource", "delete", "Full0"])
+            #expect(reply.isSuccess && (reply.output.text + reply.errors.text).contains("not yet in force on ctl2"))
             try cluster.shell("ctl2", "rm /var/lib/haven/filler")
             try cluster.waitUntil("it has everything", on: "ctl2") {
                 $0.resource("Full29") != nil && $0.online.count == 3 && $0.quorum.isQuorate

@@ -33,9 +33,12 @@ struct ChangeBarrier {
 
     /// Those of the nodes on which the change is not known to be in force.
     func lagging(of nodes: [NodeID]) -> [NodeID] {
-        nodes.filter { node in
+        // A node below protocol level 4 reports no index. If it is the leader, `index` may not cover the change.
+        let isMixed: Bool = progress.values.contains { $0.log == nil }
+        return nodes.filter { node in
             guard let known: NodeProgress = progress[node] else { return true }
-            if let log: NodeProgress.Log = known.log { return log.inForce < index }
+            if let log: NodeProgress.Log = known.log, log.inForce < index { return true }
+            guard isMixed else { return false }
             return known.version.map { $0 < result.version } ?? known.proxyRuns
         }
     }

@@ -37,7 +37,9 @@ final class ChangeBarriers {
             let isDue: Bool = entry.barrier.takeQuery(now: now)
             if isDue { entry.barrier.take(NodeProgress(core: core, proxy: proxy.progress), from: core.id) }
             let lagging: [NodeID] = entry.barrier.lagging(of: reachable)
-            if lagging.isEmpty || entry.barrier.hasTimedOut(now: now) {
+            // A node that cannot store the change is named at once, or its disk would slow down every command.
+            let isAwaited: Bool = lagging.contains { core.reports[$0]?.storageFault == nil }
+            if !isAwaited || entry.barrier.hasTimedOut(now: now) {
                 waiting[id] = nil
                 entry.reply(entry.barrier.response(lagging: lagging.map(core.nodeName)))
                 continue
