@@ -236,7 +236,7 @@ private struct Storm {
         var (good, shared) = (listener("good", doors.http), listener("shared", doors.multiplexed.http1))
         good.bindHTTP2(doors.http2)
         shared.bindHTTP2(doors.multiplexed.http2)
-        // It gets no pool that comes and goes: a request that is still connecting fails when its pool is deleted.
+        // It gets no pool that comes and goes: an HTTP/2 connection that is being opened fails with its pool.
         (shared.servers, shared.reuse) = (
             [.http2("relay", relay.endpoint)], [.always, .always, .safe, .never][below(4)]
         )

@@ -80,6 +80,26 @@ struct HeldBytesTests {
     }
 
     @Test
+    func `A request that is still connecting when its pool is deleted is served`() throws {
+        let hole = try BlackHole()
+        let (proxy, endpoint) = (try TestProxy(threads: 1), try TestNet.freeEndpoint())
+        let listener = Listener.test(endpoint, []) {
+            $0.servers = [Server(name: "s", endpoint: hole.endpoint)]
+            $0.timeouts.connect = 60_000
+        }
+        try proxy.apply([PlannedListener(listener)])
+        let client = try TestClient(endpoint)
+        try client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n")
+        #expect(try proxy.eventually { $0.listeners[0].servers[0].connections == 1 })
+        try proxy.apply([])
+        try serve(hole.open()) { server in
+            #expect(server.send(200, "Content-Length: 0\r\n", []))
+            let response = try client.response()
+            #expect(response.status == 200)
+        }
+    }
+
+    @Test
     func `The last words of a server at a Unix socket that has stopped listening wait for a slow client`() throws {
         let path = "/tmp/haven-held-\(getpid()).sock"
         let listening = try StreamSocket.listenUnix(path: path, mode: 0o600).release()
