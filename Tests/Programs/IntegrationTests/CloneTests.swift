@@ -148,7 +148,7 @@ extension IntegrationTests {
                 }
             }
             // Whoever cannot say where it wants to be promoted is given half a minute.
-            let before = try cluster.waitUntil("one is promoted", on: "ctl2", within: .seconds(90)) {
+            let before = try cluster.waitUntil("one is promoted", on: "ctl2") {
                 $0.place(of: "DB:promoted") != nil && $0.place(of: "VirtualIP") == $0.place(of: "DB:promoted")
             }
             let first = try #require(before.place(of: "DB:promoted"))
@@ -158,11 +158,11 @@ extension IntegrationTests {
 
             let witness = try #require(["ctl1", "ctl2", "ctl3"].first { $0 != first })
             try cluster.lab.power(.off, first)
-            try cluster.waitUntil("another one is promoted", on: witness, within: .seconds(90)) {
+            try cluster.waitUntil("another one is promoted", on: witness) {
                 guard let place = $0.place(of: "DB:promoted") else { return false }
                 return place != first && $0.place(of: "VirtualIP") == place
             }
-            try cluster.waitUntil("the node is back, unpromoted", on: witness, within: .seconds(90)) {
+            try cluster.waitUntil("the node is back, unpromoted", on: witness) {
                 $0.online.count == 3 && $0.place(of: "DB:\(first)") == first
             }
             #expect(try roles().sorted() == ["Promoted", "Unpromoted", "Unpromoted"])

@@ -67,7 +67,7 @@ extension IntegrationTests {
         private func promoted(in cluster: TestCluster, besides other: String?) throws -> String {
             let names = cluster.lab.hosts.map(\.name)
             let witness = try #require(names.first { $0 != other })
-            let status = try cluster.waitUntil("a copy is promoted", on: witness, within: .seconds(90)) {
+            let status = try cluster.waitUntil("a copy is promoted", on: witness) {
                 guard let place = $0.place(of: "Redis:promoted") else { return false }
                 return place != other && $0.place(of: "VirtualIP") == place
             }

@@ -17,7 +17,7 @@ struct TestCluster: Sendable {
     static func current() throws -> TestCluster { try #require(inScope, "the suite has no lab") }
 
     /// Far longer than anything here takes; reached only by a failing test.
-    static let patience = Duration.seconds(40)
+    static let patience = Duration.seconds(90)
     /// The time between two looks at what somebody else does.
     private static let lookInterval = Duration.milliseconds(50)
 
