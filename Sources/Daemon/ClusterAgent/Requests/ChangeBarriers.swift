@@ -3,6 +3,7 @@ import ClusterModel
 import LinuxIO
 import NodeCore
 import Primitives
+import ReplicatedState
 
 /// Holds the replies to changes back, and queries the nodes for each `ChangeBarrier`.
 ///
