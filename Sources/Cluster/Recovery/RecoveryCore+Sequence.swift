@@ -157,6 +157,11 @@ extension RecoveryCore {
         _ round: inout Round
     ) -> BlockReason? {
         if let reason = round.standing?.kept[resource] { return reason }
+        if withdrawals[resource]?.epoch != assignment.epoch,
+            let other: ResourceName = siblingInMotion(ofOrphan: resource, on: assignment.node, round)
+        {
+            return .waitsForResource(other)
+        }
         guard let sequence, let standing = round.standing, withdrawals[resource]?.epoch != assignment.epoch,
             standing.paused.contains(resource) || standing.leaving.contains(resource),
             mayHaveBegun(resource, assignment)
@@ -185,6 +190,14 @@ extension RecoveryCore {
         }
         if reason != nil { round.standing?.heldBack.insert(resource) }
         return reason
+    }
+
+    /// An instance of an ordered clone waits for its turn even if its node may no longer run resources.
+    private func siblingInMotion(ofOrphan unit: ResourceName, on node: NodeID, _ round: Round) -> ResourceName? {
+        guard let sequence, sequence.rank(of: unit) < 0, let member: ResourceName = UnitName.resource(ofCopy: unit),
+            round.state.configuration.clone(of: member)?.ordered == true
+        else { return nil }
+        return round.state.configuration.unitNames(of: member).first { isInMotion($0, besides: node, round) }
     }
 
     /// Whether a node may have been ordered to run something: what was not ordered yet stops with nobody.

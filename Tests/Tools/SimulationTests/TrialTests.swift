@@ -195,6 +195,8 @@ struct TrialTests {
             3_000_000_282,
             // An assignment that waited for a slow disk counted as lost, and another instance started beside it.
             3_000_011_291,
+            // The instance on a node that had become a witness stopped out of turn.
+            3_000_020_453,
         ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }
