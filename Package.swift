@@ -476,8 +476,8 @@ targets += group(
         program(
             "havend",
             [
-                "BuildVersion", "ClusterAgent", "ClusterSetup", "LinuxIO", "Prerequisites", "Primitives", "Processes",
-                "ProgramLog", argumentParser, logging,
+                "BuildVersion", "CLinux", "ClusterAgent", "ClusterSetup", "LinuxIO", "Prerequisites", "Primitives",
+                "Processes", "ProgramLog", argumentParser, logging,
             ]
         ),
         program("haven-proxy", ["BuildVersion", "CLinux", "LinuxIO", "ProgramLog", "Proxy", "ProxyControl"]),

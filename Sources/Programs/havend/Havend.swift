@@ -1,5 +1,6 @@
 public import ArgumentParser
 import BuildVersion
+import CLinux
 import ClusterAgent
 import ClusterSetup
 import Foundation
@@ -16,6 +17,9 @@ struct Havend: ParsableCommand {
         abstract: "Run the Haven agent on this node; normally started by systemd or haven cluster start.",
         version: BuildVersion.text()
     )
+
+    /// glibc's initial value, in bytes.
+    private static let mmapThreshold: Int32 = 128 << 10
 
     @Option(help: "The directory for the node's persistent state.")
     var state = AgentPaths.standard.state
@@ -36,6 +40,8 @@ struct Havend: ParsableCommand {
     var logFormat: LogFormat = .text
 
     func run() throws {
+        // Unless the threshold is set, glibc raises it, and every thread then keeps the largest buffers that it freed.
+        mallopt(M_MMAP_THRESHOLD, Self.mmapThreshold)
         ProgramLog.use(logFormat)
         let log: Logger = Logger(label: "havend") { AgentLogHandler(label: $0) }
         if let problem: String = SystemCheck.problem() {

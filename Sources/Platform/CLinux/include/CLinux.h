@@ -15,6 +15,7 @@
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
 #include <linux/watchdog.h>
+#include <malloc.h>
 #include <net/if.h>
 #include <netdb.h>
 #include <poll.h>
