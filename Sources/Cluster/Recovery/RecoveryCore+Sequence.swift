@@ -115,8 +115,11 @@ extension RecoveryCore {
             return true
         }
         let hasBegun = runState.map { !$0.isDown } ?? false
+        // An asymmetrical order stops nothing, but still holds back a start that the node has not begun.
+        let awaitsStart: Bool = runState == nil && assignment.adopted != true
         return sequence.orders(before: resource).contains { order in
-            guard order.stopsDependent(unless: hasBegun ? standing.running.contains : standing.isVerified) else {
+            let runs: (ResourceName) -> Bool = { hasBegun ? standing.running.contains($0) : standing.isVerified($0) }
+            guard awaitsStart ? order.blocksStart(unless: runs) : order.stopsDependent(unless: runs) else {
                 return false
             }
             // Given to one node together: it starts them one after the other.

@@ -31,6 +31,11 @@ extension ClusterConfiguration {
 extension UnitOrder {
     /// Whether this order stops its second resource because too few of the first ones are running.
     func stopsDependent(unless isRunning: (ResourceName) -> Bool) -> Bool {
-        kind == .mandatory && symmetrical && firsts.count(where: isRunning) < minimum
+        symmetrical && blocksStart(unless: isRunning)
+    }
+
+    /// Whether too few of the first resources are running for the second one to start.
+    func blocksStart(unless isRunning: (ResourceName) -> Bool) -> Bool {
+        kind == .mandatory && firsts.count(where: isRunning) < minimum
     }
 }

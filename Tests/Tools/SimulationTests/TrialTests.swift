@@ -197,6 +197,8 @@ struct TrialTests {
             3_000_011_291,
             // The instance on a node that had become a witness stopped out of turn.
             3_000_020_453,
+            // The first resource of an asymmetrical order was withdrawn before its start, and the second one started.
+            3_000_041_254,
         ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }
