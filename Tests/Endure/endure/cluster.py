@@ -57,7 +57,8 @@ def configuration(lab: Lab) -> list[str]:
 
 def build(lab: Lab) -> None:
     shutil.copy(SOURCES / "probes.py", lab.directory)
-    must(execute("gcc", "-shared", "-fPIC", "-o", f"{lab.directory}/slow_disk.so", f"{SOURCES}/slow_disk.c"))
+    sources = (f"{SOURCES}/slow_disk.c", f"{SOURCES}/heap_trace.c")
+    must(execute("gcc", "-shared", "-fPIC", "-o", f"{lab.directory}/preload.so", *sources))
     for name, script in (
         ("alert", 'echo "$(date +%s.%N) $HAVEN_ALERT_ID $HAVEN_ALERT_TEXT" >>"$0.trace"'),
         ("boot", "exec " + probe(lab, "host")),
@@ -71,9 +72,9 @@ def build(lab: Lab) -> None:
             lab.on(
                 host,
                 f"""set -e
-            install -m 755 {lab.directory}/slow_disk.so /etc
+            install -m 755 {lab.directory}/preload.so /etc
             ln -s {delay_file(lab, host)} /etc/sync-delay
-            echo /etc/slow_disk.so >/etc/ld.so.preload
+            echo /etc/preload.so >/etc/ld.so.preload
             install {lab.directory}/boot /etc/haven/boot.d/probe
             setsid -f /etc/haven/boot.d/probe >/dev/null 2>&1""",
             )
