@@ -80,9 +80,9 @@ model:
 	Tests/ModelChecking/run
 
 # Runs all tests in parallel; FILTER=regex selects tests, JOBS=n limits the concurrent suites. See
-# docs/internals/testing.md. BUILD_FLAGS go to `swift build`.
+# docs/internals/testing.md.
 test: ground
-	$(SWIFT) build --build-tests $(BUILD_FLAGS)
+	$(SWIFT) build --build-tests
 	@cd .ci && /usr/bin/python3 -B -m unittest --quiet testrunner.selftest
 	@cd Tests/Endure && /usr/bin/python3 -B -m unittest --quiet endure.selftest
 	HAVEN_SUSHY_EMULATOR="$$(.ci/sushy-emulator)" .ci/tests $(if $(FILTER),--filter '$(FILTER)') $(if $(JOBS),--jobs $(JOBS))
