@@ -5,6 +5,8 @@ import ReplicatedState
 struct NodeView {
     /// Nil until the shell has told it.
     var liveness: NodeLiveness?
+    /// Whether this leader has ever heard the node.
+    private(set) var wasPresent: Bool = false
     /// The session that was heard without a lease last, and since when; nil while it holds one.
     ///
     /// Being lost in between ends nothing: one that is heard, gets no lease and counts as lost as soon as it is given
@@ -53,6 +55,7 @@ struct NodeView {
     }
 
     mutating func hear(_ new: NodeLiveness, now: Instant) {
+        defer { wasPresent = wasPresent || present != nil }
         let before = present
         liveness = new
         lostSince = isLost ? lostSince ?? now : nil

@@ -10,8 +10,11 @@ extension RecoveryCore {
         guard round.state.supportsGrace, !faults.skipFenceGrace, !watchdogHasReset(node, incarnation, &round) else {
             return false
         }
-        // A retry: had the node returned since the first attempt, the record would be closed.
-        if let record: FenceRecord = round.state.fences[node], record.incarnation == incarnation, record.isForLoss {
+        // A retry after an earlier leader's grace. If this leader has heard the node, its own wait decides: the node may
+        // have returned and been lost again before the record was closed.
+        if let record: FenceRecord = round.state.fences[node], record.incarnation == incarnation, record.isForLoss,
+            nodes[node]?.wasPresent != true
+        {
             return false
         }
         let plan: FencingPlan = round.state.fencingPlan(for: node, at: 0)

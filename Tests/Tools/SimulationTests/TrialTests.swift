@@ -199,6 +199,8 @@ struct TrialTests {
             3_000_020_453,
             // The first resource of an asymmetrical order was withdrawn before its start, and the second one started.
             3_000_041_254,
+            // After a failed fence, a node returned and was lost again before the record was closed, and got no grace.
+            3_000_061_575,
         ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }
