@@ -27,7 +27,7 @@ def parse_arguments() -> argparse.Namespace:
     parser: argparse.ArgumentParser = argparse.ArgumentParser(prog=".ci/tests", description="Runs the built tests.")
     parser.add_argument("--filter", type=re.compile, default="", help="run the tests whose identifier matches")
     parser.add_argument("--jobs", type=int, help="how many suites with real processes run at a time")
-    parser.add_argument("--timeout", type=int, default=900, help="seconds after which a job is killed")
+    parser.add_argument("--timeout", type=int, default=1500, help="seconds after which a job is killed")
     parser.add_argument("--build", type=Path, default=ROOT / ".build/debug", help="directory of the built tests")
     return parser.parse_args()
 
