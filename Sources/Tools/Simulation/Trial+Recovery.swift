@@ -2,6 +2,7 @@ import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
+import Recovery
 import ReplicatedState
 
 /// Liveness: what has to work again once faults end, and for whom.
@@ -27,10 +28,15 @@ extension Trial {
         try waitUntilAllRuns(without: [], "L3", &simulator)
     }
 
+    private static func isFlapping(_ notice: RecoveryNotice) -> Bool {
+        if case .flapping = notice { true } else { false }
+    }
+
     private func waitUntilAllRuns(
         without away: Set<NodeID>,
         _ rule: String,
-        _ simulator: inout ClusterSimulator
+        _ simulator: inout ClusterSimulator,
+        isRepeated: Bool = false
     ) throws(SimulationFailure) {
         let deadline = simulator.now + Self.bound.nanoseconds
         var isClean = false
@@ -61,6 +67,10 @@ extension Trial {
         let timing = ConsensusTiming(simulator.state.configuration.properties.profile)
         let writes: Duration = (options.syncTimes.values.max() ?? .zero) * Self.settlingWrites
         try simulator.run(for: .seconds(2) + timing.reachSettlesAfter + writes)
+        // A flapping node may have become usable only now; resources return to it once it is steady.
+        if !isRepeated, simulator.leadingHost?.agent?.core.notices.contains(where: Self.isFlapping) == true {
+            return try waitUntilAllRuns(without: away, rule, &simulator, isRepeated: true)
+        }
         let before = (simulator.moves(without: away), simulator.leader)
         try simulator.run(for: Self.quietTime)
         guard before == (simulator.moves(without: away), simulator.leader) else {
