@@ -34,7 +34,7 @@ extension IntegrationTests {
             notes.end()
             try cluster.wait("all operators have their answers") { notes.hasEnded(operators.count) }
             for host in cluster.lab.hosts {
-                try cluster.waitUntil("all are one again", on: host.name) { view in
+                try cluster.waitUntil("all are one again", on: host.name, within: .seconds(60)) { view in
                     view.online.count == 3 && view.quorum.isQuorate
                         && view.nodes.allSatisfy { $0.digest == view.digest }
                 }

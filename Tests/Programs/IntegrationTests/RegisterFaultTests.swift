@@ -98,10 +98,10 @@ extension IntegrationTests {
         ///
         /// The last fault may still cause a fence, so any host can be off for a moment at any step.
         private func recover(_ cluster: TestCluster) throws {
-            try cluster.wait("a leader takes the nodes back") {
+            try cluster.wait("a leader takes the nodes back", within: .seconds(60)) {
                 (try? cluster.run("ctl1", ["haven", "node", "unstandby", "--all"]))?.isSuccess == true
             }
-            try cluster.wait("everything runs again, and its clients are served") {
+            try cluster.wait("everything runs again, and its clients are served", within: .seconds(90)) {
                 guard let status = cluster.status("ctl1"), let place = status.place(of: "Register") else { return false }
                 return status.online.count == 3 && status.place(of: "Free") != nil
                     && status.place(of: "VirtualIP") == place && (try? cluster.owners(of: Self.address)) == [place]

@@ -163,7 +163,7 @@ extension IntegrationTests {
             let active = try #require(cluster.status("ctl1")?.place(of: "VirtualIP"))
             let other = try #require(["ctl1", "ctl2", "ctl3"].first { $0 != active })
             try cluster.lab.power(.off, active)
-            try cluster.wait("the virtual IP answers again") {
+            try cluster.wait("the virtual IP answers again", within: .seconds(20)) {
                 try cluster.fetch("http://\(Self.address)/") != nil
             }
             let status = try cluster.waitUntil("the status tells", on: other) {

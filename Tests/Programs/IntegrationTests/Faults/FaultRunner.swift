@@ -60,7 +60,7 @@ final class FaultRunner {
     /// Does what the plan had in it and could not be done in its time, each for as long as planned.
     private func makeUp(_ meanwhile: () throws -> Void) throws {
         for step in schedule.steps where counts[step.fault.kind] == nil {
-            try cluster.wait("\(step.fault) takes effect") {
+            try cluster.wait("\(step.fault) takes effect", within: .seconds(60)) {
                 try meanwhile()
                 attendOrders()
                 if counts[step.fault.kind] == nil, !orders.contains(where: { $0.kind == step.fault.kind }) {
