@@ -10,15 +10,49 @@ extension PlacementPlan {
 
     /// The same for who has read the colocations and the orders of that configuration already.
     public init(for input: PlacementInput, _ graph: ColocationGraph, _ sequence: StartSequence?) {
-        self.init(for: input, SchedulerQuestion(input, graph, sequence))
+        self.init(for: input, asIf: input, graph, sequence)
+        guard input.configuration.properties.placementStrategy ?? .default != .default, stopsSomething else { return }
+        // Without stickiness, resources can displace each other for ever. They move for balance only if that ends it.
+        var sticky: PlacementInput = input
+        let usual: Score = input.configuration.properties.resourceStickiness
+        let loose: [Int] = input.configuration.resources.indices.filter {
+            input.configuration.resources[$0].stickiness ?? usual == Score(0)
+        }
+        for index in loose { sticky.configuration.resources[index].stickiness = Score(1) }
+        if !loose.isEmpty, !isFinal(graph, sequence) { self = PlacementPlan(for: input, asIf: sticky, graph, sequence) }
+    }
+
+    private init(
+        for input: PlacementInput,
+        asIf assumed: PlacementInput,
+        _ graph: ColocationGraph,
+        _ sequence: StartSequence?
+    ) {
+        self.init(for: input, SchedulerQuestion(assumed, graph, sequence))
         // With utilization, what runs takes its capacity first. A resource that has stopped in order to move has a
         // later turn, so the next plan could send it back, and the one after that move it again, for ever.
-        guard input.configuration.properties.placementStrategy ?? .default != .default else { return }
-        var halfway: PlacementInput = input
-        halfway.current = input.current.filter { node(of: $0.key) == $0.value.node }
-        guard halfway.current.count < input.current.count else { return }
+        guard input.configuration.properties.placementStrategy ?? .default != .default, stopsSomething else { return }
+        var halfway: PlacementInput = assumed
+        halfway.current = staying
         let next: PlacementPlan = PlacementPlan(for: input, SchedulerQuestion(halfway, graph, sequence))
-        if input.current.allSatisfy({ next.node(of: $0.key) == $0.value.node }) { self = next }
+        if !next.stopsSomething { self = next }
+    }
+
+    private var staying: [ResourceName: CurrentPlace] { input.current.filter { node(of: $0.key) == $0.value.node } }
+
+    private var stopsSomething: Bool { input.current.contains { node(of: $0.key) != $0.value.node } }
+
+    /// Whether the scheduler keeps to this plan once its stops are done, and again once its starts are.
+    private func isFinal(_ graph: ColocationGraph, _ sequence: StartSequence?) -> Bool {
+        let done: [ResourceName: CurrentPlace] = decisions.reduce(into: [:]) { places, decision in
+            places[decision.resource] = decision.node.map { CurrentPlace(node: $0, active: true) }
+        }
+        return [staying, done].allSatisfy { current in
+            var later: PlacementInput = input
+            later.current = current
+            let next: PlacementPlan = PlacementPlan(for: later, SchedulerQuestion(later, graph, sequence))
+            return next.decisions.map(\.node) == decisions.map(\.node)
+        }
     }
 
     private init(for input: PlacementInput, _ question: SchedulerQuestion) {
