@@ -7,7 +7,8 @@ extension NodeExecutor {
     /// Whether all that a resource must run with or after runs, as far as it is to run here.
     func hasWhatItNeeds(_ name: ResourceName, _ graph: ColocationGraph) -> Bool {
         func runs(_ other: ResourceName) -> Bool { cells[other]?.isRunning == true }
-        guard graph.mandatoryPrimaries(of: name, on: node, isThere: runs).allSatisfy(runs) else { return false }
+        let primaries: [ResourceName] = graph.mandatoryPrimaries(of: name, on: node, isThere: runs)
+        guard primaries.allSatisfy({ runs($0) || mayPrecede(name, primary: $0, graph) }) else { return false }
         guard let sequence else { return true }
         return sequence.orders(before: name).allSatisfy { order in
             // Whether one of several runs anywhere only the leader knows.
@@ -17,10 +18,29 @@ extension NodeExecutor {
         }
     }
 
+    /// Whether a virtual IP need not wait for its colocation primary, which is ready to start and may bind the address.
+    private func mayPrecede(_ name: ResourceName, primary: ResourceName, _ graph: ColocationGraph) -> Bool {
+        cells[name]?.resource.isAddress == true && cells[primary]?.isWanted == true
+            && configuration?.startsEarly(name, colocatedWith: primary) == true && hasWhatItNeeds(primary, graph)
+    }
+
+    /// Whether a virtual IP that a resource may bind is about to start.
+    private func awaitsAddress(_ name: ResourceName, _ graph: ColocationGraph) -> Bool {
+        graph.mandatoryFollowers(of: name, on: node).contains { other in
+            guard let address = cells[other], address.isWanted, mayPrecede(other, primary: name, graph) else {
+                return false
+            }
+            return address.phase == .starting
+                || address.phase == .stopped && !isObstructed(other) && hasWhatItNeeds(other, graph)
+                    && !isOvertaking(other, graph)
+        }
+    }
+
     /// Whether something is about to start here that shall start before a resource if both do.
     ///
     /// What cannot start yet, or failed, is not waited for.
     func isOvertaking(_ name: ResourceName, _ graph: ColocationGraph) -> Bool {
+        if awaitsAddress(name, graph) { return true }
         guard let sequence else { return false }
         return sequence.orders(before: name).contains { order in
             guard order.kind == .optional else { return false }

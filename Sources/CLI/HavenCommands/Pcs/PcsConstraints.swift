@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Placement
 import Primitives
 
 /// Adds constraints, and answers those that are common with Pacemaker but have no meaning in Haven.
@@ -46,6 +47,10 @@ struct PcsConstraints {
             $0.score == .infinity && $0.role == nil && firsts.contains($0.resource) && thens.contains($0.with)
         }
         guard let opposite, kind != .serialize else { return false }
+        if configuration.startsEarly(first, colocatedWith: then) {
+            session.note(["the order is not stored: their colocation already starts \(first) before \(then)"])
+            return true
+        }
         let reason: String = "\(first) must run with \(then), and therefore starts after it"
         let remedy: String =
             isCloned(thens)
@@ -68,6 +73,10 @@ struct PcsConstraints {
                 && firsts.contains($0.first) && thens.contains($0.then)
         }
         guard let opposite else { return try session.edit(colocation) }
+        if configuration.startsEarly(dependent, colocatedWith: primary) {
+            try session.edit(together: [.deleteConstraint(id: opposite.id), colocation])
+            return session.note(["the order \(opposite.id) is deleted: the colocation starts \(dependent) first too"])
+        }
         let reason: String = "a resource starts after the one that it must run with"
         guard opposite.kind == .optional else {
             let remedy: String =

@@ -7,9 +7,26 @@ import XML
 /// What starts before what, because it must run with it.
 struct StartOrder {
     private let graph: ColocationGraph
+    private let configuration: ClusterConfiguration
     private var known: [ResourceName: Set<ResourceName>] = [:]
 
-    init(_ configuration: ClusterConfiguration) { graph = ColocationGraph(configuration) }
+    init(_ configuration: ClusterConfiguration) {
+        self.configuration = configuration
+        graph = ColocationGraph(configuration)
+    }
+
+    /// Whether a virtual IP starts before the service that it is colocated with.
+    func isEarly(_ address: ResourceName, for service: ResourceName) -> Bool {
+        graph.mandatoryPrimaries(of: address).contains(service)
+            && configuration.startsEarly(address, colocatedWith: service)
+    }
+
+    /// Whether a resource follows a service through a virtual IP that does not wait for that service.
+    mutating func mayOvertake(_ resource: ResourceName, _ service: ResourceName) -> Bool {
+        graph.mandatoryFollowers(of: service).contains { address in
+            isEarly(address, for: service) && (address == resource || isStarted(resource, after: address))
+        }
+    }
 
     /// Whether a resource starts only when another one runs, and stops before it.
     mutating func isStarted(_ resource: ResourceName, after other: ResourceName) -> Bool {
@@ -102,8 +119,10 @@ extension CIBImport {
             findings.missing(element.line, Self.label(element), "it orders \(order.first) against itself")
             return false
         }
+        if order.isAboutStarts, implied.isEarly(order.first, for: order.then) { return true }
         // A colocation waits for one instance only, whatever clone-min says.
         if order.isAboutStarts, draft.configuration.minimum(of: order) == 1,
+            !implied.mayOvertake(order.pair[1], order.pair[0]),
             implied.isStarted(order.pair[1], after: order.pair[0])
         {
             return true
