@@ -10,6 +10,8 @@ from .lab import CLIENT, CONTROLLERS, FIRST, announce, eventually, on, require_n
 # The agent checks a joining node as soon as it accepts connections. If it is still catching up, it is not yet in the
 # primary component, and the promotion fails. Haven repeats it.
 GALERA_JOIN_RACE: str = "Failed initial monitor action"
+# The command lines of the servers; rabbitmqctl runs in an Erlang VM too.
+SERVICE_PROCESSES: dict[str, str] = {"Galera": "^[^ ]*/mariadbd ", "RabbitMQ": "^[^ ]*/beam.smp .*-s rabbit boot"}
 
 
 def check_services() -> None:
@@ -61,7 +63,43 @@ def _stop(host: str) -> None:
     on(host, "haven cluster start")
 
 
-STEPS: dict[str, Callable[[str], None]] = {"standby": _standby, "stop": _stop}
+def _service_pids() -> dict[str, list[str]]:
+    return {
+        f"{name} on {host}": on(host, f"pgrep -f '{pattern}' || :").split()
+        for host in CONTROLLERS
+        for name, pattern in SERVICE_PROCESSES.items()
+    }
+
+
+def _incarnation(host: str) -> int:
+    return next(node["incarnation"] for node in status(_other(host))["nodes"] if node["name"] == host)
+
+
+def _restart(host: str) -> None:
+    """Kills the agent and starts it again; the new one must adopt Galera and RabbitMQ."""
+    before: dict[str, list[str]] = _service_pids()
+    require_none([f"{name} does not run" for name, pids in before.items() if not pids])
+    former: int = _incarnation(host)
+    pid: int = int(on(host, "pgrep -ox havend"))
+    on(host, f"kill -KILL {pid}; tail -s 0.05 --pid {pid} -f /dev/null; haven cluster start")
+    eventually(f"{host} has rejoined", lambda: require_none([] if _incarnation(host) > former else ["not yet"]))
+    wait_until_healthy()
+    after: dict[str, list[str]] = _service_pids()
+    require_none([f"{name} was {pids} and is {after[name]}" for name, pids in before.items() if after[name] != pids])
+    announce("    Galera and RabbitMQ kept their processes")
+
+
+def _failover_test(host: str) -> None:
+    for line in on(_other(host), f"haven failover test {host}").splitlines():
+        announce(f"    {line}")
+
+
+STEPS: dict[str, Callable[[str], None]] = {
+    "standby": _standby,
+    "stop": _stop,
+    "restart": _restart,
+    "failover-test": _failover_test,
+}
 
 
 def take(step: str, host: str) -> int:
