@@ -359,7 +359,10 @@ targets += group(
         // Cluster YAML and command-line options.
         pure(
             "ClusterConfig",
-            ["Bytes", "ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Primitives", "RuleLanguage", yams]
+            [
+                "Bytes", "ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Primitives", "ReplicatedState",
+                "RuleLanguage", yams,
+            ]
         ),
         // The findings that all importers report.
         pure("ImportReport"),
@@ -375,7 +378,10 @@ targets += group(
         pure("KeepalivedConfig", ["Bytes", "ClusterModel", "ConfigurationSchema", "ImportReport", "Primitives"]),
         pure(
             "PacemakerCIB",
-            ["ByteRegex", "ClusterModel", "ConfigurationSchema", "ImportReport", "Placement", "Primitives", "XML"]
+            [
+                "ByteRegex", "ClusterModel", "ConfigurationSchema", "ImportReport", "Placement", "Primitives",
+                "ReplicatedState", "XML",
+            ]
         ),
         tests(
             "ClusterConfigTests",

@@ -2,6 +2,7 @@ public import ClusterModel
 public import ConfigurationSchema
 import LoadBalancerModel
 public import Primitives
+public import ReplicatedState
 import RuleLanguage
 
 /// A cluster file that was read: the configuration, where each part of it stands, and which secrets are still to be
@@ -18,6 +19,8 @@ public struct ClusterDocument: Sendable {
     ///
     /// Its name may then be empty.
     public let merges: Bool
+    /// The initial attributes of the resources that the file creates.
+    public let agentState: AgentState
     /// The properties that the file sets, including those at their default.
     let propertySettings: [Setting]
     /// The file's `format`; 1 if it has none.
@@ -58,6 +61,7 @@ public struct ClusterDocument: Sendable {
         secrets = lowering.secrets
         places = lowering.places
         merges = lowering.merges
+        agentState = lowering.agentState
         propertySettings = lowering.propertySettings
         format = lowering.format
         namedState = lowering.namedState

@@ -80,6 +80,8 @@ extension ClusterState {
         case .found(let resource, let node, let incarnation, let besides):
             noteStray(resource, node, incarnation, besides: besides)
         case .attributes(let changes, let batch): return record(changes, batch)
+        case .seedAttributes(let state, let resources): return seed(state, for: resources)
+        case .limitStandby(let node, let isLimited): limitStandby(of: node, isLimited, at: command.proposedAt)
         case .cleanup(let resource, let node): return cleanup(resource, on: node)
         case .move(let resource, let node, let end): return move(resource, to: node, for: end, at: command.proposedAt)
         case .moveEnded(let resource): endMove(of: resource)
@@ -138,6 +140,7 @@ extension ClusterState {
         noteRedefinitions(since: former)
         configuration.beginDrains(at: command.proposedAt)
         forgetFenceHosts(changedSince: former)
+        endStandbyLimits(since: former)
         version += 1
         noteFormerPolicy(former, requirementsChanged: requirementsChanged)
         keepVersion(replacing: former, command)
@@ -167,6 +170,7 @@ extension ClusterState {
     }
 
     private mutating func assign(_ wanted: [NewAssignment]) {
+        defer { dropImportedAttributes(starting: wanted.map(\.resource)) }
         let runnable = configuration.enabledUnits(among: Set(wanted.map(\.resource)))
         let copied = UnitName.copied(in: assignments.keys)
         let rules = AssignmentRules(of: runnable, in: configuration)
@@ -363,7 +367,7 @@ extension Change {
     /// Whether agents ask for it by themselves.
     fileprivate var isHousekeeping: Bool {
         switch self {
-        case .installKey, .useKey, .retireKeys, .attributes, .fenceHosts: true
+        case .installKey, .useKey, .retireKeys, .attributes, .fenceHosts, .limitStandby: true
         default: false
         }
     }

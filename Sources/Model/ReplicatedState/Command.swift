@@ -68,6 +68,10 @@ public enum Change: Hashable, Codable, Sendable {
     case watchdog(node: NodeID, incarnation: Incarnation, ArmedWatchdog?)
     /// Records what resource agents of a node have said, all of it or nothing, unless a later batch is known.
     case attributes([AttributeChange], AttributeBatch)
+    /// Sets initial attributes for resources that are about to be created.
+    indirect case seedAttributes(AgentState, resources: [ResourceName])
+    /// Sets, renews or removes a node's `StandbyLimit`.
+    case limitStandby(node: NodeID, isLimited: Bool)
     /// Counts a failure of a resource on a node: the `number`th under that epoch, so that it is counted once however
     /// often and by however many leaders it is proposed. Epoch 0 counts always.
     case failure(
@@ -141,6 +145,7 @@ extension Change {
         case .historyGaveWay, .amend, .watchdog, .attributes: 2
         case .configure(_, let configuration): configuration.level
         case .failure(_, _, _, _, _, _, _?), .move(_, _, _?), .ban, .clear: 2
+        case .seedAttributes, .limitStandby: 4
         default: ProtocolLevel.first
         }
     }

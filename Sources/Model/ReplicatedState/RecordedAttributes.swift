@@ -17,6 +17,8 @@ public struct RecordedAttributes: Hashable, Codable, Sendable {
     public var utilization: [NodeID: [String: String]]?
     /// The newest batch of each node's own agents; absent while only others have said something of it.
     public var batches: [NodeID: AttributeBatch] = [:]
+    /// The attributes that still have their value from `AgentState`; nil for none.
+    var imported: [ImportedAttribute]?
 
     /// Nothing.
     public init() {}
@@ -46,7 +48,11 @@ public struct RecordedAttributes: Hashable, Codable, Sendable {
     }
 
     /// Makes a change.
-    public mutating func make(_ change: AttributeChange) { self[change.owner][change.name] = change.value }
+    public mutating func make(_ change: AttributeChange) {
+        self[change.owner][change.name] = change.value
+        imported?.removeAll { $0.owner == change.owner && $0.name == change.name }
+        if imported?.isEmpty == true { imported = nil }
+    }
 
     /// Why a change cannot be made; nil when it can.
     public func objection(to change: AttributeChange) -> String? {

@@ -66,6 +66,7 @@ struct ImportCommand: AgentCommand {
         let text: String =
             ImportHeader.text(for: result, file: file ?? "FILE")
             + ClusterYAML.text(configuration, secretFiles: passwords.paths, merges: result.merges)
+            + ClusterYAML.text(result.agentState)
         if let file {
             try session.writeFile(file, text)
         } else {

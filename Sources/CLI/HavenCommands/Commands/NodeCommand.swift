@@ -14,7 +14,7 @@ struct NodeCommand: ParsableCommand {
         abstract: "Manage nodes.",
         subcommands: [
             Add.self, Remove.self, Role.self, Standby.self, Unstandby.self, Maintenance.self, Unmaintenance.self,
-            Attribute.self, Utilization.self, Health.self, Address.self, Status.self,
+            Attribute.self, Utilization.self, Health.self, Address.self, Status.self, Replace.self,
         ]
     )
 
@@ -76,6 +76,8 @@ struct NodeCommand: ParsableCommand {
             abstract: "Move all resources off another node, stop it and remove it from the cluster.",
             discussion: """
                 A lost node must be fenced first: haven stonith fence NODE, or haven stonith confirm NODE.
+                Its location constraints, its fencing levels and the fence devices that control no other node are \
+                deleted, and listed. To keep them for a new host, use haven node replace.
                 """
         )
 

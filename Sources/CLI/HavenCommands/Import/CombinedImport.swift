@@ -6,12 +6,14 @@ import KeepalivedConfig
 import LoadBalancerModel
 import PacemakerCIB
 import Primitives
+import ReplicatedState
 
 /// One configuration and one report from all inputs.
 struct CombinedImport {
     /// Its name is empty if no input has one, and its nodes may lack addresses.
     private(set) var configuration: ClusterConfiguration = ClusterConfiguration(name: "", nodes: [])
     private(set) var findings: [ImportFinding]
+    private(set) var agentState: AgentState = AgentState()
     /// The nodes that keepalived.conf knows.
     private(set) var peers: [ImportedVirtualIPs.Peer] = []
     let inputs: ImportInputs
@@ -43,6 +45,7 @@ struct CombinedImport {
                 replacesHAProxy: !inputs.haproxy.isEmpty
             )
             configuration = cluster.configuration
+            agentState = cluster.agentState
             for var finding in cluster.findings {
                 finding.file = name(ImportedCluster.Source(rawValue: finding.file))
                 findings.append(finding)

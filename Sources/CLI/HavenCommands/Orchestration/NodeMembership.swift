@@ -1,4 +1,5 @@
 import AdminAPI
+import ClusterConfig
 import ClusterModel
 import ClusterSetup
 import LinuxIO
@@ -32,19 +33,45 @@ struct NodeMembership {
         } catch { throw CommandFailure(.usage, error.description) }
         try session.edit(.addNode(node))
         do throws(CommandFailure) {
-            let token = try token(for: node.name)
-            guard case .join(let starts) = arrival else { return session.print(token) }
-            do throws(SetupError) {
-                try shell.join(node, token: token, starts: starts)
-            } catch { throw CommandFailure(.failed, error.description) }
-            session.print("\(node.name): joined\(starts ? " and started" : "")")
-            if !starts { session.print("start the agent on that node with: haven cluster start") }
+            try join(node, arrival)
         } catch {
             do throws(CommandFailure) { try session.edit(.removeNode(node.name)) } catch {
                 session.printError("\(node.name) stays in the configuration: \(error)")
             }
             throw error
         }
+    }
+
+    /// Has a new host join in the place of a stopped or fenced node; it can be repeated if the join fails.
+    func replace(_ word: String, arrival: Arrival) throws(CommandFailure) {
+        let present: [Node] = try session.configuration().0.nodes
+        let name: NodeName = String(word.prefix { $0 != "=" })
+        guard var node: Node = present.first(where: { $0.name == name }) else {
+            throw CommandFailure(.failed, "\(EditError.unknown(.node, name, known: present.map(\.name)))")
+        }
+        if word != name {
+            do throws(SetupError) {
+                node = try PlannedNode.newcomer(word, beside: present.filter { $0.name != name }, role: node.role)
+            } catch { throw CommandFailure(.usage, error.description) }
+        }
+        try session.carryOut(.replaceNode(name, addresses: node.addresses))
+        do throws(CommandFailure) {
+            try join(node, arrival)
+        } catch {
+            session.printError("\(name) keeps its settings; repeat this command when the new host is ready")
+            throw error
+        }
+        session.printError("note: \(name) keeps its fence devices; if its BMC has changed, run haven stonith update")
+    }
+
+    private func join(_ node: Node, _ arrival: Arrival) throws(CommandFailure) {
+        let token = try token(for: node.name)
+        guard case .join(let starts) = arrival else { return session.print(token) }
+        do throws(SetupError) {
+            try shell.join(node, token: token, starts: starts)
+        } catch { throw CommandFailure(.failed, error.description) }
+        session.print("\(node.name): joined\(starts ? " and started" : "")")
+        if !starts { session.print("start the agent on that node with: haven cluster start") }
     }
 
     /// The leader has the node; this node's agent may hear of it a moment later.
@@ -74,8 +101,10 @@ struct NodeMembership {
             _ = try session.perform(.stopNode(name))
             try waitForEnd(of: name)
         }
+        let before: ClusterConfiguration = try session.configuration().0
         try session.edit(.removeNode(name))
         session.print("\(name): removed from the cluster")
+        printDeletions(with: name, from: before)
         guard isHeard else {
             return session.print("if its disk still holds the cluster's state, run there: haven cluster destroy")
         }
@@ -86,6 +115,15 @@ struct NodeMembership {
         } catch {
             session.printError("\(error); run there: haven cluster destroy")
         }
+    }
+
+    private func printDeletions(with name: NodeName, from before: ClusterConfiguration) {
+        guard var after: ClusterConfiguration = try? before.applying(.removeNode(name)) else { return }
+        after.nodes = before.nodes
+        let differences: [ConfigurationDifference] = ConfigurationDifference.between(before, after)
+        if differences.isEmpty { return }
+        session.print("\(name): these settings were deleted or changed with it (haven node replace would keep them):")
+        for difference in differences { session.print("  \(difference)") }
     }
 
     /// Waits until a node is no longer online; an agent of the first release answers a stop before that.

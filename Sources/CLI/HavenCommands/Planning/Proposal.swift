@@ -6,6 +6,7 @@ import ConfigurationSchema
 import LinuxIO
 import LoadBalancerModel
 import Primitives
+import ReplicatedState
 import RuleLanguage
 
 /// The flags of every command that replaces the whole configuration.
@@ -28,6 +29,8 @@ struct Proposal {
     let differences: [ConfigurationDifference]
     /// Whether standard input was read as data, so that an answer has to come from the terminal itself.
     var hasReadInput: Bool = false
+    /// The initial attributes of the resources that the change creates.
+    var agentState: AgentState = AgentState()
 
     /// What is sent to the leader, which fills in the masked secrets.
     let configuration: ClusterConfiguration
@@ -105,6 +108,11 @@ struct Proposal {
             guard needed.isMissing(on: session.host) else { continue }
             session.printError("warning: the TLS file \(needed.name) was not found on this node; every node needs it")
         }
+        agentState = document.agentState
+        for node in Set(agentState.permanent.keys).union(agentState.transient.keys).sorted()
+        where seed != nil && merged.node(named: node) == nil {
+            session.printError("warning: \(file): agent-state of \(node) is ignored, because there is no such node")
+        }
         hasReadInput = file == "-" || document.secrets.values.contains { $0.values.contains(.file("-")) }
     }
 
@@ -140,9 +148,16 @@ struct Proposal {
                 throw CommandFailure(.failed, "cancelled; nothing was changed")
             }
         }
+        // First, because agents read their attributes as soon as they are probed.
+        if let seed { try session.carryOut(.seedAttributes(seed, resources: merged.ocfResourceNames)) }
         // With the version that the plan was made from, so that a change made meanwhile is not overwritten.
         try session.carryOut(.edit(.replaceAll(configuration), expected: version))
         return true
+    }
+
+    /// `agentState`, if the change creates a resource that could use it.
+    private var seed: AgentState? {
+        agentState.count == 0 || Set(merged.ocfResourceNames).isSubset(of: current.ocfResourceNames) ? nil : agentState
     }
 
     /// Whether the configuration gives the value of any secret.
@@ -158,6 +173,7 @@ struct Proposal {
     private func forecast(assuming events: Supposition, _ session: Session) throws(CommandFailure) -> ChangePlan {
         var supposition: Supposition = events
         supposition.configuration = configuration
+        supposition.agentState = seed
         supposition.reloadable = reloadableResources(session)
         supposition.obstacles = AddressSurvey.obstacles(from: current, to: merged, session)
         return try ChangePlan(differences, forecasting: supposition, session)

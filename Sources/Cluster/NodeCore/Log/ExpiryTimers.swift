@@ -3,7 +3,7 @@ import Primitives
 import Recovery
 import ReplicatedState
 
-/// Times what operators requested for a limited period: server drains, temporary bans and temporary moves.
+/// Times what operators requested for a limited period: server drains, temporary bans and moves, and standbys.
 ///
 /// Every node runs these timers, so that any leader can end a request on time. `TimedOrders` explains the clocks and
 /// `isCurrent`.
@@ -11,13 +11,15 @@ struct ExpiryTimers: Sendable {
     private(set) var drains: DrainWatch = DrainWatch()
     /// Temporary bans and moves.
     private(set) var bans: TimedOrders<StandingOrder> = TimedOrders()
+    private var standbys: TimedOrders<StandbyLimit> = TimedOrders()
+    private var nextStandbyExpiry: Instant?
     private var nextDrainExpiry: Instant?
     private var nextBanExpiry: Instant?
 
     /// The first expiry after the last poll.
     ///
     /// An expired timer sets no deadline: it is polled after every input.
-    var deadline: Instant? { .earlier(nextDrainExpiry, nextBanExpiry) }
+    var deadline: Instant? { .earlier(nextDrainExpiry, .earlier(nextBanExpiry, nextStandbyExpiry)) }
 
     mutating func trackDrains(in configuration: ClusterConfiguration, isCurrent: Bool, now: Instant, wallClock: Int64) {
         drains.follow(configuration, isCurrent: isCurrent, now: now, wallClock: wallClock)
@@ -28,6 +30,17 @@ struct ExpiryTimers: Sendable {
             ban.lasts.map { (ban, ban.begun, $0) }
         }
         bans.follow(timed, isCurrent: isCurrent, now: now, wallClock: wallClock)
+    }
+
+    /// A limit is short, so a node that learns of it late counts all of it instead of trusting wall clocks.
+    mutating func trackStandbys(_ limits: [StandbyLimit]?, now: Instant) {
+        standbys.follow((limits ?? []).map { ($0, 0, StandbyLimit.duration) }, isCurrent: true, now: now, wallClock: 0)
+    }
+
+    /// Updates the deadline and returns an expired standby limit, if any.
+    mutating func pollStandbys(now: Instant) -> StandbyLimit? {
+        nextStandbyExpiry = standbys.next(after: now)
+        return standbys.isAnyOver(at: now) ? standbys.over(at: now).min { $0.node < $1.node } : nil
     }
 
     /// Updates the deadline and returns whether a drain has expired.

@@ -76,6 +76,9 @@ extension NodeCore {
         {
             proposeOwn(change, now: now, into: &effects)
         }
+        if let limit: StandbyLimit = timers.pollStandbys(now: now), leadsWithAllApplied {
+            proposeOwn(state.change(ending: limit), now: now, into: &effects)
+        }
         guard deviceAudit.hasFindings else { return }
         if let leader: NodeID = consensus.leader, leader != id {
             // The leader hears the survivor itself. By a later term an operator may have repaired the device.
@@ -127,6 +130,7 @@ extension NodeCore {
         if state.version != before.revision.version {
             timers.trackDrains(in: state.configuration, isCurrent: isCurrent, now: now, wallClock: wallClock)
         }
+        timers.trackStandbys(state.standbyLimits, now: now)
         if state.standingOrders != before.bans {
             timers.trackBans(state.standingOrders, isCurrent: isCurrent, now: now, wallClock: wallClock)
         }
@@ -168,6 +172,7 @@ extension NodeCore {
 
     /// Starts the timers of a state that this node did not see being committed.
     mutating func restoreTimers(now: Instant) {
+        timers.trackStandbys(state.standbyLimits, now: now)
         timers.trackDrains(in: state.configuration, isCurrent: false, now: now, wallClock: wallClock)
         timers.trackBans(state.standingOrders, isCurrent: false, now: now, wallClock: wallClock)
     }

@@ -2,6 +2,7 @@ import ClusterModel
 import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
+import ReplicatedState
 
 /// Turns a tree of texts into a configuration, and keeps everything that is wrong on the way.
 struct Lowering {
@@ -19,6 +20,7 @@ struct Lowering {
     var operationSettings: [String: [(operation: String, settings: [Setting])]] = [:]
     var namedState: Set<OperatorState.Item> = []
     var warnings: [Diagnostic] = []
+    var agentState: AgentState = AgentState()
 
     /// The key of a listener that holds the key of its dynamic cookies, in a backup only.
     static let cookieKey: String = "dynamic-cookie-key"
@@ -76,6 +78,7 @@ struct Lowering {
         each("files", .ruleFiles, &reader) { lowering, item, _ in
             configuration.ruleFiles = (configuration.ruleFiles ?? []) + [lowering.ruleFile(item)]
         }
+        if let entry = reader.take("agent-state") { readAgentState(entry) }
         reader.finish("the file", &diagnostics)
         return configuration
     }

@@ -1,6 +1,7 @@
 import ClusterModel
 import ConfigurationSchema
 import Primitives
+import ReplicatedState
 import XML
 
 extension CIBImport {
@@ -91,18 +92,15 @@ extension CIBImport {
         nodeAttributes[node.name] = options
         node.standby = Options.isTrue(options["standby"])
         node.maintenance = Options.isTrue(options["maintenance"])
-        var written: [(name: String, line: Int)] = []
         for pair in pairs where !["standby", "maintenance"].contains(pair.name) {
-            // Agents leave these behind: how much a node wants to be promoted, and what state a database was in.
-            if pair.name.hasPrefix("master-") || pair.name.hasSuffix("-status") {
-                written.append((pair.name, pair.line))
+            if isAgentAttribute(pair.name) {
+                carry(pair, of: label, to: \.permanent[of: node.name])
             } else if let violation = Self.violation(of: pair) {
                 findings.missing(pair.line, "attribute \(pair.name) of \(label)", violation)
             } else {
                 node.attributes = (node.attributes ?? [:]).merging([pair.name: pair.value]) { $1 }
             }
         }
-        findings.note(about: written, "resource agents set it on \(node.name)")
         node.utilization = readUtilization(element, label)
     }
 

@@ -72,7 +72,9 @@ extension CIBImport {
             if !["default", "none"].contains(pair.value.lowercased()) { set(name, pair, pair.value) }
         case "node-health-base", "node-health-green", "node-health-red", "node-health-yellow":
             set(name, pair, Score(pacemaker: pair.value)?.description)
-        default: findings.missing(pair.line, Self.shown(pair), "this property is not supported")
+        default:
+            if readClusterAttribute(pair) { return }
+            findings.missing(pair.line, Self.shown(pair), "this property is not supported")
         }
     }
 

@@ -1,4 +1,5 @@
 import Primitives
+import ReplicatedState
 import XML
 
 /// Turns the configuration of a CIB into ours, and lists what it leaves out.
@@ -48,8 +49,13 @@ struct CIBImport {
     var properties = Options()
     var resourceDefaults = Options()
     var operationDefaults = Options()
+    var agentState: AgentState = AgentState()
+    let ocfResources: [ResourceName]
 
-    init(_ configuration: XMLElement) { self.configuration = configuration }
+    init(_ configuration: XMLElement) {
+        self.configuration = configuration
+        ocfResources = configuration.child("resources").map(Self.ocfResources) ?? []
+    }
 
     /// Reads everything.
     ///

@@ -1,6 +1,7 @@
 public import ClusterModel
 import ConfigurationSchema
 public import ImportReport
+public import ReplicatedState
 import XML
 
 /// What a Pacemaker/Corosync cluster's own files say, as a configuration of this product, with a list of what they say
@@ -22,6 +23,8 @@ public struct ImportedCluster: Sendable {
     public let configuration: ClusterConfiguration
     /// What is different or missing, in the order of the documents' lines, the CIB first.
     public let findings: [ImportFinding]
+    /// The attributes that resource agents have recorded in the CIB.
+    public private(set) var agentState: AgentState = AgentState()
 
     /// The largest CIBs in the field have a few MB, most of it status.
     private static let limits: XMLLimits = XMLLimits(
@@ -48,9 +51,12 @@ public struct ImportedCluster: Sendable {
             findings = Self.sorted(file.findings.list)
             return
         }
-        var reader = CIBImport(try Self.configuration(of: cib))
+        let sections: (configuration: XMLElement, status: XMLElement?) = try Self.sections(of: cib)
+        var reader = CIBImport(sections.configuration)
         reader.replacesHAProxy = replacesHAProxy
         reader.read(file.members, name: file.name)
+        if let status: XMLElement = sections.status { reader.readTransientAttributes(status) }
+        agentState = reader.agentState
         reader.draft.findFaults(&reader.findings)
         configuration = reader.draft.configuration
         findings = Self.sorted(reader.findings.list + file.findings.list)
@@ -66,7 +72,7 @@ public struct ImportedCluster: Sendable {
         return CorosyncLine.all(text).contains { $0.opens("totem") || $0.opens("nodelist") } ? .corosync : nil
     }
 
-    private static func configuration(of cib: [UInt8]) throws(ImportFailure) -> XMLElement {
+    private static func sections(of cib: [UInt8]) throws(ImportFailure) -> (XMLElement, XMLElement?) {
         let root: XMLElement
         do throws(XMLError) {
             root = try XMLElement(parsing: cib, limits: limits)
@@ -77,7 +83,7 @@ public struct ImportedCluster: Sendable {
             let reason = "not a CIB: expected <cib> with <configuration>, as pcs cluster cib prints it"
             throw ImportFailure(source: .cib, line: root.line, reason: reason)
         }
-        return configuration
+        return (configuration, root.child("status"))
     }
 
     private static func sorted(_ findings: [ImportFinding]) -> [ImportFinding] {

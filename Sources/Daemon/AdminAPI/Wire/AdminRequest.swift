@@ -101,6 +101,12 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     case note([AttributeChange], delay: Milliseconds)
     /// Writes down what the resource agents of a node have said: what that node's agent asks the leader for `note`.
     case record([AttributeChange], AttributeBatch)
+    /// Sets initial attributes for those of the resources that do not exist yet.
+    case seedAttributes(AgentState, resources: [ResourceName])
+    /// Has the leader end a node's standby after `StandbyLimit.duration`, unless this request is repeated.
+    case limitStandby(NodeName)
+    /// Gives a stopped or fenced node a new identity, so that another host can join with its name and settings.
+    case replaceNode(NodeName, addresses: [IPAddress])
     /// Has all nodes forget where a client of a listener went, or all of them.
     case clearSticks(listener: String, client: IPAddress?)
     /// Ends the agent's work on this node, or on every node, in order: resources are stopped or moved first.

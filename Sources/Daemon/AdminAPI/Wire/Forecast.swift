@@ -1,5 +1,6 @@
 public import ClusterModel
 public import Primitives
+public import ReplicatedState
 
 /// What an operator supposes, to see what would follow from it.
 public struct Supposition: Hashable, Codable, Sendable {
@@ -13,6 +14,8 @@ public struct Supposition: Hashable, Codable, Sendable {
     public var reloadable: [ResourceName]?
     /// For each new or redefined virtual IP, why nodes could not take it; nil without any.
     public var obstacles: [ResourceName: [NodeName: String]]?
+    /// The initial attributes that come with `configuration`; nil for none.
+    public var agentState: AgentState?
 
     /// Supposes nothing where nothing is said.
     public init(configuration: ClusterConfiguration? = nil, standby: [NodeName] = [], lost: [NodeName] = []) {

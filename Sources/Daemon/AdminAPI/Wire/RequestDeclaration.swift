@@ -65,6 +65,7 @@ extension AdminRequest {
         case .cleanup, .confirmOff, .rotateKey, .retireKey, .record, .stopAll:
             RequestDeclaration(.leader, isChange: true)
         case .edit(let edit, _): RequestDeclaration(.leader, isChange: true, protocolLevel: edit.leadersLevel)
+        case .seedAttributes, .limitStandby, .replaceNode: RequestDeclaration(.leader, isChange: true, protocolLevel: 4)
         case .ban, .clear: RequestDeclaration(.leader, isChange: true, protocolLevel: 2)
         case .restart, .skipDrain, .clearOnNode:
             RequestDeclaration(.leader, isChange: true, protocolLevel: RequestDeclaration.drainLevel)

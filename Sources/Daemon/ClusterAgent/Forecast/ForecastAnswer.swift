@@ -29,7 +29,9 @@ struct ForecastAnswer {
 
     private func forecast(_ supposition: Supposition) throws(Refusal) -> Forecast {
         var supposed: ClusterState = state
-        if let file: ClusterConfiguration = supposition.configuration { supposed = try applying(file) }
+        if let file: ClusterConfiguration = supposition.configuration {
+            supposed = try applying(file, seeding: supposition.agentState)
+        }
         let lost: Set<NodeID>
         do throws(EditError) {
             if !supposition.standby.isEmpty {
@@ -63,12 +65,13 @@ struct ForecastAnswer {
     }
 
     /// Takes a configuration through the steps of `apply`, on a copy of the state.
-    private func applying(_ file: ClusterConfiguration) throws(Refusal) -> ClusterState {
+    private func applying(_ file: ClusterConfiguration, seeding seed: AgentState?) throws(Refusal) -> ClusterState {
         let changed: ClusterConfiguration = try RequestDesk.configuration(after: .replaceAll(file), core).get()
         guard changed != state.configuration else { return state }
         let change: Change = .configure(expected: state.version, changed)
         if let reason: String = core.dryRun(change) { throw Refusal(reason) }
         var result: ClusterState = state
+        if let seed, case .refused(let reason) = result.seed(seed, for: file.ocfResourceNames) { throw Refusal(reason) }
         let origin: RequestOrigin = RequestOrigin(id: Random128(high: 0, low: 0), node: core.id, uid: 0)
         if case .refused(let reason)? = result.apply(Command(change: change, request: origin, proposedAt: 0)) {
             throw Refusal(reason)
@@ -134,6 +137,16 @@ struct ForecastAnswer {
         supposed.configuration = wanted
         if let orders { supposed.standingOrders = orders }
         return plan(for: supposed, without: gone)
+    }
+
+    /// Where the scheduler would put a resource that is banned from its present node; nil for nowhere.
+    func destination(of resource: ResourceName) -> NodeID? {
+        // A move replaces the earlier temporary move.
+        var orders: [StandingOrder] = (state.standingOrders ?? []).filter { $0.resource != resource || $0.kind == .ban }
+        let current: NodeID? = state.assignments[resource]?.node
+        if let current { orders.append(StandingOrder(resource: resource, node: current, kind: .ban, begun: 0)) }
+        let target: NodeID? = plan(state.configuration, without: [], orders: orders).node(of: resource)
+        return target == current ? nil : target
     }
 
     /// `running` replaces the current assignments.

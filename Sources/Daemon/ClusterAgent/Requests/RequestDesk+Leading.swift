@@ -106,10 +106,14 @@ extension RequestDesk {
             }
             return Self.configuration(after: edit, core).flatMap { changed in
                 if let refusal = AddressCheck(core).objection(toVirtualIPsOf: changed) { return .failure(refusal) }
-                if changed == state.configuration {
+                var changes: [Change] = Self.liftingStandbyLimits(for: edit, state)
+                if changed != state.configuration {
+                    changes.insert(.configure(expected: state.version, changed), at: 0)
+                }
+                if changes.isEmpty {
                     return .success(.answer(.done(version: state.version, notes: ["nothing to change"])))
                 }
-                return .success(.changes([.configure(expected: state.version, changed)]))
+                return .success(.changes(changes))
             }
         case .move(let resource, let to, let end): return move(resource, to: to, for: end, core: core)
         case .ban(let resource, let node, let end): return ban(&request, resource, node, for: end, core: core)
@@ -123,6 +127,10 @@ extension RequestDesk {
         case .confirmOff(let name): return confirmOff(name, core: core)
         case .stopAll: return .success(.changes([.stopAll]))
         case .record(let changes, let batch): return .success(.changes([.attributes(changes, batch)]))
+        case .seedAttributes(let seed, let names): return .success(.changes([.seedAttributes(seed, resources: names)]))
+        case .limitStandby(let name):
+            return node(name, state).map { .changes([.limitStandby(node: $0, isLimited: true)]) }
+        case .replaceNode(let name, let addresses): return replaceNode(name, addresses: addresses, core: core)
         case .rotateKey(let force): return rotateKey(&request, force: force, core: core)
         case .retireKey(let force): return retireKey(force: force, core: core)
         default: return .success(.answer(.failed(.noHandler)))
@@ -202,14 +210,10 @@ extension RequestDesk {
             case .failure(let refusal): return .failure(refusal)
             }
         } else {
-            let others = state.configuration.nodes.filter {
-                $0.id != current && !$0.standby && $0.role.runsResources && isOnline($0.id, core)
-                    && !state.isBanned(resource, from: $0.id)
+            guard let best: NodeID = ForecastAnswer(core: core).destination(of: resource) else {
+                return .failure(Refusal("no other node could run \(resource)", remedy: "see haven why \(name)"))
             }
-            guard let best = others.min(by: { load($0.id, state) < load($1.id, state) }) else {
-                return .failure(Refusal("no other node could run \(resource)"))
-            }
-            target = best.id
+            target = best
         }
         guard let node = state.configuration.node(target), !node.standby, node.role.runsResources,
             isOnline(target, core)
@@ -226,10 +230,6 @@ extension RequestDesk {
             return .success(.answer(.done(version: state.version, notes: ["\(resource) is already there"])))
         }
         return .success(.changes([.move(resource: resource, to: target, for: end)]))
-    }
-
-    private func load(_ node: NodeID, _ state: ClusterState) -> Int {
-        state.assignments.values.count { $0.node == node }
     }
 
     private func isOnline(_ node: NodeID, _ core: NodeCore) -> Bool {

@@ -28,16 +28,48 @@ extension RequestDesk {
     /// the dead is known by their numbers.
     static func numbered(_ edit: ConfigurationEdit, _ core: NodeCore) -> ConfigurationEdit {
         guard case .addNode(var node) = edit, node.id == NodeID(0) else { return edit }
+        node.id = unusedID(core)
+        return .addNode(node)
+    }
+
+    private static func unusedID(_ core: NodeCore) -> NodeID {
         let present = Set(core.state.configuration.nodes.map(\.id))
         let former = Set(core.state.incarnations.keys).union(core.consensus.deathFacts.list.map(\.node))
         let newest = present.union(former).max()?.rawValue ?? 0
-        if newest < .max {
-            node.id = NodeID(newest + 1)
-        } else {
-            let free = (1...UInt8.max).map { NodeID($0) }.filter { !present.contains($0) }
-            node.id = free.first { !former.contains($0) } ?? free.first ?? NodeID(0)
+        if newest < .max { return NodeID(newest + 1) }
+        let free = (1...UInt8.max).map { NodeID($0) }.filter { !present.contains($0) }
+        return free.first { !former.contains($0) } ?? free.first ?? NodeID(0)
+    }
+
+    /// Renumbers a node, because the new host has neither the log nor the votes of the old one.
+    ///
+    /// Fence devices, constraints and servers refer to the name, so they stay.
+    func replaceNode(_ name: NodeName, addresses: [IPAddress], core: NodeCore) -> Result<Beginning, Refusal> {
+        node(name, core.state).flatMap { old in
+            if old == id || Self.isAlive(old, core) {
+                return .failure(Refusal("\(name) is running", remedy: "stop it first: haven cluster stop \(name)"))
+            }
+            var changed: ClusterConfiguration
+            do throws(EditError) {
+                changed = try core.state.configuration.applying(.setAddresses([name: addresses]))
+            } catch {
+                return .failure(Refusal("\(error)"))
+            }
+            for index in changed.nodes.indices where changed.nodes[index].id == old {
+                (changed.nodes[index].id, changed.nodes[index].watchdogFailed) = (Self.unusedID(core), nil)
+            }
+            changed.nodes.sort { $0.id < $1.id }
+            if let refusal: Refusal = Self.objection(to: changed, core) { return .failure(refusal) }
+            return .success(.changes([.configure(expected: core.state.version, changed)]))
         }
-        return .addNode(node)
+    }
+
+    /// An operator's standby of a node that a failover test has left in standby must not end with the test's limit.
+    static func liftingStandbyLimits(for edit: ConfigurationEdit, _ state: ClusterState) -> [Change] {
+        guard case .setStandby(let names, true) = edit else { return [] }
+        return (state.standbyLimits ?? []).filter { limit in
+            state.configuration.node(limit.node).map { $0.standby && names.contains($0.name) } == true
+        }.map { .limitStandby(node: $0.node, isLimited: false) }
     }
 
     /// Gives a key to every cookie that is computed and has none yet; what it fails on.

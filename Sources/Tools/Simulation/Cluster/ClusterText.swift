@@ -55,6 +55,8 @@ enum ClusterText {
         case .stopAll: "stop all"
         case .watchdog(let node, _, let armed):
             "watchdog of n\(node.rawValue): \(armed.map { "\($0.time) ms" } ?? "none")"
+        case .seedAttributes(let state, _): "\(state.count) initial attributes"
+        case .limitStandby(let node, let isLimited): "standby of \(node) is \(isLimited ? "limited" : "unlimited")"
         case .stopAllEnded: "end of stop all"
         case .historyGaveWay(let history): "end of history \(history)"
         case .raiseLevel(let level): "level \(level)"

@@ -168,7 +168,7 @@ extension World {
         case .found(let resource, let node, _, let besides):
             "\(resource) found on node \(node.rawValue)" + (besides.map { ", besides node \($0.rawValue)" } ?? "")
         case .moveEnded(let resource): "end of move of \(resource)"
-        case .fenceCancelled, .policyAcknowledged: "\(change)"
+        case .fenceCancelled, .policyAcknowledged, .seedAttributes, .limitStandby: "\(change)"
         case .fenceConfirmed(let node, _): "node \(node.rawValue) is confirmed off"
         case .stopAll, .stopAllEnded: "stop of all nodes"
         case .historyGaveWay: "end of another history"

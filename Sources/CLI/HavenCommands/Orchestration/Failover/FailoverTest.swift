@@ -36,6 +36,7 @@ struct FailoverTest {
     private let session: Session
     private let progress: FailoverProgress
     private let probe: OutageProbe
+    private let temporaryStandby: TemporaryStandby
     /// The indices of the targets that answered before the fault.
     private var measured: [Int] = []
     private var report: FailoverReport
@@ -71,6 +72,7 @@ struct FailoverTest {
     ) {
         self.options = options
         self.session = session
+        temporaryStandby = TemporaryStandby(of: view.node, session)
         progress = FailoverProgress(node: view.node, moves: view.moves, before: status)
         probe = OutageProbe(ProbeTarget.all(in: configuration, moving: view.moves.compactMap(\.address)))
         report = FailoverReport(node: view.node, fault: options.fault, moves: view.moves, stops: progress.stops)
@@ -141,17 +143,16 @@ struct FailoverTest {
     }
 
     private mutating func standby() throws(CommandFailure) {
-        let end: AdminRequest = .edit(.setStandby(nodes: [node], standby: false), expected: nil)
         do throws(CommandFailure) {
-            try session.carryOut(.edit(.setStandby(nodes: [node], standby: true), expected: nil), printing: print)
+            for note in try temporaryStandby.begin() { print(note) }
             try measureAway()
         } catch {
-            if (try? session.carryOut(end, printing: print)) == nil {
+            if (try? temporaryStandby.end()) == nil {
                 session.printError("\(node) may still be in standby; run: haven node unstandby \(node)")
             }
             throw error
         }
-        try session.carryOut(end, printing: print)
+        for note in try temporaryStandby.end() { print(note) }
     }
 
     private mutating func measureAway() throws(CommandFailure) {
@@ -167,7 +168,7 @@ struct FailoverTest {
         try wait(for: "to return to \(node); see haven status", progress.displaced)
         let deadline: Instant = Clock.monotonic() + Self.settleTimeout
         while Clock.monotonic() < deadline, !progress.areServersBack(try session.status()) {
-            Pause.until(Clock.monotonic() + Self.pollInterval)
+            pause()
         }
         report.back = try conclude("back")
     }
@@ -186,7 +187,7 @@ struct FailoverTest {
             } catch {
                 if isLate { throw error }
             }
-            Pause.until(Clock.monotonic() + Self.pollInterval)
+            pause()
         }
     }
 
@@ -197,7 +198,7 @@ struct FailoverTest {
         let start: Instant = Clock.monotonic()
         let window: Duration = Self.steadyTime + probe.interval
         while Clock.monotonic() - start < Self.settleTimeout {
-            Pause.until(Clock.monotonic() + Self.pollInterval)
+            pause()
             let tallies: [RequestTally] = try probe.tallies()
             let since: Instant = Clock.monotonic() - window
             if since >= start, measured.allSatisfy({ tallies[$0].isSteady(since: since) }) { break }
@@ -207,6 +208,11 @@ struct FailoverTest {
         let results: [FailoverReport.Measurement] = measured.map { .init(probe.targets[$0], tallies[$0], now: now) }
         for line in results.flatMap({ $0.lines(phase: phase) }) { print(line) }
         return results
+    }
+
+    private func pause() {
+        temporaryStandby.renew()
+        Pause.until(Clock.monotonic() + Self.pollInterval)
     }
 
     /// With `--json`, standard output carries the report alone.
