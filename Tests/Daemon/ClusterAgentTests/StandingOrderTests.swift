@@ -55,6 +55,22 @@ struct StandingOrderTests {
         let response = Mutex<AdminResponse?>(nil)
     }
 
+    @Test(arguments: [false, true])
+    func `A limited standby ends when it is not renewed, unless an operator repeats it`(isRepeated: Bool) throws {
+        var leader = try leader()
+        let standby = AdminRequest.edit(.setStandby(nodes: ["ctl1"], standby: true), expected: nil)
+        _ = carryOut(.limitStandby("ctl1"), &leader)
+        _ = carryOut(standby, &leader)
+        if isRepeated { _ = carryOut(standby, &leader) }
+        let end = leader.now + StandbyLimit.duration.duration
+        while leader.now < end {
+            try #require(leader.core.state.configuration.nodes[0].standby)
+            leader.wait()
+        }
+        #expect(leader.core.state.configuration.nodes[0].standby == isRepeated)
+        #expect(leader.core.state.standbyLimits == nil)
+    }
+
     @Test
     func `A ban says how it ends, is shown while it holds, and ends by itself`() throws {
         var leader = try leader()

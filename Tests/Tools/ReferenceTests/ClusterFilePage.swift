@@ -4,7 +4,8 @@ import ClusterModel
 ///
 /// `ReferenceTests` compares its keys with the reader's and parses its examples.
 enum ClusterFilePage {
-    static let sections = [top, nodes] + resources + constraints + fencing + [listeners] + routing + alerts
+    static let sections =
+        [top, nodes] + resources + constraints + fencing + [listeners] + routing + alerts + [agentState]
 
     static func text() -> String {
         var page = Markdown("The cluster file", source: "Tests/Tools/ReferenceTests/ClusterFilePage.swift")
@@ -79,6 +80,7 @@ enum ClusterFilePage {
             "userlists": "A list of [user lists](#user-lists).",
             "alerts": "A list of [alerts](#alerts).",
             "files": "A list of the [files](#files) that rules read.",
+            "agent-state": "The [initial attributes](#agent-state) of resource agents.",
         ],
         forms: ["?"]
     )

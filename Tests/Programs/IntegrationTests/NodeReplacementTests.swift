@@ -1,0 +1,35 @@
+import AdminAPI
+import Testing
+
+extension IntegrationTests {
+    /// What becomes of a node's fence device and constraints when its host is replaced or removed.
+    @Suite(.serialized, .lab("itreplace"))
+    struct NodeReplacementTests {
+        @Test
+        func `A replaced node keeps its settings, a move heeds them, and a removal lists them`() throws {
+            let cluster = try TestCluster.current()
+            try cluster.createAddress(TestCluster.virtualAddress)
+            try cluster.shell(
+                "ctl1",
+                """
+                set -e
+                haven stonith create ipmi3 fence_haven_ipmi ip=10.99.2.203 username=haven \
+                    password=@/etc/haven-lab/ctl3.password pcmk_host_list=ctl3
+                haven resource move VirtualIP ctl1
+                haven constraint location VirtualIP prefers ctl3=10
+                """
+            )
+            #expect(try cluster.refused(1, "ctl1", "node", "replace", "ctl3").contains("ctl3 is running"))
+            try cluster.shell("ctl3", "haven cluster stop && rm -r /var/lib/haven")
+            try cluster.waitUntil("ctl3 has left", on: "ctl1") { $0.online.count == 2 }
+            try cluster.haven("ctl1", "node", "replace", "ctl3", "--start", "--wait")
+            try cluster.waitUntil("the new host is online", on: "ctl1") { $0.online.count == 3 }
+
+            try cluster.haven("ctl1", "resource", "move", "VirtualIP")
+            #expect(cluster.status("ctl1")?.place(of: "VirtualIP") == "ctl3")
+
+            let output = try cluster.haven("ctl1", "node", "remove", "ctl3")
+            #expect(output.contains("- fence device ipmi3") && output.contains("- location location-VirtualIP-ctl3"))
+        }
+    }
+}
