@@ -76,12 +76,12 @@ def _incarnation(host: str) -> int:
 
 
 def _restart(host: str) -> None:
-    """Kills the agent and starts it again; the new one must adopt Galera and RabbitMQ."""
+    """Kills the agent; the one that its supervisor starts must adopt Galera and RabbitMQ."""
     before: dict[str, list[str]] = _service_pids()
     require_none([f"{name} does not run" for name, pids in before.items() if not pids])
     former: int = _incarnation(host)
-    pid: int = int(on(host, "pgrep -ox havend"))
-    on(host, f"kill -KILL {pid}; tail -s 0.05 --pid {pid} -f /dev/null; haven cluster start")
+    pid: int = int(on(host, "pgrep -of '^[^ ]*havend --state'"))
+    on(host, f"kill -KILL {pid}")
     eventually(f"{host} has rejoined", lambda: require_none([] if _incarnation(host) > former else ["not yet"]))
     wait_until_healthy()
     after: dict[str, list[str]] = _service_pids()
@@ -90,6 +90,10 @@ def _restart(host: str) -> None:
 
 
 def _failover_test(host: str) -> None:
+    # The test refuses to start after a recorded failure, and every return of a node can record GALERA_JOIN_RACE.
+    if any(unit["failures"] for unit in status(host)["resources"]):
+        check_services()
+        on(host, "haven resource cleanup galera")
     for line in on(_other(host), f"haven failover test {host}").splitlines():
         announce(f"    {line}")
 
