@@ -44,6 +44,13 @@ openstack-lab: ground build
 	@.ci/system-packages openstack
 	HAVEN_BIN="$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)" Tests/OpenStack/run $(STEPS)
 
+# Takes over a Pacemaker site and a keepalived site under load, and gives them back. Needs root. SITES=keepalived and
+# ROUNDS=plain select parts, HAVEN_BIN=directory tests those programs without a build. See docs/internals/takeover.md.
+.PHONY: takeover-lab
+takeover-lab: ground $(if $(HAVEN_BIN),,build)
+	@.ci/system-packages takeover
+	PATH="$(or $(HAVEN_BIN),$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)):$$PATH" Tests/Takeover/run $(SITES)
+
 # The tour: builds three controllers on this host, injects faults and measures what clients see. Needs root. KEEP=1
 # leaves the lab running, RUNS=n repeats all steps n times, PROFILE=fast|lan|wan selects the timing profile. Results go
 # to lab-report.json.

@@ -458,9 +458,10 @@ targets += group(
             "HavenCommands",
             [
                 "AdminAPI", "Balancing", "BuildVersion", "ByteRegex", "Bytes", "CLinux", "CTLS", "ClusterConfig",
-                "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Cryptography", "HAProxyConfig", "HTTP2Checks",
-                "ImportReport", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "PacemakerCIB", "Placement",
-                "Primitives", "Processes", "ReplicatedState", "RuleLanguage", "Rules", "Timeline", argumentParser,
+                "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Cryptography", "FenceRunner", "HAProxyConfig",
+                "HTTP2Checks", "ImportReport", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "PacemakerCIB",
+                "Placement", "Primitives", "Processes", "ReplicatedState", "RuleLanguage", "Rules", "Timeline", "XML",
+                argumentParser,
             ]
         ),
         tests(

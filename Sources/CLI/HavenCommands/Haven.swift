@@ -117,7 +117,7 @@ struct HavenCommand: ParsableCommand {
             ResourceCommand.self, ConstraintCommand.self, StonithCommand.self, LoadBalancerCommand.self,
             AlertCommand.self, ConfigCommand.self,
             PlanCommand.self, HistoryCommand.self, ReplayCommand.self, ApplyCommand.self, ImportCommand.self,
-            FailoverCommand.self, ReportCommand.self, LabLauncher.self,
+            TakeoverCommand.self, FailoverCommand.self, ReportCommand.self, LabLauncher.self,
         ]
     )
 }

@@ -1,6 +1,6 @@
 public import ClusterModel
 import LinuxIO
-import Processes
+public import Processes
 
 /// The operator's own way to run a command on another machine: `ssh` by default, any words by option.
 ///
@@ -61,7 +61,7 @@ public struct RemoteShell: Sendable, Hashable {
     }
 
     /// Runs a command on a node, and throws only if the remote shell cannot be started.
-    func call(
+    public func call(
         _ command: [String],
         on node: Node,
         step: String,
@@ -83,7 +83,7 @@ public struct RemoteShell: Sendable, Hashable {
     }
 
     /// Why a command failed, with the end of its error output.
-    static func reason(_ result: RunResult, timeout: Duration) -> String {
+    public static func reason(_ result: RunResult, timeout: Duration) -> String {
         let said: String = result.errors.text.split(whereSeparator: \.isNewline).suffix(3).joined(separator: "; ")
         let reason: String = result.timedOut ? "timed out after \(timeout)" : result.exit.description
         return said.isEmpty ? reason : "\(said) (\(reason))"

@@ -120,7 +120,7 @@ final class CommandLineHarness {
             for change in changes { recorded.make(change) }
             return .done(version: version, notes: [])
         case .record, .move, .ban, .clear, .cleanup, .fence, .confirmOff, .stop, .stopNode, .stopAll, .unblock,
-            .clearSticks, .clearOnNode, .restart, .skipDrain:
+            .clearSticks, .storeSticks, .clearOnNode, .restart, .skipDrain:
             return .done(version: version, notes: ["carried out"])
         case .placement(let resource): return .placement(placement(of: resource))
         case .forecast(let supposition):

@@ -16,6 +16,10 @@ struct CombinedImport {
     private(set) var agentState: AgentState = AgentState()
     /// The nodes that keepalived.conf knows.
     private(set) var peers: [ImportedVirtualIPs.Peer] = []
+    /// The virtual IPs that come from keepalived.conf.
+    private(set) var vrrpAddresses: Set<IPAddress> = []
+    /// What became of the sections of haproxy.cfg.
+    private(set) var proxies: [ImportedProxy] = []
     let inputs: ImportInputs
 
     /// Whether the result is only a part of a cluster.
@@ -30,7 +34,7 @@ struct CombinedImport {
         self.inputs = inputs
         findings = inputs.findings
         if inputs.cib != nil || inputs.corosync != nil { try importPacemaker() }
-        let proxies: [ImportedProxy] = inputs.haproxy.isEmpty ? [] : importHAProxy(files)
+        proxies = inputs.haproxy.isEmpty ? [] : importHAProxy(files)
         if !inputs.keepalived.isEmpty { try importKeepalived(files) }
         checkBinds(of: proxies)
     }
@@ -98,6 +102,7 @@ struct CombinedImport {
         configuration.resources += imported.resources
         if !imported.groups.isEmpty { configuration.groups = (configuration.groups ?? []) + imported.groups }
         configuration.locations += imported.locations
+        for case .virtualIP(let virtual) in imported.resources.map(\.kind) { vrrpAddresses.insert(virtual.address) }
         peers = imported.peers
         findings += imported.findings
     }

@@ -46,6 +46,9 @@ struct PasswordFiles {
         return parts.isEmpty ? nil : parts.joined(separator: " and ")
     }
 
+    /// The password for one of `paths`; nil if the inputs do not contain it.
+    func secret(at path: String) -> Secret? { contents[path].flatMap { $0.exposed.isEmpty ? nil : $0 } }
+
     /// Writes the passwords that the inputs contain.
     func write(_ session: Session) throws(CommandFailure) {
         for (path, secret) in contents.sorted(by: { $0.key < $1.key }) where !secret.exposed.isEmpty {

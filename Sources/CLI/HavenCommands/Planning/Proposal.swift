@@ -113,6 +113,9 @@ struct Proposal {
         where seed != nil && merged.node(named: node) == nil {
             session.printError("warning: \(file): agent-state of \(node) is ignored, because there is no such node")
         }
+        for warning in SharedWriter.warnings(from: current, to: merged, on: session.host) {
+            session.printError("warning: \(warning)")
+        }
         hasReadInput = file == "-" || document.secrets.values.contains { $0.values.contains(.file("-")) }
     }
 

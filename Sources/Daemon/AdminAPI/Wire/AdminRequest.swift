@@ -109,6 +109,8 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     case replaceNode(NodeName, addresses: [IPAddress])
     /// Has all nodes forget where a client of a listener went, or all of them.
     case clearSticks(listener: String, client: IPAddress?)
+    /// Adds entries to the stick table of a listener on all nodes. They replace the entries of the same clients.
+    case storeSticks(listener: String, entries: [StickEntryView])
     /// Ends the agent's work on this node, or on every node, in order: resources are stopped or moved first.
     ///
     /// For every node it is answered once each has taken the order; a failure of the kind `failed` names those that did

@@ -59,6 +59,7 @@ extension AdminRequest {
         case .accessLog, .nodeProgress: RequestDeclaration(.local, isChange: false)
         case .token, .stopNode, .unblock, .clearSticks, .note, .debugStart: RequestDeclaration(.local, isChange: true)
 
+        case .storeSticks: RequestDeclaration(.local, isChange: true)
         case .status, .configuration, .failoverCheck, .placement, .forecast:
             RequestDeclaration(.leader, isChange: false)
         case .settlement: RequestDeclaration(.leader, isChange: false, protocolLevel: 3, timeout: .seconds(10))

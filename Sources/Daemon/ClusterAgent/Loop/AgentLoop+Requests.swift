@@ -64,6 +64,7 @@ extension AgentLoop {
         case .exchanges(let listener, let last): loadBalancer.exchanges(listener, last: last, reply: reply)
         case .accessLog(let request): loadBalancer.accessLog(request, reply: reply)
         case .stickTable(let listener, let last): reply(sticks.table(of: listener, last: last, core: core))
+        case .storeSticks(let listener, let entries): reply(sticks.store(entries, in: listener, core: core))
         case .clearSticks(let listener, let client): reply(sticks.clear(listener, client: client, core: core))
         case .fencing(let query): fencing.answer(query, status: statusBuilder, reply: reply)
         case .resourceAgents(let query): resources.answer(query, reply: reply)

@@ -141,6 +141,19 @@ final class StickDesk: Sendable {
         mirrors.withLock { $0[listener]?.entries(now: Clock.monotonic()) ?? [] }
     }
 
+    /// Adds entries that supersede the present ones, on all nodes; false if the listener has no table.
+    func store(_ servers: [StickKey: UInt64], in listener: String) -> Bool {
+        let isKnown: Bool = mirrors.withLock { mirrors in
+            let now: Instant = Clock.monotonic()
+            var version: StickVersion = mirrors[listener]?.entries(now: now).map(\.version).max() ?? StickVersion()
+            version.count += 1
+            let records: [StickRecord] = servers.map { StickRecord(key: $0, server: $1, version: version, age: 0) }
+            return mirrors[listener]?.take(records, isOwn: true, now: now) != nil
+        }
+        if isKnown { tell() }
+        return isKnown
+    }
+
     /// Takes entries out, on all nodes; how many.
     func clear(_ listener: String, _ key: StickKey?) -> Int {
         let count = mirrors.withLock { $0[listener]?.clear(key, now: Clock.monotonic()) ?? 0 }

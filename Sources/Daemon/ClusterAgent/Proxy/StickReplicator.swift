@@ -96,6 +96,27 @@ final class StickReplicator {
         }
     }
 
+    /// Stores entries that another load balancer has made, on every node.
+    func store(_ entries: [StickEntryView], in name: String, core: NodeCore) -> AdminResponse {
+        guard let listener = core.state.configuration.listener(named: name) else {
+            return .failed(.noListener(name, core))
+        }
+        guard listener.stick != nil else { return .failed(Self.noTable(name)) }
+        let known: Set<String> = Set(listener.servers.map(\.name))
+        var servers: [StickKey: UInt64] = [:]
+        for entry in entries {
+            guard let server: String = entry.server, known.contains(server),
+                (entry.client == nil) == listener.sticksTogether
+            else { return .failed(AdminFailure(.refused, "an entry does not fit the stick table of \(name)")) }
+            servers[entry.client.map { StickKey($0) } ?? .everybody] = StickServer.number(of: server)
+        }
+        guard tables.store(servers, in: name) else {
+            return .failed(AdminFailure(.refused, "the proxy has not loaded \(name) yet", remedy: "try again"))
+        }
+        proxy.wake()
+        return .done(version: core.state.version, notes: [])
+    }
+
     private static func noTable(_ name: String) -> AdminFailure {
         AdminFailure(.refused, "listener \(name) has no stick table; stick='on src' creates one")
     }

@@ -1,0 +1,63 @@
+import Primitives
+
+/// An address of this node.
+struct InterfaceAddress {
+    let interface: String
+    let address: IPAddress
+    /// The address with its prefix length.
+    let text: String
+
+    var isOnLoopback: Bool { interface == "lo" }
+
+    static func all() throws -> [InterfaceAddress] {
+        try SystemProgram.run("ip", ["-oneline", "address", "show"]).split(separator: "\n").compactMap { line in
+            let words: [String] = line.split(separator: " ").map(String.init)
+            guard words.count > 3, let address = IPAddress(String(words[3].prefix { $0 != "/" })) else { return nil }
+            return InterfaceAddress(interface: words[1], address: address, text: words[3])
+        }
+    }
+
+    static func external() throws -> Set<IPAddress> { Set(try all().filter { !$0.isOnLoopback }.map(\.address)) }
+
+    func remove() throws { try SystemProgram.run("ip", ["address", "delete", text, "dev", interface]) }
+}
+
+/// Stops and starts the keepalived of this node while its addresses keep serving.
+enum KeepalivedControl {
+    private static var isRunning: Bool { !RunningProcess.all(named: "keepalived").isEmpty }
+
+    /// An orderly stop would remove the addresses.
+    static func kill(_ service: SystemService) throws {
+        try service.control("disable")
+        guard isRunning else { return }
+        try service.forbidRestart()
+        // Otherwise the VRRP process could notice the death of its parent, and stop in order.
+        try service.control("kill", "--signal=SIGSTOP")
+        // systemctl reports an error if the control group empties while it signals the processes.
+        try? service.control("kill", "--signal=SIGKILL")
+        try Polling.wait(TakeoverLimits.reaction) { isRunning ? ["keepalived still runs after SIGKILL"] : [] }
+        try service.control("stop")
+        // This fails if systemd has unloaded the unit already.
+        try? service.control("reset-failed")
+        try service.allowRestart()
+    }
+
+    /// keepalived removes its addresses when it starts, and adds them after three advertisement intervals.
+    ///
+    /// Meanwhile they are on the loopback interface, where the node accepts their packets just the same.
+    static func startOnHolder(_ service: SystemService, of addresses: Set<IPAddress>) throws {
+        let held: [InterfaceAddress] = try InterfaceAddress.all().filter { addresses.contains($0.address) }
+        if held.isEmpty || isRunning { return }
+        for entry in held where !entry.isOnLoopback {
+            try SystemProgram.run("ip", ["address", "replace", "\(entry.address)", "dev", "lo"])
+            try entry.remove()
+        }
+        try service.start()
+    }
+
+    static func removeFromLoopback(_ addresses: Set<IPAddress>) throws {
+        for entry in try InterfaceAddress.all() where entry.isOnLoopback && addresses.contains(entry.address) {
+            try entry.remove()
+        }
+    }
+}

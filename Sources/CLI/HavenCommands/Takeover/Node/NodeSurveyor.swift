@@ -1,0 +1,101 @@
+import CLinux
+import ClusterModel
+import ClusterSetup
+import Primitives
+
+/// Finds the former programs on this node and collects their configuration. It changes nothing.
+final class NodeSurveyor {
+    private let host: HostAccess
+    private var survey: NodeSurvey = NodeSurvey()
+
+    /// Programs that reset the node or lose their locks when Corosync stops.
+    private static let corosyncClients: [String] = ["sbd", "dlm_controld"]
+
+    init(host: HostAccess) { self.host = host }
+
+    func run() throws -> NodeSurvey {
+        survey.isHavenNode = host.isFile(AgentPaths.standard.identity)
+        survey.addresses = try InterfaceAddress.external()
+        guard host.entries("/run/systemd/system") != nil else {
+            survey.faults.append("systemd does not run here; migrate with haven import")
+            return survey
+        }
+        for program in FormerProgram.allCases {
+            guard let process: RunningProcess = try findService(of: program) else { continue }
+            switch program {
+            case .pacemaker:
+                survey.files["cib"] = Array(try SystemProgram.run("cibadmin", ["--query"]).utf8)
+                survey.pacemakerInputs.append("cib")
+            case .corosync:
+                let path: String = process.arguments.values(after: "-c").last ?? "/etc/corosync/corosync.conf"
+                survey.files[path] = try host.read(process.resolving(path))
+                survey.pacemakerInputs.append(path)
+            case .keepalived: try readKeepalived(process)
+            case .haproxy: try readHAProxy(process)
+            }
+        }
+        for name in Self.corosyncClients where !RunningProcess.all(named: name).isEmpty {
+            survey.faults.append("\(name) runs and needs Corosync, which a takeover stops; migrate with haven import")
+        }
+        return survey
+    }
+
+    /// Records the program's service, and returns its main process if it runs.
+    private func findService(of program: FormerProgram) throws -> RunningProcess? {
+        let processes: [RunningProcess] = RunningProcess.all(named: program.processName)
+        let service: SystemService = SystemService(unit: processes.first?.unit ?? "\(program.rawValue).service")
+        let mainID: Int32? = Int32(try service.property("MainPID"))
+        let main: RunningProcess? = processes.first { $0.id == mainID }
+        if let stray: RunningProcess = processes.first(where: { main == nil || $0.unit != service.unit }) {
+            survey.faults.append(
+                "\(program.rawValue) (process \(stray.id)) does not run as a single systemd service of its own; for "
+                    + "containers and several instances, migrate with haven import"
+            )
+            return nil
+        }
+        guard try service.property("LoadState") == "loaded" else { return nil }
+        let isEnabled: Bool = try service.property("UnitFileState") == "enabled"
+        survey.services.append(
+            FormerService(program: program, unit: service.unit, wasRunning: main != nil, wasEnabled: isEnabled)
+        )
+        return main
+    }
+
+    private func readKeepalived(_ process: RunningProcess) throws {
+        let given: String? = process.arguments.value(short: "-f", long: "--use-file")
+        let path: String = process.resolving(given ?? "/etc/keepalived/keepalived.conf")
+        let hostName: String = String(decoding: try host.read("/proc/sys/kernel/hostname"), as: UTF8.self)
+        let id: String =
+            process.arguments.value(short: "-i", long: "--config-id")
+            ?? String(hostName.prefix { $0 != "." && !$0.isNewline })
+        (survey.keepalivedInput, survey.keepalivedID) = (path, id)
+        try recordImport(of: ["local@\(id)=\(path)"], environment: [:])
+    }
+
+    private func readHAProxy(_ process: RunningProcess) throws {
+        let directory: String = process.resolving(process.arguments.values(after: "-C").last ?? ".")
+        guard chdir(directory) == 0 else { throw CommandFailure(.failed, "cannot enter HAProxy's \(directory)") }
+        survey.haproxyInputs = process.arguments.values(after: "-f", includingRest: true)
+        survey.haproxyEnvironment = process.environment
+        let result: CombinedImport = try recordImport(of: survey.haproxyInputs, environment: process.environment)
+        survey.haproxyState = HAProxyControl(statsSockets: result.configuration.properties.statsSockets ?? [])?.state()
+    }
+
+    /// Imports files, and keeps everything that the import reads.
+    @discardableResult
+    private func recordImport(of arguments: [String], environment: [String: String]) throws -> CombinedImport {
+        var recorder: HostAccess = host
+        recorder.environment = environment
+        recorder.read = { [self] path throws(CommandFailure) in
+            let bytes: [UInt8] = try host.read(path)
+            survey.files[path] = bytes
+            return bytes
+        }
+        recorder.entries = { [self] path in
+            survey.directories[path] = host.entries(path)
+            return survey.directories[path]
+        }
+        let inputs: ImportInputs = try ImportInputs(arguments, host: recorder)
+        return try CombinedImport(inputs, files: ReferencedFiles(host: recorder, root: nil))
+    }
+}

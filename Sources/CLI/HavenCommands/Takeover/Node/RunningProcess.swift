@@ -1,0 +1,52 @@
+import Foundation
+import Processes
+
+/// A process of this node, as /proc describes it.
+struct RunningProcess {
+    let id: Int32
+
+    /// The processes of a program in this network namespace. Neutron runs its own HAProxy and keepalived in others.
+    static func all(named name: String) -> [RunningProcess] {
+        let namespace: String? = RunningProcess(id: getpid()).link("ns/net")
+        return listDirectory("/proc").compactMap { Int32($0) }.sorted().map { RunningProcess(id: $0) }
+            .filter { $0.strings("comm", separator: "\n") == [name] && $0.link("ns/net") == namespace }
+    }
+
+    /// The TCP sockets that the processes of a program have open.
+    static func sockets(of name: String) -> [TCPSocket] {
+        var open: Set<String> = []
+        for process in all(named: name) {
+            open.formUnion(listDirectory("/proc/\(process.id)/fd").compactMap { process.link("fd/\($0)") })
+        }
+        return ["/proc/net/tcp", "/proc/net/tcp6"]
+            .flatMap { TCPSocket.parse(readFile($0, limit: TakeoverLimits.outputBytes) ?? []) }
+            .filter { open.contains("socket:[\($0.inode)]") }
+    }
+
+    var arguments: ProgramArguments { ProgramArguments(words: Array(strings("cmdline", separator: "\0").dropFirst())) }
+
+    var environment: [String: String] {
+        let pairs: [(String, String)] = strings("environ", separator: "\0").map { entry in
+            (String(entry.prefix { $0 != "=" }), String(entry.drop { $0 != "=" }.dropFirst()))
+        }
+        return Dictionary(pairs) { $1 }
+    }
+
+    /// The systemd service whose control group has the process.
+    var unit: String? {
+        strings("cgroup", separator: "\n").compactMap { $0.split(separator: "/").last.map(String.init) }
+            .last { $0.hasSuffix(".service") }
+    }
+
+    /// A path of its command line, made absolute.
+    func resolving(_ path: String) -> String { path.hasPrefix("/") ? path : "\(link("cwd") ?? "")/\(path)" }
+
+    func link(_ name: String) -> String? {
+        try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/\(id)/\(name)")
+    }
+
+    private func strings(_ name: String, separator: Unicode.Scalar) -> [String] {
+        (readFile("/proc/\(id)/\(name)", limit: TakeoverLimits.outputBytes) ?? [])
+            .split(separator: UInt8(ascii: separator)).map { String(decoding: $0, as: UTF8.self) }
+    }
+}

@@ -1,0 +1,77 @@
+import ClusterModel
+import LoadBalancerModel
+import Primitives
+
+/// A program that Haven replaces. The raw value is the usual name of its systemd service.
+enum FormerProgram: String, Codable, CaseIterable {
+    case pacemaker, corosync, keepalived, haproxy
+
+    var processName: String { self == .pacemaker ? "pacemakerd" : rawValue }
+}
+
+/// The systemd service of such a program on one node.
+struct FormerService: Codable, Hashable {
+    var program: FormerProgram
+    var unit: String
+    var wasRunning: Bool
+    var wasEnabled: Bool
+}
+
+/// A port on which HAProxy and Haven both listen during the handover.
+struct SharedPort: Codable, Hashable {
+    var endpoint: Endpoint
+    var interface: String?
+
+    static func all(of listeners: [Listener]) -> [SharedPort] {
+        listeners.flatMap { listener in
+            listener.binds.map { SharedPort(endpoint: $0, interface: listener.settings(at: .network($0))?.interface) }
+        }
+    }
+}
+
+/// What runs on one node, with every file that an import of it reads.
+struct NodeSurvey: Codable {
+    var isHavenNode: Bool = false
+    var addresses: Set<IPAddress> = []
+    var services: [FormerService] = []
+    /// Why this node cannot be taken over.
+    var faults: [String] = []
+    /// Pacemaker's live configuration, as paths in `files`.
+    var pacemakerInputs: [String] = []
+    /// The `-f` arguments of the running HAProxy.
+    var haproxyInputs: [String] = []
+    var haproxyEnvironment: [String: String] = [:]
+    /// Nil if no socket of HAProxy gives it.
+    var haproxyState: HAProxyState?
+    var keepalivedInput: String?
+    var keepalivedID: String?
+    var files: [String: [UInt8]] = [:]
+    var directories: [String: [String]] = [:]
+
+    func runs(_ program: FormerProgram) -> Bool { services.contains { $0.program == program && $0.wasRunning } }
+}
+
+/// The command line of a running program.
+struct ProgramArguments {
+    let words: [String]
+
+    /// The arguments that follow each occurrence of an option, and those after `--`: HAProxy's syntax.
+    func values(after option: String, includingRest: Bool = false) -> [String] {
+        let options: ArraySlice<String> = words.prefix { $0 != "--" }
+        let values: [String] = zip(options, options.dropFirst()).filter { $0.0 == option }.map(\.1)
+        return values + (includingRest ? Array(words.dropFirst(options.count + 1)) : [])
+    }
+
+    /// The last value of an option in the syntax of getopt_long.
+    func value(short: String, long: String) -> String? {
+        var result: String?
+        for (word, next) in zip(words, words.dropFirst() + [""]) {
+            if word == short || word == long {
+                result = next
+            } else if let prefix: String = [long + "=", short].first(where: word.hasPrefix) {
+                result = String(word.dropFirst(prefix.count))
+            }
+        }
+        return result
+    }
+}

@@ -1,0 +1,30 @@
+import ClusterModel
+import LoadBalancerModel
+import Primitives
+
+/// Finds the node whose HAProxy gets a listener's clients, and whose state therefore counts.
+struct ServingNode {
+    private let configuration: ClusterConfiguration
+    private let routing: PoolRouting
+
+    init(_ configuration: ClusterConfiguration) {
+        self.configuration = configuration
+        routing = PoolRouting(configuration.listeners, files: configuration.ruleFiles ?? [])
+    }
+
+    /// The addresses through which clients reach a listener, directly or by a route.
+    func destinations(of listener: Listener) -> [IPAddress] {
+        Set(routing.entrances(to: listener, among: configuration.listeners).flatMap(\.binds).map(\.address)).sorted()
+    }
+
+    /// The node with most of the destinations. For a wildcard bind it is the one with most virtual IPs.
+    func node(of listener: Listener, addresses: [NodeName: Set<IPAddress>]) -> NodeName? {
+        let wanted: [IPAddress] = destinations(of: listener)
+        let virtual: Set<IPAddress> = configuration.virtualAddresses
+        func rank(_ node: NodeName) -> (Int, Int) {
+            let own: Set<IPAddress> = addresses[node] ?? []
+            return (own.intersection(wanted).count, own.intersection(virtual).count)
+        }
+        return addresses.keys.sorted().max { rank($0) < rank($1) }
+    }
+}

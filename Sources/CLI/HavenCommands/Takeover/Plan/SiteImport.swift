@@ -1,0 +1,154 @@
+import AdminAPI
+import ClusterModel
+import HAProxyConfig
+import ImportReport
+import KeepalivedConfig
+import LoadBalancerModel
+import Primitives
+
+/// One configuration from the surveys of all nodes, with everything that speaks against using it.
+struct SiteImport {
+    let imported: CombinedImport
+    /// The imported configuration with the binds of all nodes.
+    private(set) var configuration: ClusterConfiguration
+    /// HAProxy's section name for each listener and pool.
+    private(set) var sections: [String: String] = [:]
+    private(set) var obstacles: [Obstacle] = []
+    /// Notes and warnings.
+    private(set) var remarks: [String] = []
+    private let surveys: [NodeName: NodeSurvey]
+
+    /// The CIB comes from `local`, and so does haproxy.cfg if HAProxy runs there.
+    init(_ surveys: [NodeName: NodeSurvey], local: NodeName, resolve: @escaping (String) -> IPAddress?) throws {
+        self.surveys = surveys
+        let names: [NodeName] = [local] + surveys.keys.sorted().filter { $0 != local }
+        let balancers: [NodeName] = names.filter { surveys[$0]?.haproxyInputs.isEmpty == false }
+        func run(on node: NodeName, _ others: [String] = []) throws -> CombinedImport {
+            let host: HostAccess = Self.host(surveys, defaultNode: node, resolve: resolve)
+            let arguments: [String] = others + (surveys[node]?.haproxyInputs ?? []).map { "\(node):\($0)" }
+            let files: ReferencedFiles = ReferencedFiles(host: host, root: "\(node):")
+            return try CombinedImport(try ImportInputs(arguments, host: host), files: files)
+        }
+        var arguments: [String] = (surveys[local]?.pacemakerInputs ?? []).map { "\(local):\($0)" }
+        for node in names.sorted() {
+            guard let path: String = surveys[node]?.keepalivedInput else { continue }
+            arguments.append("\(node)\(surveys[node]?.keepalivedID.map { "@\($0)" } ?? "")=\(node):\(path)")
+        }
+        imported = try run(on: balancers.first ?? local, arguments)
+        configuration = imported.configuration
+        for proxy in imported.proxies where proxy.section != .frontend {
+            if let listener: String = proxy.listener { sections[listener] = proxy.name }
+        }
+        // That warning asks for the other nodes' binds, which `merge` adds.
+        for finding in imported.findings where !finding.element.hasPrefix("bind address ") { add(finding) }
+        for node in balancers.dropFirst() { merge(try run(on: node), of: node, reference: balancers[0]) }
+        checkProxyState()
+        checkAddresses()
+    }
+
+    /// The surveyed files as one file system, in which a path is `NODE:PATH`.
+    private static func host(
+        _ surveys: [NodeName: NodeSurvey],
+        defaultNode: NodeName,
+        resolve: @escaping (String) -> IPAddress?
+    ) -> HostAccess {
+        func find<Value>(_ table: KeyPath<NodeSurvey, [String: Value]>, _ path: String) -> Value? {
+            let node: NodeName = String(path.prefix { $0 != ":" })
+            guard let survey: NodeSurvey = surveys[node] else { return surveys[defaultNode]?[keyPath: table][path] }
+            return survey[keyPath: table][String(path.dropFirst(node.count + 1))]
+        }
+        return HostAccess(
+            read: { path throws(CommandFailure) in
+                guard let bytes: [UInt8] = find(\.files, path) else {
+                    throw CommandFailure(.failed, "\(path): cannot be read")
+                }
+                return bytes
+            },
+            isFile: { find(\.files, $0) != nil },
+            entries: { find(\.directories, $0) },
+            environment: surveys[defaultNode]?.haproxyEnvironment ?? [:],
+            resolve: resolve
+        )
+    }
+
+    private mutating func add(_ finding: ImportFinding) {
+        switch finding.kind {
+        case .note, .warning: remarks.append(finding.reportLine)
+        case .missing: obstacles.append(Obstacle(kind: .loss, line: finding.reportLine))
+        case .fault: obstacles.append(Obstacle(kind: .fault, line: finding.reportLine))
+        }
+    }
+
+    /// Adds another node's binds. Haven has one configuration for all nodes, so any other difference is a loss.
+    private mutating func merge(_ result: CombinedImport, of node: NodeName, reference: NodeName) {
+        let other: ClusterConfiguration = result.configuration
+        var differing: [String] = configuration.listeners.filter { other.listener(named: $0.name) == nil }.map(\.name)
+        for var listener in other.listeners {
+            guard let index: Int = configuration.listeners.firstIndex(where: { $0.name == listener.name }) else {
+                differing.append(listener.name)
+                continue
+            }
+            var merged: Listener = configuration.listeners[index]
+            for bind in listener.binds where !merged.binds.contains(bind) {
+                merged.binds.append(bind)
+                guard let settings: BindSettings = listener.settings(at: .network(bind)) else { continue }
+                merged.bindSettings = (merged.bindSettings ?? []) + [settings]
+            }
+            configuration.listeners[index] = merged
+            let hasSameBinds: Bool = listener.binds.allSatisfy {
+                listener.settings(at: .network($0)) == merged.settings(at: .network($0))
+            }
+            (listener.binds, listener.bindSettings) = (merged.binds, merged.bindSettings)
+            if listener != merged || !hasSameBinds { differing.append(listener.name) }
+        }
+        if other.ruleFiles != configuration.ruleFiles { differing.append("a map, list or error page") }
+        if other.userLists != configuration.userLists { differing.append("a user list") }
+        obstacles += differing.map {
+            Obstacle(.loss, at: node, "HAProxy differs from \(reference) in \($0); all nodes get that of \(reference)")
+        }
+        for finding in result.findings where finding.kind == .missing {
+            let isKnown: Bool = imported.findings.contains {
+                $0.element == finding.element && $0.reason == finding.reason
+            }
+            if !isKnown { add(finding) }
+        }
+    }
+
+    private mutating func checkProxyState() {
+        for (node, survey) in surveys.sorted(by: { $0.key < $1.key })
+        where survey.runs(.haproxy) && survey.haproxyState == nil {
+            let text: String =
+                "HAProxy's server states and stick tables, including a single writer, cannot be read; give it a "
+                + "stats socket with level admin, or a master socket (-S)"
+            obstacles.append(Obstacle(.loss, at: node, text))
+        }
+        let serving: ServingNode = ServingNode(configuration)
+        for listener in configuration.listeners {
+            guard let backend: String = sections[listener.name],
+                let node: NodeName = serving.node(of: listener, addresses: surveys.mapValues(\.addresses)),
+                let state: HAProxyState = surveys[node]?.haproxyState
+            else { continue }
+            obstacles += state.losses(listener, backend).map { Obstacle(.loss, at: node, $0) }
+            remarks += state.changedServers(listener, backend).map {
+                "\(node): note: server \(backend)/\($0.name) keeps the state \($0.state) and the weight \($0.weight)"
+            }
+            if listener.sticksTogether, let writer: String = state.entries(listener, backend, now: 0).last?.server {
+                remarks.append("\(node): note: the single writer of \(backend) stays \(writer)")
+            }
+        }
+    }
+
+    /// A keepalived that is left running would take the addresses as soon as the others fall silent.
+    private mutating func checkAddresses() {
+        let known: Set<IPAddress> = Set(surveys.values.flatMap(\.addresses))
+        for address in imported.peers.compactMap(\.address) where !known.contains(address) {
+            obstacles.append(Obstacle(.fault, at: "keepalived", "its peer \(address) is not among the nodes; name it"))
+        }
+        for address in imported.vrrpAddresses.sorted() {
+            let count: Int = surveys.values.count { $0.addresses.contains(address) }
+            if count == 1 { continue }
+            let text: String = "\(count) nodes have \(address); check VRRP, and that every node is named"
+            obstacles.append(Obstacle(.failure, at: "keepalived", text))
+        }
+    }
+}

@@ -1,0 +1,128 @@
+import AdminAPI
+import ArgumentParser
+import ClusterConfig
+import ClusterModel
+import ClusterSetup
+import Foundation
+import Primitives
+
+/// The steps that move the resources of a site to Haven.
+struct ForwardSteps {
+    let context: TakeoverContext
+
+    private var session: Session { context.session }
+    private var journal: TakeoverJournal { context.journal }
+
+    func setUp(isRepeated: Bool) throws {
+        // The check found no Haven cluster on any node, so this removes only the remains of an interrupted setup.
+        if isRepeated { try context.site.change { _ in .destroyHaven } }
+        try Setup(name: journal.name, nodes: journal.nodes, shell: context.site.shell, starts: true) { _ in }.run()
+        try Polling.wait(TakeoverLimits.settling) {
+            let status: StatusView = try session.status()
+            let absent: [String] = status.nodes.filter { $0.state != .online }
+                .map { "node \($0.name) is not online; check its firewall, and haven link status" }
+            let isCurrent: Bool = status.nodes.allSatisfy { $0.level == status.level }
+            return absent + (isCurrent ? try context.havenActivity() : ["the nodes have different protocol levels"])
+        }
+    }
+
+    /// Imports the site again, because the agents' state could change until Pacemaker entered maintenance mode.
+    func configure() throws {
+        let surveys: [NodeName: NodeSurvey] = try context.site.ask { _ in .survey }
+        let result: SiteImport = try SiteImport(surveys, local: journal.localNode, resolve: session.host.resolve)
+        try context.enforce(result.obstacles.filter { !journal.accepted.contains($0.kind) })
+        var configuration: ClusterConfiguration = result.configuration
+        configuration.name = journal.name
+        configuration.properties.maintenanceMode = true
+        configuration.nodes = journal.nodes.map { member in
+            var node: Node = result.configuration.nodes.first { $0.name == member.name } ?? member
+            (node.id, node.addresses) = (member.id, member.addresses)
+            return node
+        }
+        context.journal.sections = result.sections
+        context.journal.vrrpAddresses = result.imported.vrrpAddresses
+        context.journal.ports = SharedPort.all(of: configuration.listeners)
+        context.journal.statsSockets = configuration.properties.statsSockets ?? []
+        try context.save()
+        try context.change(.haproxy) { _ in .pinPorts(journal.ports) }
+        try apply(configuration, result.imported)
+        context.journal.loaded = try session.configuration().0
+        if journal.has(.haproxy) { try PortHandover(context: context).waitForProxies() }
+    }
+
+    /// Applies the cluster file that `haven import` would write, without putting it or its secrets on disk.
+    private func apply(_ configuration: ClusterConfiguration, _ imported: CombinedImport) throws {
+        let passwords: PasswordFiles = PasswordFiles(of: configuration, in: nil)
+        let name: String = "the imported configuration"
+        let text: String = ClusterYAML.text(configuration, secretFiles: passwords.paths, merges: false)
+        var quiet: Session = session
+        quiet.print = { _ in }
+        quiet.printError = { _ in }
+        quiet.prompt = { _ in nil }
+        quiet.readFile = { path throws(CommandFailure) in path == name ? text : try session.readFile(path) }
+        quiet.readSecret = { parameter, source throws(CommandFailure) in
+            if case .file(let path) = source, let secret: Secret = passwords.secret(at: path) { return secret }
+            return try session.readSecret(parameter, source)
+        }
+        // The check has verified the agents on every node, whereas apply would insist on this one.
+        try Proposal(file: name, quiet).commit(try ProposalOptions.parse(["--force"]), quiet)
+    }
+
+    /// The backups go first, because they would take the addresses once the holder is silent.
+    func releaseKeepalived() throws {
+        let virtual: Set<IPAddress> = journal.vrrpAddresses
+        let addresses: [NodeName: Set<IPAddress>] = try context.site.addresses()
+        for isBackup in [true, false] {
+            let nodes: [NodeName] = addresses.filter { $1.isDisjoint(with: virtual) == isBackup }.map(\.key)
+            try context.change(.keepalived, on: nodes) { .killKeepalived(unit: $0) }
+        }
+    }
+
+    func adopt() throws {
+        var configuration: ClusterConfiguration = try session.configuration().0
+        if configuration.properties.maintenanceMode {
+            var expected: Set<RunningInstance> =
+                RunningInstance.virtualIPs(of: configuration, addresses: try context.site.addresses())
+            if journal.has(.pacemaker) {
+                let names: Set<ResourceName> = Set(configuration.resources.map(\.name))
+                expected.formUnion(try releasedPacemaker().instances.filter { names.contains($0.resource) })
+            }
+            let missing: [String] = try Polling.remainder(after: TakeoverLimits.settling) {
+                expected.subtracting(RunningInstance.all(in: try session.status())).map(\.text).sorted()
+            }
+            try context.enforce(missing.map { Obstacle(.move, at: "Haven", "its probes do not find \($0)") })
+            configuration.properties.maintenanceMode = false
+            // Promotion scores reach the leader shortly after the probes that set them.
+            let moves: [String] = try Polling.remainder(after: TakeoverLimits.reaction) {
+                try session.query(.forecast(Supposition(configuration: configuration))).moves.map {
+                    "\($0.resource) from \($0.from ?? "stopped") to \($0.to ?? "stopped"): \($0.reason)"
+                }
+            }
+            try context.enforce(moves.map { Obstacle(.move, at: "Haven", $0) })
+            try context.edit(.setProperty(.maintenanceMode(false)))
+        }
+        try Polling.wait(TakeoverLimits.settling, context.havenActivity)
+        for text in RunningInstance.all(in: try session.status()).map(\.text).sorted() { context.report("  \(text)") }
+    }
+
+    /// In maintenance mode, Pacemaker leaves its resources running when it stops.
+    func retire() throws {
+        try context.setEnabled(false)
+        guard journal.has(.pacemaker) else { return }
+        // This node goes last, so that a repeated step can still verify the maintenance mode.
+        if try SystemService(unit: localPacemaker).property("ActiveState") == "active" { try releasedPacemaker() }
+        let others: [NodeName] = journal.nodes.map(\.name).filter { $0 != journal.localNode }
+        for nodes in [others, [journal.localNode]] { try context.change(.pacemaker, on: nodes) { .stop(unit: $0) } }
+        try context.change(.corosync) { .stop(unit: $0) }
+    }
+
+    private var localPacemaker: String { journal.service(.pacemaker, on: journal.localNode)?.unit ?? "pacemaker" }
+
+    /// Pacemaker's status; an operator may have ended its maintenance mode while the takeover was interrupted.
+    @discardableResult
+    private func releasedPacemaker() throws -> PacemakerStatus {
+        let status: PacemakerStatus = try PacemakerControl.status()
+        if status.isInMaintenance { return status }
+        throw CommandFailure(.failed, "Pacemaker has left maintenance mode; run pcs property set maintenance-mode=true")
+    }
+}
