@@ -54,7 +54,9 @@ struct ForwardSteps {
     private func apply(_ configuration: ClusterConfiguration, _ imported: CombinedImport) throws {
         let passwords: PasswordFiles = PasswordFiles(of: configuration, in: nil)
         let name: String = "the imported configuration"
-        let text: String = ClusterYAML.text(configuration, secretFiles: passwords.paths, merges: false)
+        let text: String =
+            ClusterYAML.text(configuration, secretFiles: passwords.paths, merges: false)
+            + ClusterYAML.text(imported.agentState)
         var quiet: Session = session
         quiet.print = { _ in }
         quiet.printError = { _ in }

@@ -16,12 +16,14 @@ struct PortHandover {
 
     /// Waits until every proxy listens, has loaded its certificates and has checked its servers.
     func waitForProxies() throws {
-let configuration: ClusterConfiguration = try session.configuration().0
-try waitForListeners { node, listener in
-let servers: [Server] = configuration.listener(named: listener.name)?.servers ?? []
-let checked: Set<String> = Set(servers.filter { $0.check != nil && $0.state != .maint }.map(\.name))
-return (listener.failure.map { ["\(node): listener \(listener.name): \($0)"] } ?? [])
-                + listener.servers.filter { $0.health == .up && checked.contains($0.name) && ["", "unknown"].contains($0.reason) }
+        let configuration: ClusterConfiguration = try session.configuration().0
+        try waitForListeners { node, listener in
+            let servers: [Server] = configuration.listener(named: listener.name)?.servers ?? []
+            let checked: Set<String> = Set(servers.filter { $0.check != nil && $0.state != .maint }.map(\.name))
+            return (listener.failure.map { ["\(node): listener \(listener.name): \($0)"] } ?? [])
+                + listener.servers.filter {
+                    $0.health == .up && checked.contains($0.name) && ["", "unknown"].contains($0.reason)
+                }
                 .map { "\(node) has not checked the server \(listener.name)/\($0.name) yet" }
         }
         for node in journal.nodes(running: .haproxy) {
