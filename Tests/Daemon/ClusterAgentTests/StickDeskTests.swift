@@ -28,6 +28,19 @@ struct StickDeskTests {
     }
 
     @Test
+    func `A stored entry supersedes the present one and goes to the peers`() {
+        let desk = StickDesk()
+        let wanted = [Self.record.key: StickServer.number(of: "s2")]
+        #expect(!desk.store(wanted, in: "web"))
+        desk.follow([Self.listener()])
+        #expect(desk.take(StickBatch(listener: "web", upTo: 1, records: [Self.record]), now: Clock.monotonic()))
+        #expect(desk.store(wanted, in: "web"))
+        let sent = desk.batches(for: NodeID(2), now: Clock.monotonic()).batches.flatMap(\.records)
+        #expect(sent.map(\.server) == [StickServer.number(of: "s2")])
+        #expect(sent.allSatisfy { $0.version > Self.record.version })
+    }
+
+    @Test
     func `Entries are said at level 2 and cannot be said or heard at level 1`() throws {
         let batch = StickBatch(listener: "web", upTo: 7, records: [Self.record])
         for envelope in [PeerEnvelope.sticks(batch), .sticksTaken("web", upTo: 7)] {

@@ -39,6 +39,7 @@ struct CommandTreeTests {
         "cluster report": "writes an archive",
         "report": "writes an archive",
         "import": "writes a cluster file",
+        "takeover": "creates or removes the cluster, and always waits",
         "resource debug-start": "bypasses the cluster",
         "status wait": "only waits",
         "status xml": "prints XML",

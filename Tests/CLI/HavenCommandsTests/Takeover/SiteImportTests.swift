@@ -1,0 +1,143 @@
+import AdminAPI
+import ClusterModel
+import LoadBalancerModel
+import Primitives
+import Testing
+
+@testable import HavenCommands
+
+/// Two nodes with keepalived and HAProxy, of which `n2` holds the virtual IP.
+private struct SampleSite {
+    var surveys: [NodeName: NodeSurvey] = [:]
+
+    static let ready = ["1 a 192.0.2.1 3306 2 0 1", "2 b 192.0.2.2 3306 2 0 1"]
+
+    init() throws {
+        for number in 1...2 {
+            var survey = NodeSurvey(haproxyInputs: ["/etc/haproxy.cfg"], keepalivedInput: "/etc/keepalived/main.conf")
+            survey.addresses = Set((number == 1 ? [1] : [2, 30]).compactMap { IPAddress("192.0.2.\($0)") })
+            survey.services = [FormerService(program: .haproxy, unit: "haproxy", wasRunning: true, wasEnabled: true)]
+            survey.haproxyState = try Self.state(Self.ready)
+            survey.files = [
+                "/etc/keepalived/main.conf": "include /etc/keepalived/vip.conf\n",
+                "/etc/keepalived/vip.conf":
+                    "vrrp_instance v {\ninterface eth0\npriority \(number)\nvirtual_ipaddress {\n192.0.2.30\n}\n}\n",
+                "/etc/haproxy.cfg": """
+                defaults
+                  timeout connect 5s
+                  timeout client 1m
+                  timeout server 1m
+                listen stats
+                  mode http
+                  bind 192.0.2.\(number):1984
+                  stats uri /
+                listen db
+                  bind 192.0.2.30:3306
+                  stick-table type ip size 1000
+                  stick on dst
+                  server a 192.0.2.1:3306 check
+                  server b 192.0.2.2:3306 check
+
+                """,
+            ].mapValues { Array($0.utf8) }
+            surveys["n\(number)"] = survey
+        }
+    }
+
+    static func state(_ rows: [String], writer: Int? = nil) throws -> HAProxyState {
+        let header = "1\n# be_name srv_id srv_name srv_addr srv_port srv_op_state srv_admin_state srv_uweight\n"
+        var state = try #require(HAProxyState(servers: header + rows.map { "db \($0)\n" }.joined()))
+        if let writer { state.read(table: "0x1: key=192.0.2.30 use=0 exp=0 server_id=\(writer)\n", of: "db") }
+        return state
+    }
+
+    func imported() throws -> SiteImport { try SiteImport(surveys, local: "n1") { _ in nil } }
+
+    func database() throws -> Listener { try #require(try imported().configuration.listener(named: "db")) }
+}
+
+@Suite
+struct SiteImportTests {
+    @Test
+    func `Each node contributes its own binds and its own included files`() throws {
+        let result = try SampleSite().imported()
+        #expect(result.obstacles == [])
+        let binds = result.configuration.listener(named: "stats")?.binds.map(\.description)
+        #expect(binds == ["192.0.2.1:1984", "192.0.2.2:1984"])
+        #expect(Set(result.configuration.locations.map(\.score)).count == 2)
+    }
+
+    @Test
+    func `Another difference between the nodes is a loss, and so is unreadable state`() throws {
+        var site = try SampleSite()
+        site.surveys["n2"]?.files["/etc/haproxy.cfg"]? += Array("  timeout server 5m\n".utf8)
+        site.surveys["n1"]?.haproxyState = nil
+        let obstacles = try site.imported().obstacles
+        #expect(obstacles.map(\.kind) == [.loss, .loss])
+        #expect(obstacles.first?.line.hasPrefix("n2: not carried over: HAProxy differs from n1 in db") == true)
+    }
+
+    @Test
+    func `A virtual IP that no named node has is unhealthy`() throws {
+        var site = try SampleSite()
+        site.surveys["n2"] = nil
+        #expect(try site.imported().obstacles.map(\.kind) == [.failure])
+    }
+
+    @Test
+    func `The writer is that of the node with the address`() throws {
+        var site = try SampleSite()
+        site.surveys["n1"]?.haproxyState = try SampleSite.state(SampleSite.ready, writer: 1)
+        site.surveys["n2"]?.haproxyState = try SampleSite.state(SampleSite.ready, writer: 2)
+        #expect(try site.imported().remarks.last == "n2: note: the single writer of db stays b")
+    }
+
+    @Test
+    func `A writer that is down is not carried over`() throws {
+        let state = try SampleSite.state(["2 b 192.0.2.2 3306 0 0 1"], writer: 2)
+        #expect(state.entries(try SampleSite().database(), "db", now: 0) == [])
+    }
+
+    /// 2 and 16 are inherited from a tracked server, and 4 is a disabled server that was enabled at run time.
+    @Test(arguments: [(1, ServerAdminState.maint), (5, .maint), (8, .drain), (2, .ready), (4, .ready), (16, .ready)])
+    func `Only forced states are carried over, with the run-time weight`(flags: Int, wanted: ServerAdminState) throws {
+        let state = try SampleSite.state([SampleSite.ready[0], "2 b 192.0.2.2 3306 2 \(flags) 7"])
+        let changed = state.changedServers(try SampleSite().database(), "db")
+        #expect(changed.map(\.state) == [wanted])
+        #expect(changed.map { [$0.weight, $0.initialWeight] } == [[7, 1]])
+    }
+
+    @Test
+    func `Servers that were removed, readdressed or added at run time are losses`() throws {
+        let state = try SampleSite.state(["2 b 192.0.2.9 3306 2 0 1", "3 c 192.0.2.3 3306 2 0 1"])
+        let losses = state.losses(try SampleSite().database(), "db")
+        #expect(losses.map { $0.prefix(11) } == ["server db/a", "server db/b", "server db/c"])
+        #expect(HAProxyState(servers: "Permission denied\n\n") == nil)
+    }
+
+    @Test
+    func `An undo returns server states and the writer, and lists other changes`() throws {
+        let loaded = try SampleSite().imported().configuration
+        var current = loaded
+        current.listeners[1].servers[0].state = .drain
+        #expect(Obstacle.changes(from: loaded, to: current) == [])
+        let commands = try SampleSite.state(SampleSite.ready).commands(
+            restoring: current.listeners[1],
+            "db",
+            entries: [StickEntryView(client: nil, server: "b", usedAt: 0)],
+            destinations: ServingNode(current).destinations(of: current.listeners[1])
+        )
+        #expect(commands == ["set server db/a state drain", "set table db key 192.0.2.30 data.server_id 2"])
+        current.listeners[1].servers.removeLast()
+        #expect(Obstacle.changes(from: loaded, to: current).map(\.kind) == [.loss])
+    }
+
+    @Test(arguments: [("0CEA", "0A", 1), ("0CEA", "01", 0), ("0CEB", "0A", 0)])
+    func `A new single writer on a port in use gets a warning`(port: String, state: String, count: Int) throws {
+        let harness = CommandLineHarness()
+        harness.files["/proc/net/tcp"] = "0: 1E0200C0:\(port) 00000000:0000 \(state) 0:0 0:0 0 0 0 4711 1\n"
+        let (wanted, host) = (try SampleSite().imported().configuration, harness.session.host)
+        #expect(SharedWriter.warnings(from: harness.configuration, to: wanted, on: host).count == count)
+        #expect(SharedWriter.warnings(from: wanted, to: wanted, on: host) == [])
+    }
+}
