@@ -428,9 +428,10 @@ targets += group(
             [
                 "AdminAPI", "Alerting", "Arbiter", "Balancing", "BuildVersion", "Bytes", "CLinux", "ClusterModel",
                 "ClusterSetup", "ConfigurationSchema", "Consensus", "Cryptography", "FenceProtocol", "FenceRunner",
-                "Guard", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF", "Placement", "Primitives", "Processes",
-                "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner", "RuleLanguage", "RuntimeAPI",
-                "SealedTransport", "Statistics", "Store", "Supervision", "Timeline", "TransportCore", logging,
+                "Guard", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF", "Placement",
+                "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
+                "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
+                "TransportCore", "XML", logging,
             ]
         ),
         tests(

@@ -149,6 +149,7 @@ public struct NodeCore: Sendable {
         applyGraceTimes(now: now, into: &effects)
         updateAbsences(now: now)
         executor.fenceHosts = state.fenceHosts
+        executor.prepare(ProbeRequests(state, node: id, incarnation: incarnation))
         execute(.configuration(state.configuration, version: state.version), now: now, into: &effects)
         updateCircumstances(now: now, into: &effects)
         updateDeadline()
@@ -186,6 +187,7 @@ public struct NodeCore: Sendable {
             disk.failed(reason)
             diskChanged(from: former, now: now, into: &effects)
         case .obstacles(let reasons): updateCircumstances(.obstacles(reasons), now: now, into: &effects)
+        case .managers(let managers): updateCircumstances(.managers(managers), now: now, into: &effects)
         case .addresses(let own): updateCircumstances(.addresses(own), now: now, into: &effects)
         case .drained(let id): updateCircumstances(.drained(through: id), now: now, into: &effects)
         case .check(let resource): execute(.check(resource), now: now, into: &effects)

@@ -28,6 +28,8 @@ public enum NodeInput: Sendable {
     case check(ResourceName)
     /// This node's own addresses.
     case addresses([IPAddress])
+    /// The resources that another cluster manager on this node manages, with its name.
+    case managers([ResourceName: String])
     /// This node's proxy has finished all drains up to this id.
     case drained(through: UInt64)
     /// The next planned stops of the target are made without a drain. Only the leader takes it.

@@ -25,6 +25,9 @@ public struct NodeCircumstances: Hashable, Sendable {
     /// The incarnations in which it hears nodes that are to be fenced.
     public var hears: [NodeID: Incarnation] = [:]
 
+    /// The resources that another cluster manager on this node manages, with its name.
+    public var managers: [ResourceName: String] = [:]
+
     /// Nothing is known yet.
     public init() {}
 
@@ -61,10 +64,8 @@ extension Resource {
         if case .virtualIP = kind { true } else { false }
     }
 
-    /// Whether a restarted agent can take this unit over as it finds it.
-    ///
-    /// A probe cannot tell promoted roles apart, and instances with notifications would be told of a stop that never happened.
-    var isAdoptable: Bool { copy.map { $0.promoted == nil && $0.perNode == nil && !$0.notify } ?? true }
+    /// Whether an agent of protocol level 3 can take this unit over after its restart.
+    var isAdoptableAtLevel3: Bool { copy.map { $0.promoted == nil && $0.perNode == nil && !$0.notify } ?? true }
 }
 
 extension Resource {

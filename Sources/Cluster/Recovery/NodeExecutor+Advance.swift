@@ -10,6 +10,7 @@ extension NodeExecutor {
     /// One operation at a time runs for each; what waits for another resource's operation is looked at again when that
     /// one ends.
     mutating func advance(now: Instant, into effects: inout [ExecutorEffect]) {
+        takeProbeRequests()
         var pass = Pass(now: now, checks: 0, starts: 0)
         for cell in cells.values {
             switch cell.operation?.kind {
@@ -57,14 +58,23 @@ extension NodeExecutor {
         if let operation = cell.operation {
             // Everything else ends by itself or was cut short with the lease.
             let skipsDrain = operation.drains && drainTimeout(of: cell) == nil
-            if !operation.isCancelled, skipsDrain || operation.kind.yieldsToStop && !cell.isWanted {
+            let delaysStart: Bool =
+                operation.kind == .probe && cell.isDown && cell.isWanted && !operation.isRequestedProbe
+            if !operation.isCancelled, skipsDrain || delaysStart || operation.kind.yieldsToStop && !cell.isWanted {
                 cell.operation?.isCancelled = true
                 effects.append(.cancel(operation: operation.id))
             }
             return
         }
+        if abandonIfDue(&cell, pass.now, into: &effects) { return }
         // Both only restore what was, so they apply in maintenance too.
-        adoptIfOrdered(&cell, now: pass.now)
+        adoptIfOrdered(&cell, &pass)
+        if cell.phase == .found, hasOtherRole(name, cell) {
+            // The probe saw the promoted role that was adopted under another name.
+            cell.wasFound = false
+            cell.close(.stopped)
+        }
+        if probeIfDue(&cell, &pass, into: &effects) { return }
         if cell.isSuspended, cell.phase == .running, cell.isWanted { return resume(&cell, &pass, into: &effects) }
         if isHandsOff(name, cell) || isAgentBusy(cell, into: &effects) { return }
         // What runs is looked at all the same.
@@ -81,7 +91,9 @@ extension NodeExecutor {
             }
             check(&cell, .probe, &pass, into: &effects)
         case .found: lookAtFound(&cell, name, &pass, into: &effects)
-        case .stopped, .failed: startIfOrdered(&cell, name, &pass, into: &effects)
+        case .stopped, .failed:
+            startIfOrdered(&cell, name, &pass, into: &effects)
+            monitorStopped(&cell, &pass, into: &effects)
         case .pausing(let until): restartIfWanted(&cell, name, until: until, &pass, into: &effects)
         case .running: keepRunning(&cell, name, &pass, into: &effects)
         case .unknown(let retryAt):
@@ -135,6 +147,10 @@ extension NodeExecutor {
         cell.reason = ""
         cell.response = nil
         cell.isReviewed = false
+        if exchange(&cell.restartsDependents, with: false), hasRunningDependents(cell) {
+            cell.phase = .stopping(.restart)
+            return stop(&cell, name, pass.now, into: &effects)
+        }
         start(&cell, isRequested: true, &pass, into: &effects)
     }
 
@@ -225,9 +241,15 @@ extension NodeExecutor {
     /// What the end of a lease makes free to be recovered elsewhere is stopped all the same, for the others may have
     /// ended the maintenance since; so is everything when the node was told to leave.
     func isHandsOff(_ name: ResourceName, _ cell: ResourceCell) -> Bool {
-        guard isInMaintenance || unmanaged.contains(name), !faults.ignoreMaintenance else { return false }
+        guard isInMaintenance || unmanaged.contains(name) || isManagedElsewhere(name), !faults.ignoreMaintenance else {
+            return false
+        }
         // A silent address that is no longer assigned here only keeps local clients from reaching its holder.
-        if cell.isSuspended, sheet != nil, cell.wanted == nil, !left.contains(name) { return false }
+        if cell.isSuspended, sheet != nil, cell.wanted == nil,
+            !(cell.phase == .found ? isTolerated(name) : left.contains(name))
+        {
+            return false
+        }
         return cell.phase != .unprobed && !cell.isVoid && !leaving
     }
 
@@ -265,7 +287,7 @@ extension NodeExecutor {
     /// an assignment that was decided before.
     private func mayStart(_ name: ResourceName) -> Bool {
         guard lease != nil, probed, !leaving, let sheet, version >= sheet.version, let graph else { return false }
-        return !isObstructed(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)
+        return !isObstructed(name) && !isHeld(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)
     }
 
     private func hasStartSlot(_ name: ResourceName, _ pass: Pass) -> Bool {
@@ -300,7 +322,8 @@ extension NodeExecutor {
         _ pass: inout Pass,
         into effects: inout [ExecutorEffect]
     ) {
-        guard pass.checks < ExecutorLimits.concurrentChecks else { return }
+        // The check of an address runs no program, and must not queue behind slow ones.
+        guard pass.checks < ExecutorLimits.concurrentChecks || kind == .probe && cell.resource.isAddress else { return }
         pass.checks += 1
         run(kind, &cell, pass.now, into: &effects)
     }
@@ -319,13 +342,16 @@ extension NodeExecutor {
             case .start, .reload: settings.startTimeout.duration
             case .notify: (settings.notifyTimeout ?? settings.startTimeout).duration
             case .stop: settings.stopTimeout.duration
+            case .probe where cell.isDown && !cell.isProbeDue:
+                (settings.stoppedMonitor?.timeout ?? settings.monitorTimeout).duration
             case .probe, .monitor: settings.monitorTimeout.duration
             case .kill: ExecutorLimits.killTimeout
             }
         var operation = Operation(id: nextOperation, kind: kind, resource: resource, timeout: timeout)
         operation.isRequested = isRequested
+        operation.leavesRunning = kind == .stop && isAbandoned(cell)
         operation.resumes = kind == .start && cell.isSuspended
-        if kind == .stop, isRequested { operation.drainTimeout = drainTimeout(of: cell) }
+        if kind == .stop, isRequested, !operation.leavesRunning { operation.drainTimeout = drainTimeout(of: cell) }
         operation.notification = kind == .notify ? cell.told : copies(beside: cell.resource, kind)
         operation.announcement = announcement(of: operation, cell)
         if kind == .monitor { operation.mayLead = mayLead(cell.resource) }
@@ -337,44 +363,9 @@ extension NodeExecutor {
         let until = now + (operation.drainTimeout ?? .zero) + timeout + ExecutorLimits.answerGrace
         cell.operation = ResourceCell.RunningOperation(id: operation.id, kind: kind, until: until)
         cell.operation?.drains = operation.drainTimeout != nil
+        let isRequestedProbe: Bool = kind == .probe && exchange(&cell.isProbeDue, with: false)
+        cell.operation?.isRequestedProbe = isRequestedProbe
         if kind == .stop { cell.operation?.slotEnd = now + ExecutorLimits.stopSlotTime }
         effects.append(.run(operation))
-    }
-}
-
-/// One look at all resources.
-struct Pass {
-    let now: Instant
-    var checks: Int
-    private(set) var starts: Int
-    private(set) var addressStarts: Int = 0
-    /// When the occupied stop slots become free.
-    private var stopSlots: [Instant] = []
-    private(set) var deadline: Instant?
-
-    init(now: Instant, checks: Int, starts: Int) {
-        self.now = now
-        self.checks = checks
-        self.starts = starts
-    }
-
-    mutating func countStart(isOnAddressPath: Bool) {
-        if isOnAddressPath { addressStarts += 1 } else { starts += 1 }
-    }
-
-    mutating func countStop(_ cell: ResourceCell) {
-        if let end: Instant = cell.operation?.slotEnd, now < end { stopSlots.append(end) }
-    }
-
-    /// If no slot is free, asks for another pass when the first one is.
-    mutating func hasStopSlot() -> Bool {
-        stopSlots.count < ExecutorLimits.concurrentStops || isDue(stopSlots.min() ?? now)
-    }
-
-    /// Whether that moment has come; if not, asks for another look then.
-    mutating func isDue(_ time: Instant) -> Bool {
-        if now >= time { return true }
-        deadline = min(deadline ?? time, time)
-        return false
     }
 }

@@ -11,6 +11,9 @@ extension NodeExecutor {
             cells[name]?.isCheckDue = true
             cells[name]?.endBackOff(now: now)
         }
+        for name in names where isManagedElsewhere(name) && new.managers[UnitName.configured(name)] == nil {
+            cells[name]?.isProbeDue = true
+        }
         circumstances = new
         return true
     }

@@ -43,7 +43,7 @@ extension NodeExecutor {
         guard let copy = resource.copy, copy.promoted != nil else { return true }
         return roles(of: copy).contains { role in
             switch cells[role]?.phase {
-            case .stopped, .failed, nil: false
+            case .stopped, .failed, nil: cells[role]?.isProbeDue == true
             default: true
             }
         }

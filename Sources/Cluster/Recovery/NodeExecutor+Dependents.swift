@@ -8,6 +8,22 @@ extension NodeExecutor {
         return configuration?.unitsStopped(before: cell.resource, on: node, promotedRoles: promoted) ?? []
     }
 
+    /// Marks the earlier members of an adopted unit's group that do not run.
+    mutating func markGaps(below unit: Resource) {
+        let name: ResourceName = UnitName.configured(unit.name)
+        guard let configuration, let members: [ResourceName] = configuration.group(with: name)?.resources else {
+            return
+        }
+        for member in members.prefix(while: { $0 != name }).map({ configuration.unit(of: $0, on: node) })
+        where cells[member]?.phase != .running {
+            cells[member]?.restartsDependents = true
+        }
+    }
+
+    func hasRunningDependents(_ cell: ResourceCell) -> Bool {
+        dependents(of: cell).contains { cells[$0]?.phase == .running }
+    }
+
     /// Whether an earlier member of a unit's group waits for it to stop.
     ///
     /// The member directly before it may still run then, and starting the unit again would hold up that stop for ever.

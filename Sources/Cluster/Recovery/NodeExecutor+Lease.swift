@@ -50,6 +50,7 @@ extension NodeExecutor {
         if faults.ignoreLeaseEnd { return }
         suspendAddresses(leaseEnd: end, now: now, into: &effects)
         leaselessSince = end
+        for name in names where cells[name]?.phase == .found { cells[name]?.adoptableUntil = end + retention }
         voidUnlessKept(into: &effects)
     }
 
@@ -117,7 +118,7 @@ extension NodeExecutor {
 
     /// Whether a resource is unmanaged and therefore exempt from `no-quorum-policy`: nothing would start it again.
     func isFrozen(_ name: ResourceName) -> Bool {
-        (isInMaintenance || unmanaged.contains(name)) && !leaving
+        (isInMaintenance || unmanaged.contains(name) || isManagedElsewhere(name)) && !leaving
             && circumstances.clusterLevel >= GraceTimes.protocolLevel
     }
 

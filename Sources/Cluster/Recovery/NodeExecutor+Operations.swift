@@ -24,6 +24,8 @@ extension NodeExecutor {
                 cell.phase = .stopped
             }
         case (.unprobed, _): endProbe(&cell, outcome, by: operation, now: now)
+        case (.stopped, .probe), (.failed, .probe), (.pausing, .probe), (.running, .probe):
+            endRepeatedProbe(&cell, outcome, running, now: now)
         case (.running, .start): endResume(&cell, outcome, isCancelled: running.isCancelled, now: now)
         case (.running, .monitor) where cell.isSuspended: break
         case (.starting, _): endStart(&cell, outcome, now: now)
@@ -34,6 +36,7 @@ extension NodeExecutor {
             } else if !demotes(&cell, outcome, now: now) {
                 endMonitor(&cell, outcome, now: now)
             }
+        case (.stopping, .stop) where isAbandoned(cell): finishStop(&cell, .rest, now: now)
         case (.stopping(let after), .stop): endStop(&cell, outcome, after, now: now)
         case (.killing(let after), .kill), (.killing(let after), .probe):
             endKill(&cell, running.kind, outcome, after, now: now)
@@ -100,9 +103,7 @@ extension NodeExecutor {
     ) {
         switch outcome {
         case .notRunning: cell.phase = .stopped
-        case .succeeded:
-            cell.isNew = false
-            markFound(&cell, by: probe, now: now)
+        case .succeeded: markFound(&cell, by: probe, now: now)
         case .failed(let reason), .obstructed(let reason):
             cell.reason = String(reason.prefix(RecoveryLimits.longestReason))
             cell.phase = .stopping(.rest)

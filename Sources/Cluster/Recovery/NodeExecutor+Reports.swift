@@ -59,6 +59,7 @@ extension NodeExecutor {
             resources: names.compactMap { cells[$0].flatMap(Self.report) }
         )
         report.devices = devices
+        report.probes = probeProgress
         report.watchdog = watchdog
         circumstances.fill(&report)
         if let report = outbox.offer(report, now: now) { effects.append(.report(report)) }

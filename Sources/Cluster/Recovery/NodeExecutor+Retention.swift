@@ -51,9 +51,9 @@ extension NodeExecutor {
 
     /// Notes that a probe found a resource running.
     mutating func markFound(_ cell: inout ResourceCell, by probe: UInt64, now: Instant) {
-        cell.wasFound = true
-        guard retention > .zero, cell.resource.isAdoptable, cell.resource.isAddress || !isGuarded(cell.resource.name)
-        else {
+        (cell.wasFound, cell.isNew) = (true, false)
+        let survives: Bool = retention > .zero && (cell.resource.isAddress || !isGuarded(cell.resource.name))
+        guard survives || probesDecide && lease != nil else {
             cell.phase = cell.resource.multipleActive == .block ? .found : .stopping(.rest)
             return
         }
@@ -62,30 +62,44 @@ extension NodeExecutor {
         cell.adoptableUntil = now + retention
         guard cell.resource.isAddress else { return }
         cell.isSuspended = true
-        retainedUntil = max(retainedUntil ?? now, now + retention)
+        if retention > .zero { retainedUntil = max(retainedUntil ?? now, now + retention) }
     }
 
     /// Whether the guard kills a resource's processes when the lease ends.
-    private func isGuarded(_ name: ResourceName) -> Bool {
+    func isGuarded(_ name: ResourceName) -> Bool {
         guard let configuration, let graph else { return true }
         return configuration.requirement(of: name, in: graph) == .lease && times.killDelay == .zero
     }
 
     /// Whether a resource that was found running waits for the leader's decision.
     func awaitsDecision(on cell: inout ResourceCell, _ pass: inout Pass) -> Bool {
-        if sheet != nil { return left.contains(cell.resource.name) }
+        if sheet != nil { return isTolerated(cell.resource.name) }
         if cell.resource.multipleActive == .block, !cell.isSuspended { return true }
+        let needsQuorum: Bool = needsLease(cell.resource.name) || configuration?.properties.withoutQuorum == .stop
+        if probesDecide, !needsQuorum { return cell.adoptableUntil != nil }
         // There is no lease, and so no sheet, before the last probe has ended.
         if !probed { cell.adoptableUntil = pass.now + retention }
         return cell.adoptableUntil.map { !pass.isDue($0) } ?? false
     }
 
-    /// Takes over a resource that an earlier incarnation started, if the sheet says so.
-    func adoptIfOrdered(_ cell: inout ResourceCell, now: Instant) {
-        guard cell.phase == .found, cell.isWanted, let epoch = cell.wanted, !leaving, let sheet,
-            version >= sheet.version,
-            sheet.adopt?.contains(cell.resource.name) == true
+    /// Takes over a resource that was found running, if the sheet says so.
+    mutating func adoptIfOrdered(_ cell: inout ResourceCell, _ pass: inout Pass) {
+        guard cell.phase == .found || cell.phase == .stopped, cell.isWanted, let epoch = cell.wanted, !leaving,
+            let sheet,
+            version >= sheet.version, sheet.adopt?.contains(cell.resource.name) == true
         else { return }
+        guard cell.phase == .found else {
+            // It has ended since its probe. The leader has not checked any constraint for a start.
+            guard sheet.probes != nil else { return }
+            (cell.epoch, cell.failures) = (epoch, 0)
+            return cell.close(.stopped)
+        }
+        let now: Instant = pass.now
+        // No operation ends that would advance the units that wait for this one.
+        _ = pass.isDue(now + .nanoseconds(1))
+        markGaps(below: cell.resource)
+        (cell.failures, cell.reason, cell.response, cell.restartsDependents) = (0, "", nil, false)
+        if cell.resource.copy?.notify == true { cell.heard = .init(number: 0, epoch: epoch) }
         cell.phase = .running
         cell.epoch = epoch
         cell.wasFound = false

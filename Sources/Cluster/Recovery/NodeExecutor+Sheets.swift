@@ -56,7 +56,8 @@ extension NodeExecutor {
             changed = true
         }
         let awaited = Set((new.leave ?? []) + (new.adopt ?? []))
-        for name in names where cells[name]?.phase == .found && !awaited.contains(name) {
+        for name in names where cells[name]?.phase == .found {
+            guard new.probes?.stop.contains(name) ?? !awaited.contains(name) else { continue }
             changed = changed || cells[name]?.adoptableUntil != nil
             cells[name]?.adoptableUntil = nil
         }
@@ -89,6 +90,7 @@ extension NodeExecutor {
         // Also by the names that they may still run under since they were cloned.
         unmanaged = Set((configured + new.resources).lazy.filter { !$0.managed }.map(\.name))
         for resource in configured {
+            defer { cells[resource.name]?.stoppedMonitorInterval = resource.stoppedMonitorInterval.duration }
             guard var cell = cells[resource.name] else {
                 let name: ResourceName = resource.copy?.resource ?? resource.name
                 cells[resource.name] = ResourceCell(resource: resource)

@@ -68,6 +68,9 @@ public struct NodeExecutor: Sendable {
     var newest = SheetNumber(term: 0, sequence: 0)
     /// The report that was made when the present lease began; see `OrderSheet.answers`.
     var tenure: UInt64 = 0
+    @Indirect var probeRequests: ProbeRequests = ProbeRequests()
+    /// The newest request whose units are marked.
+    var lastProbeRequest: UInt64 = 0
     var probed = false
     var probedVersion: ConfigurationVersion = 0
     var leaving = false
@@ -127,6 +130,9 @@ public struct NodeExecutor: Sendable {
                 if retainedUntil == nil { effects.append(.dropAllVirtualIPs) }
                 voidUnlessKept(into: &effects)
             }
+        case .probeRequests(let requests):
+            changed = changed || requests.version == version && requests != probeRequests
+            probeRequests = requests
         case .probeFinished(let found): changed = takeProbes(found, now: now) || changed
         case .operationEnded(let resource, let operation, let outcome):
             changed = takeEnd(of: operation, resource, outcome, now: now) || changed
@@ -171,13 +177,15 @@ public struct NodeExecutor: Sendable {
         return leaselessSince + (leasedStop == .deferred ? times.stopDelay : times.killDelay)
     }
 
-    /// Whether the node has looked for everything it knows.
+    /// Whether the node has probed all that its first lease would revive; below protocol level 4, everything.
     ///
     /// What was found under a former name is looked for under the present one only when it has been stopped, and the leader
     /// has that done: it must hear of it before.
     var hasProbedAll: Bool {
-        cells.allSatisfy { name, cell in
-            cell.phase != .unprobed || hasFormerSelf(name, cell) { $0.phase != .unprobed }
+        if probed, probesDecide { return true }
+        return cells.allSatisfy { name, cell in
+            cell.phase != .unprobed || probesDecide && !cell.resource.isAddress && !isGuarded(name)
+                || hasFormerSelf(name, cell) { $0.phase != .unprobed }
         }
     }
 }

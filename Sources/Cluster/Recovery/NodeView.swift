@@ -23,6 +23,7 @@ struct NodeView {
     /// The newest report of the newest session.
     @Indirect private(set) var report: NodeReport?
     private var reported: [ResourceName: ResourceReport] = [:]
+    private var pendingProbes: Set<ResourceName> = []
     /// The newest orders that were sent to the newest session.
     @Indirect var sent: SentSheet?
 
@@ -79,6 +80,7 @@ struct NodeView {
         if let report, report.sequence >= new.sequence { return false }
         guard new.resources.count <= RecoveryLimits.mostResources else { return false }
         report = new
+        pendingProbes = Set(new.probes?.pending ?? [])
         reported = Dictionary(new.resources.map { ($0.resource, $0) }, uniquingKeysWith: { _, last in last })
         if let sent { self.sent?.answered = new.answers(sent.sheet) }
         return true
@@ -87,9 +89,12 @@ struct NodeView {
     /// What the newest report says of a resource.
     func report(of resource: ResourceName) -> ResourceReport? { reported[resource] }
 
+    /// Whether the newest report lists the probe of a unit as unanswered.
+    func isProbing(_ unit: ResourceName) -> Bool { pendingProbes.contains(unit) }
+
     private mutating func forgetReport() {
         report = nil
-        reported = [:]
+        (reported, pendingProbes) = ([:], [])
     }
 }
 

@@ -28,6 +28,8 @@ public struct Operation: Hashable, Sendable {
     public var drainTimeout: Duration?
     /// Whether the leader asked for this start or stop; false for what the node decides itself, such as a restart.
     public var isRequested: Bool = false
+    /// Whether a stop only ends the cluster's control, and the resource keeps running.
+    public var leavesRunning: Bool = false
 
     /// States what every operation has.
     public init(id: UInt64, kind: OperationKind, resource: Resource, timeout: Duration) {
@@ -85,6 +87,8 @@ public enum ExecutorInput: Sendable {
     indirect case configuration(ClusterConfiguration, version: ConfigurationVersion)
     /// What a probe of many resources at once found; those not named are probed one by one.
     case probeFinished([ResourceName: Bool])
+    /// The requested probes changed; passed before the configuration that they belong to.
+    indirect case probeRequests(ProbeRequests)
     /// An operation ended.
     case operationEnded(ResourceName, operation: UInt64, OperationOutcome)
     /// A process that the start operation of that number left running ended by itself.

@@ -25,6 +25,7 @@ struct Proposals {
         case addresses(NodeID)
         case drain(Epoch, AssignmentDrain.Scope?)
         case adopt(Epoch, count: Int, ConfigurationVersion)
+        case adoptFound(after: Epoch, ConfigurationVersion)
     }
 
     private var until: [Key: Instant] = [:]

@@ -17,7 +17,7 @@ extension RecoveryCore {
         let known = nodes.values[index].report(of: resource)
         if let report = nodes.values[index].report {
             let sheet = withdrawals[resource].flatMap { $0.epoch == assignment.epoch ? $0.sequence : nil }
-            let isStopped = isStopped(known, assignment, accordingTo: report, withdrawnBy: sheet, round.state)
+            let isStopped = isStopped(resource, known, assignment, accordingTo: report, withdrawnBy: sheet, round.state)
             if isStopped, !wasFoundAsCopy(resource, assignment, report) { return nil }
         }
         switch liveness {
@@ -43,6 +43,7 @@ extension RecoveryCore {
     /// A node's session never starts an epoch again that it has stopped, nor obeys a sheet older than one it has
     /// answered, so the word stays true for that session.
     private func isStopped(
+        _ unit: ResourceName,
         _ known: ResourceReport?,
         _ assignment: Assignment,
         accordingTo report: NodeReport,
@@ -53,6 +54,7 @@ extension RecoveryCore {
         if report.incarnation > assignment.incarnation {
             // A later start of the agent looked for it, knowing the configuration in which it exists.
             return report.probed && report.version >= state.version && isDown
+                && report.probes?.pending.contains { UnitName.configured($0) == UnitName.configured(unit) } != true
         }
         guard report.incarnation == assignment.incarnation, isDown else { return false }
         if let known, known.epoch >= assignment.epoch { return true }

@@ -12,9 +12,12 @@ extension RecoveryCore {
         guard round.state.protocolLevel >= 3, let graph else { return [] }
         var candidates: Set<ResourceName> = []
         for index in nodes.indices {
-            guard let since = nodes.values[index].presentSince, round.now < since + RecoveryLimits.adoptionTimeout,
-                let present = nodes.values[index].present
-            else { continue }
+            guard let since = nodes.values[index].presentSince, let present = nodes.values[index].present else {
+                continue
+            }
+            // With a lease, only the timeouts of its probes limit the wait.
+            let hasJoined: Bool = round.state.probesDecide && nodes.values[index].holdsLease
+            guard hasJoined || round.now < since + RecoveryLimits.adoptionTimeout else { continue }
             let node: NodeID = nodes.keys[index]
             var own: Set<ResourceName> = []
             for (unit, assignment) in round.state.assignments
@@ -40,17 +43,17 @@ extension RecoveryCore {
 
     private func isAdoptable(_ unit: ResourceName, _ assignment: Assignment, _ state: ClusterState) -> Bool {
         guard assignment.redefined != true, assignment.restart != true, withdrawals[unit]?.epoch != assignment.epoch,
-            state.strays?[unit]?.double == nil, isHeard(assignment.node, state), !isBeingFenced(assignment.node, state),
+            !mustStop(unit, assignment, state), isHeard(assignment.node, state), !isBeingFenced(assignment.node, state),
             !isVerifiedOff(assignment.node, assignment.incarnation), state.configuration.isUnit(unit),
-            state.configuration.resource(named: unit)?.isAdoptable == true,
+            state.probesDecide || state.configuration.resource(named: unit)?.isAdoptableAtLevel3 == true,
             state.failures[unit]?[assignment.node]?.stopFailed != true
         else { return false }
         guard let report = report(of: assignment.node) else { return true }
         if report.leaving || report.storageFault != nil { return false }
         guard let known = self.report(of: unit, on: assignment.node) else {
-            return !report.probed || report.version < state.version
+            return !report.probed || report.version < state.version || nodes[assignment.node]?.isProbing(unit) == true
         }
-        return known.found == true && known.state == .running
+        return known.isFoundRunning
     }
 
     /// Proposes the adoption of candidates that have been found running.
@@ -66,7 +69,11 @@ extension RecoveryCore {
             let isComplete: Bool = isFenceable && report.probed && report.version >= round.state.version
             let units: [RunOrder] = round.adoptable.sorted().compactMap { unit in
                 guard let assignment = round.state.assignments[unit], assignment.node == node,
-                    self.report(of: unit, on: node) != nil
+                    Precedence.reached(
+                        from: [unit],
+                        by: { graph.mandatoryPrimaries(of: $0, on: node, in: round.state) }
+                    )
+                    .allSatisfy({ self.report(of: $0, on: node) != nil })
                 else { return nil }
                 let standsAlone: Bool =
                     round.state.configuration.resource(named: unit)?.isAddress == true

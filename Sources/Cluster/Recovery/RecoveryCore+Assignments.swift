@@ -12,12 +12,13 @@ extension RecoveryCore {
         guard let graph, let plan else { return }
         forgetEndedAssignments(round.state)
         round.restarts = dueRestarts(plan, round.state)
+        round.undecided = awaitingAdoptions(graph, round)
         weighOrders(graph, plan, &round)
         let draining = decideDrains(graph, plan, &round)
         var held = round.state.assignments
         for (resource, assignment) in inStopOrder(round) {
             // Held as it is, whatever the plan says, until the operator gives it back.
-            if isHandsOff(resource, assignment.node, round.state) { continue }
+            if isHandsOff(resource, assignment.node, round.state) || round.undecided.contains(resource) { continue }
             if round.adoptable.contains(resource) {
                 round.conditions.append(.blocked(resource, .waitsForProbe(assignment.node)))
                 continue
@@ -47,6 +48,10 @@ extension RecoveryCore {
             let mustStop = mustStop(resource, assignment, round.state)
             guard mustStop || isPaused || !isAtHome(assignment, target) else {
                 if case .probeFailed = reason { round.conditions.append(.blocked(resource, reason)) }
+                if let wait: BlockReason = survey.obstacle(to: resource), runState(of: resource, assignment) != .running
+                {
+                    round.conditions.append(.blocked(resource, wait))
+                }
                 continue
             }
             if !mustStop, let obstacle = stopObstacle(to: resource, assignment, graph, &round) {
@@ -66,10 +71,16 @@ extension RecoveryCore {
                     continue
                 }
                 withdraw(resource, assignment, target: target)
+            } else if isReachable, let wait: BlockReason = survey.obstacle(to: resource) {
+                round.conditions.append(.blocked(resource, wait))
+                continue
             }
             round.conditions.append(.blocked(resource, reason))
         }
         assign(held, graph, plan, &round)
+        for unit in survey.isQuiet ? [] : startOrder where survey.isManagedElsewhere(unit) {
+            if let reason: BlockReason = survey.obstacle(to: unit) { round.conditions.append(.blocked(unit, reason)) }
+        }
     }
 
     /// Whether an assignment is where the plan wants it, for the node's present incarnation.
@@ -89,7 +100,8 @@ extension RecoveryCore {
 
     /// Whether an assigned resource is left to the operator; a node that leaves is ordered to give everything up.
     func isHandsOff(_ resource: ResourceName, _ node: NodeID, _ state: ClusterState) -> Bool {
-        !state.configuration.isManaged(resource, on: node) && report(of: node)?.leaving != true
+        (!state.configuration.isManaged(resource, on: node) || survey.isManagedElsewhere(resource))
+            && report(of: node)?.leaving != true
     }
 
     /// Drops notes on assignments that are over.
@@ -171,11 +183,14 @@ extension RecoveryCore {
         _ state: ClusterState
     ) -> Bool {
         if let astray = stray(of: resource, state), astray != target { return true }
+        if survey.obstacle(to: resource) != nil, state.assignments[resource]?.node != target { return true }
         func primaries(of unit: ResourceName) -> [ResourceName] {
             graph.mandatoryPrimaries(of: unit, on: target) { plan?.node(of: $0) == target }
         }
         return Precedence.reached(from: primaries(of: resource), by: primaries).contains { primary in
-            state.assignments[primary].map { $0.node != target && !isHeard($0.node, state) } ?? false
+            state.assignments[primary].map {
+                $0.node != target && (!isHeard($0.node, state) || survey.obstacle(to: primary) != nil)
+            } ?? false
         }
     }
 
@@ -191,7 +206,8 @@ extension RecoveryCore {
         var batch: [NewAssignment] = []
         for resource in startOrder where places[resource] == nil {
             guard let target = plan.node(of: resource) else { continue }
-            guard round.state.configuration.isManaged(resource, on: target) else { continue }
+            guard round.state.configuration.isManaged(resource, on: target), !survey.isManagedElsewhere(resource)
+            else { continue }
             let known = former ?? formerNames(places, round.state)
             former = known
             let rest = known[UnitName.resource(ofCopy: resource) ?? resource].map(BlockReason.waitsForResource)
@@ -268,7 +284,7 @@ extension RecoveryCore {
         _ plan: PlacementPlan,
         _ round: Round
     ) -> BlockReason? {
-        obstacle(to: resource, at: target, places, graph, round.state)
+        probeObstacle(to: resource, round) ?? obstacle(to: resource, at: target, places, graph, round.state)
             ?? roomObstacle(to: resource, at: target, places, plan)
             ?? startObstacle(to: resource, at: target, places, plan, round)
     }

@@ -62,7 +62,11 @@ extension RecoveryCore {
         if !isHeard(node, round.state) { return .unavailable(.lost) }
         // From the log, not from the reports: stop orders need to know at once everything that will stop.
         if round.state.isStopped(node, incarnation) { return .unavailable(.leaving) }
-        if round.adoptable.contains(where: { round.state.assignments[$0]?.node == node }) { return .keepsOnly }
+        let hasJoined: Bool =
+            holdsLease && view.report?.probed == true && round.state.probesDecide
+            && round.state.incarnations[node] == incarnation
+        let isAdopting: Bool = round.adoptable.contains { round.state.assignments[$0]?.node == node }
+        if isAdopting, !hasJoined { return .keepsOnly }
         guard round.state.incarnations[node] == incarnation else { return .unavailable(.starting) }
         guard let report = view.report else { return .keepsOnly }
         if report.leaving { return .unavailable(.leaving) }
@@ -72,7 +76,7 @@ extension RecoveryCore {
         if report.storageFault != nil, !holdsLease { return .unavailable(.withoutLease) }
         if configured.maintenance || round.state.configuration.properties.maintenanceMode { return .keepsOnly }
         if awaitsWatchdog(node, view, &round) {
-            return round.state.hasAssignments(node, incarnation) ? .keepsOnly : .unavailable(.starting)
+            return isAdopting || round.state.hasAssignments(node, incarnation) ? .keepsOnly : .unavailable(.starting)
         }
         if holdsLease { return .available }
         let patience = (view.leaselessSince ?? round.now) + RecoveryLimits.leasePatience
@@ -153,6 +157,12 @@ extension RecoveryCore {
                 }
             places[resource] = CurrentPlace(node: assignment.node, active: active)
         }
+        // What is about to be adopted draws its dependents and primaries as if it were.
+        for (unit, found) in survey.found where places[unit]?.active != true && found.count == 1 {
+            if round.unwanted[found[0]]?.contains(unit) != true, !isOneOfSeveral(unit, state) {
+                places[unit] = CurrentPlace(node: found[0], active: true)
+            }
+        }
         return places
     }
 
@@ -215,7 +225,7 @@ extension RecoveryCore {
     mutating func endLeaves(_ round: inout Round) {
         if isStoppingAll(round.state) { return }
         for node in round.state.configuration.nodes {
-            guard let report = report(of: node.id), report.leaving, report.probed, let present = present(node.id),
+            guard let report = report(of: node.id), report.leaving, report.hasProbedAll, let present = present(node.id),
                 round.state.departures[node.id, default: 0] < present.incarnation,
                 report.resources.allSatisfy({ $0.state.isDown }),
                 !round.state.assignments.values.contains(where: { $0.node == node.id }),

@@ -42,6 +42,12 @@ extension RecoveryCore {
             }
             let last = before[unit].flatMap { $0.epoch == epoch ? $0 : nil }
             let known = isHeard(node, state) ? report(of: unit, on: node) : nil
+            if assignment.adopted == true, last == nil, let known, known.isFoundRunning, known.epoch < epoch {
+                // An adoption is neither a stop nor a start, so the other instances are not notified.
+                talk.runs[unit] = CloneTalk.Run(node: node, epoch: epoch, startedBy: 0)
+                talk.known[unit] = talk.runs[unit]
+                continue
+            }
             guard let known, known.epoch >= epoch, let copy = known.copy else {
                 let isGuessed = isNew && report(of: node) == nil
                 talk.runs[unit] = last ?? (isGuessed ? CloneTalk.Run(node: node, epoch: epoch, startedBy: 0) : nil)
@@ -78,7 +84,7 @@ extension RecoveryCore {
         _ state: ClusterState
     ) -> [ResourceName: CloneTalk.Run] {
         let heard = talk.listeners.map { copyReport(of: resource, on: $0, state)?.epoch ?? 0 }.min() ?? 0
-        return talk.runs.filter { $0.value.epoch <= heard }
+        return talk.runs.filter { $0.value.epoch <= heard || state.assignments[$0.key]?.adopted == true }
     }
 
     private func copyReport(of resource: ResourceName, on node: NodeID, _ state: ClusterState) -> CopyReport? {

@@ -39,6 +39,7 @@ extension RecoveryCore {
             assignments[resource].map { $0.node == node && drains.isSkipped(resource, $0) } ?? false
         }.sorted()
         let notify = notifications(for: node)
+        let probes: ProbeDecisions? = probeDecisions(for: node, run, round)
         let seen = nodes.values[index].report?.sequence ?? 0
         let last = nodes.values[index].sent
         var sheet =
@@ -46,7 +47,7 @@ extension RecoveryCore {
             ?? OrderSheet(term: term, sequence: 0, session: present.session, version: 0, run: [])
         let isNew =
             sheet.run != run || sheet.leave != leave || sheet.version != round.state.version
-            || sheet.undrained ?? [] != undrained
+            || sheet.undrained ?? [] != undrained || sheet.probes != probes
         // That there is nothing to tell any more is no news.
         if last == nil || isNew || notify != nil && sheet.notify != notify {
             sheet.sequence += 1
@@ -56,6 +57,7 @@ extension RecoveryCore {
             sheet.adopt = adopt.isEmpty ? nil : adopt
             sheet.undrained = undrained.isEmpty ? nil : undrained
             sheet.notify = notify
+            sheet.probes = probes
         } else if let last {
             if last.answered { return }
             // A report that came after the sheet and does not answer it was made by a node that refused the sheet.

@@ -72,6 +72,7 @@ extension RecoveryCore {
             }
             let isLeftAlone =
                 isHandsOff(resource, assignment.node, round.state) || isBlockedAsDouble(resource, round.state)
+                || round.undecided.contains(resource)
             if !isLeftAlone, activity(of: resource, assignment, &round) != nil { standing.active.insert(resource) }
             guard present(assignment.node)?.incarnation == assignment.incarnation else { continue }
             let state = runState(of: resource, assignment)

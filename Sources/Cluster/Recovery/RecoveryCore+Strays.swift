@@ -20,7 +20,7 @@ extension RecoveryCore {
         }
     }
 
-    /// Writes down what nodes found running when their agents started, each once.
+    /// Records what nodes found running and do not adopt.
     ///
     /// Before anything is assigned in the same round, so that in the log too it stands before what follows from it.
     mutating func noteStrays(_ round: inout Round) {
@@ -30,11 +30,13 @@ extension RecoveryCore {
                 let resource = found.resource
                 // An address that a restarted agent finds has been silent since its lease ended.
                 guard round.state.configuration.isUnit(resource), !isAddress(resource, round.state.configuration),
-                    round.state.strays?[resource]?.seen[node, default: 0] ?? 0 < report.incarnation
+                    isStray(found, on: node, round)
                 else { continue }
-                let given = round.state.assignments[resource]
-                if given?.node == node, given?.adopted == true || round.adoptable.contains(resource) { continue }
                 let other = otherPlace(of: resource, than: node, round.state)
+                let record: StrayRecord? = round.state.strays?[resource]
+                let isNewDouble: Bool =
+                    round.state.probesDecide && found.isFoundRunning && other != nil && record?.double == nil
+                guard record?.seen[node] ?? 0 < report.incarnation || isNewDouble else { continue }
                 let change = Change.found(
                     resource: resource,
                     node: node,
@@ -46,6 +48,17 @@ extension RecoveryCore {
         }
     }
 
+    /// Whether something that was found running will not be adopted.
+    private func isStray(_ found: ResourceReport, on node: NodeID, _ round: Round) -> Bool {
+        let unit: ResourceName = found.resource
+        if round.state.probesDecide, found.isFoundRunning {
+            return round.unwanted[node]?.contains(unit) == true
+                || survey.obstacle(to: unit) == nil && left(on: node, round.state).contains(unit)
+        }
+        let given: Assignment? = round.state.assignments[unit]
+        return given?.node != node || given?.adopted != true && !round.adoptable.contains(unit)
+    }
+
     /// Where a resource is active besides a node on which it was found.
     private func otherPlace(of resource: ResourceName, than node: NodeID, _ state: ClusterState) -> NodeID? {
         if isOneOfSeveral(resource, state) { return nil }
@@ -54,7 +67,7 @@ extension RecoveryCore {
     }
 
     /// Whether it is one of several promoted roles: nobody can tell which of them is found somewhere, so none is twice.
-    private func isOneOfSeveral(_ resource: ResourceName, _ state: ClusterState) -> Bool {
+    func isOneOfSeveral(_ resource: ResourceName, _ state: ClusterState) -> Bool {
         guard UnitName.isPromotion(resource), let copied = UnitName.resource(ofCopy: resource) else { return false }
         return state.configuration.clone(of: copied)?.promoted ?? 0 > 1
     }

@@ -57,6 +57,7 @@ public struct RecoveryCore: Sendable {
     var drains: DrainLedger = DrainLedger()
     var nodes = NodeMap<NodeView>()
     var proposals = Proposals()
+    var survey: ProbeSurvey = ProbeSurvey()
     var withdrawals: [ResourceName: Withdrawal] = [:]
     /// Where resources go by assignments that were proposed and not applied yet.
     var underWay: [ResourceName: NodeID] = [:]
@@ -169,9 +170,11 @@ public struct RecoveryCore: Sendable {
         decideFences(&round)
         noteAddresses(&round)
         acknowledgePolicy(&round)
+        surveyProbes(state)
         round.adoptable = adoptionCandidates(&round)
         proposeAdoptions(&round)
         if isSettled(now: now, &round), !awaitsAbsentNodes(&round) {
+            judgeFindings(&round)
             replan(&round)
             plannedVersion = state.version
             noteStrays(&round)
@@ -244,6 +247,10 @@ struct Round {
     var standing: Standing?
     /// What a restarted agent may still adopt: it counts as running, and is left where it is.
     var adoptable: Set<ResourceName> = []
+    /// What each node found running and must stop.
+    var unwanted: [NodeID: [ResourceName]] = [:]
+    /// What runs and is left where it is, until it is known where its prerequisites run.
+    var undecided: Set<ResourceName> = []
     /// What a node in its grace keeps: it counts as running, but nothing starts after it.
     var spared: Set<ResourceName> = []
     /// What is stopped now to be started again on the same node.

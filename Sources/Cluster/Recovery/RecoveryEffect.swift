@@ -62,10 +62,11 @@ extension RecoveryNotice {
         if case .fencePostponed = self { return false }
         guard case .blocked(_, let reason) = self else { return true }
         switch reason {
-        case .waitsForStop, .waitsForResource, .waitsForOrder, .waitsForProbe, .waitsForNotification, .waitsForDrain:
+        case .waitsForStop, .waitsForResource, .waitsForOrder, .waitsForProbe, .waitsForNotification, .waitsForDrain,
+            .waitsForAdoption:
             return false
         case .multipleActive, .waitsForFence, .needsFenceDevice, .needsConfirmation, .waitsForLease, .stopFailed,
-            .probeFailed, .strays, .pausesAfterFailure, .leftAfterFailure:
+            .probeFailed, .strays, .pausesAfterFailure, .leftAfterFailure, .leftRunning, .managedElsewhere:
             return true
         }
     }
@@ -89,8 +90,14 @@ public enum BlockReason: Hashable, Sendable {
     case stopFailed(NodeID)
     /// It was never started or found there, but its probe and its stop failed for that reason.
     case probeFailed(NodeID, reason: String)
-    /// The node's agent restarted and has not finished looking for what runs.
+    /// Its probe on that node has not answered.
     case waitsForProbe(NodeID)
+    /// It was found running there and is about to be adopted.
+    case waitsForAdoption(NodeID)
+    /// That node stopped with `--leave-running` and has not returned.
+    case leftRunning(NodeID)
+    /// Another cluster manager on that node manages it.
+    case managedElsewhere(NodeID, by: String)
     /// Another resource has to be moved, started or stopped first.
     case waitsForResource(ResourceName)
     /// By the order of that id, another resource has to be started or stopped first.

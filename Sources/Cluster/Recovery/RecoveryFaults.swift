@@ -33,6 +33,8 @@ package struct RecoveryFaults: Hashable, Sendable {
     @Planted package var skipFenceGrace: Bool
     /// Without fencing, resources are recovered when the lease ends, although their node keeps them for longer.
     @Planted package var forgetKillDelay: Bool
+    /// A probe that has not answered counts as "not running".
+    @Planted package var startBeforeProbes: Bool
 
     /// None.
     package init() {}

@@ -19,6 +19,7 @@ extension RecoveryCore {
             // These never catch up, and placement already does without them.
             if view.report?.storageFault != nil || denied.contains(node) { return false }
             return !view.holdsLease || view.sent?.answered != true || view.report?.version != state.version
+                || view.report?.probes.map { !$0.pending.isEmpty || $0.request < state.probes?.last ?? 0 } == true
         }
         let isPlanned: Bool = plannedVersion == state.version && proposals.deadline == nil
         return RecoveryProgress(isPlanned: isPlanned, lagging: lagging)

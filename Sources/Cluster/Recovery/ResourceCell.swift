@@ -26,6 +26,12 @@ struct ResourceCell: Sendable {
     var adoptableUntil: Instant?
     /// Whether it is monitored at once, whatever its interval.
     var isCheckDue: Bool = false
+    /// Whether a probe was requested and has not begun.
+    var isProbeDue: Bool = false
+    /// Whether later members of its group may be running without it, so that they stop before it starts.
+    var restartsDependents: Bool = false
+    /// As configured now, which `resource` may not be.
+    var stoppedMonitorInterval: Duration = .zero
     /// Whether it runs with outdated parameters until the leader restarts it.
     var needsRestart: Bool = false
     /// Whether its start failed and it was left as it is (on-fail=block).
@@ -115,12 +121,20 @@ struct ResourceCell: Sendable {
         var slotEnd: Instant?
         /// Whether it is a stop that begins with a drain.
         var drains: Bool = false
+        /// Whether it is a probe that starts wait for, unlike the monitor of the stopped role.
+        var isRequestedProbe: Bool = false
     }
 
     /// Whether it may run under an epoch that is ordered and valid.
     var isWanted: Bool {
         guard let wanted, !isVoid else { return false }
         return wanted > floor && wanted >= epoch
+    }
+
+    /// Whether its reported state is unverified; a start or stop that is under way counts as active anyway.
+    var awaitsProbe: Bool {
+        phase == .unprobed
+            || (isProbeDue || operation?.isRequestedProbe == true) && (isDown || phase == .running || phase == .found)
     }
 
     /// Whether its dependents may start.

@@ -48,7 +48,10 @@ extension ClusterState {
         case .assign(let assignments): assign(assignments)
         case .release(let resource, let epoch): release(resource, epoch: epoch)
         case .announce(let node, let incarnation):
-            if incarnation > incarnations[node, default: 0] { incarnations[node] = incarnation }
+            if incarnation > incarnations[node, default: 0] {
+                incarnations[node] = incarnation
+                probes?.leftRunning[node] = nil
+            }
             endOrders(awaiting: node, with: incarnation)
         case .left(let node, let incarnation): leave(node, incarnation)
         case .fenceOrdered(let node, let incarnation, let reason):
@@ -61,6 +64,9 @@ extension ClusterState {
         case .policyAcknowledged(let known): if formerPolicy?.version == known { formerPolicy = nil }
         case .stopAll: stopped = incarnations
         case .stopAllEnded: stopped = nil
+        case .stopAllLeavingResources: stopAllLeavingResources()
+        case .refresh(let resources): refresh(resources)
+        case .adoptFound(let adoptions, let decided): adopt(found: adoptions, at: decided)
         case .historyGaveWay(let history):
             let others = (historiesGone ?? []).filter { $0 != history }
             historiesGone = (others + [history]).suffix(Self.historiesGoneKept)
@@ -144,6 +150,7 @@ extension ClusterState {
         version += 1
         noteFormerPolicy(former, requirementsChanged: requirementsChanged)
         keepVersion(replacing: former, command)
+        requestProbes(since: former)
         if isWatchdogChanged { forgetWatchdogs() }
         forgetWhatIsGone()
         return .applied(version)
@@ -253,6 +260,7 @@ extension ClusterState {
     /// left that an operator should find as it is.
     private mutating func withdraw(_ resource: ResourceName, from node: NodeID) {
         assignments[resource] = nil
+        probes?.released(resource)
         failures[resource]?[node]?.stopFailed = false
         if failures[resource]?[node]?.response == .blocked { failures[resource]?[node]?.response = nil }
         if !configuration.isUnit(resource) {
@@ -269,7 +277,7 @@ extension ClusterState {
         for (resource, records) in failures where records[node]?.response == .fence {
             failures[resource]?[node]?.response = nil
         }
-        forgetTransientAttributes(of: node, upTo: incarnation)
+        if probes?.leftRunning[node] == nil { forgetTransientAttributes(of: node, upTo: incarnation) }
     }
 
     /// Whether a node may run what it was given then on without a lease for ever, though the end of the lease decides by now: it
@@ -294,7 +302,8 @@ extension ClusterState {
         guard configuration.resource(named: resource) != nil, configuration.node(node) != nil else { return }
         var strays = strays ?? [:]
         var record = strays[resource] ?? StrayRecord()
-        guard record.seen[node, default: 0] < incarnation else { return }
+        let isRepeated: Bool = probesDecide && record.seen[node] == incarnation && other != nil
+        guard record.seen[node, default: 0] < incarnation || isRepeated else { return }
         record.seen[node] = incarnation
         if let other {
             let epoch = assignments[resource]?.epoch ?? lastEpoch

@@ -37,7 +37,11 @@ extension ClusterState {
 
     mutating func confirmFence(of node: NodeID, _ incarnation: Incarnation, _ command: Command) -> RequestAnswer {
         guard let known = configuration.node(node) else { return .refused("\(node) is not a node of this cluster") }
-        if isProvenDead(node, incarnation) { return .refused("\(known.name) is already known to be off") }
+        let hadResources: Bool =
+            incarnations[node] == incarnation && probes?.leftRunning.removeValue(forKey: node) != nil
+        if isProvenDead(node, incarnation), !hadResources {
+            return .refused("\(known.name) is already known to be off")
+        }
         let time = command.proposedAt
         var record = FenceRecord(incarnation: incarnation, reason: "an operator confirmed it", orderedAt: time)
         record.outcome = .verified
@@ -87,7 +91,7 @@ extension ClusterState {
     /// under way or has failed.
     public func isLeftToDevices(_ node: NodeID) -> Bool {
         guard configuration.properties.stonithEnabled, stopped == nil, !lacksFencing(node),
-            !configuration.isInMaintenance(node)
+            !configuration.isInMaintenance(node), probes?.leftRunning[node] == nil
         else { return false }
         return fences[node].map { $0.outcome == .verified } ?? true
     }

@@ -76,6 +76,8 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var fenceHosts: [String: FenceHosts]?
     /// Replaced settings that a node with resources may still be using; nil for none.
     public var formerPolicy: FormerPolicy?
+    /// The requested probes; nil before the first.
+    public var probes: ProbeLedger?
 
     /// How many answers are remembered.
     public static let answersKept = 128
@@ -134,7 +136,7 @@ public struct Assignment: Hashable, Codable, Sendable {
     public var restart: Bool?
     /// Whether the resource's parameters changed after it was assigned; nil for no.
     public var redefined: Bool?
-    /// Whether an earlier incarnation started it and this one takes it over; nil for no.
+    /// Whether it was found running and is taken over without a restart; nil for no.
     public var adopted: Bool?
 
     /// States all three.

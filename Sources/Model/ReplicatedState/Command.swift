@@ -117,6 +117,12 @@ public enum Change: Hashable, Codable, Sendable {
     case fenceCancelled(node: NodeID, incarnation: Incarnation, reason: String)
     /// Records that every node with resources has applied that version of the configuration.
     case policyAcknowledged(ConfigurationVersion)
+    /// Probes these resources, or (nil) all, again on every node.
+    case refresh([ResourceName]?)
+    /// Assigns units to the nodes on which probes found them, if the configuration still has that version.
+    case adoptFound([Adoption], version: ConfigurationVersion)
+    /// Like `stopAll`, but the resources keep running.
+    case stopAllLeavingResources
 }
 
 /// One resource for one node.
@@ -140,7 +146,7 @@ extension Change {
     /// The lowest level of a cluster in whose log this entry may stand.
     public var level: UInt8 {
         switch self {
-        case .fenceCancelled, .policyAcknowledged: 4
+        case .fenceCancelled, .policyAcknowledged, .refresh, .adoptFound, .stopAllLeavingResources: 4
         case .addresses, .drain, .restart, .adopt, .fenceHosts: 3
         case .historyGaveWay, .amend, .watchdog, .attributes: 2
         case .configure(_, let configuration): configuration.level

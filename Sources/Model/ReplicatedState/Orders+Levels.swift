@@ -3,7 +3,7 @@ extension NodeReport {
     public func limited(to level: UInt8) -> NodeReport {
         guard level < 4 else { return self }
         var report: NodeReport = self
-        report.diskDelay = nil
+        (report.diskDelay, report.probes) = (nil, nil)
         guard level < 3 else { return report }
         (report.obstacles, report.storageFault, report.addresses, report.drainedThrough) = (nil, nil, nil, nil)
         report.hears = nil
@@ -15,8 +15,10 @@ extension NodeReport {
 extension OrderSheet {
     /// The sheet as it is sent in a session of that protocol level.
     public func limited(to level: UInt8) -> OrderSheet {
-        guard level < 3 else { return self }
+        guard level < 4 else { return self }
         var sheet: OrderSheet = self
+        sheet.probes = nil
+        guard level < 3 else { return sheet }
         (sheet.adopt, sheet.undrained) = (nil, nil)
         return sheet
     }

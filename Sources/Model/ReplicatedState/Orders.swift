@@ -32,6 +32,8 @@ public struct OrderSheet: Hashable, Codable, Sendable {
     public var adopt: [ResourceName]?
     /// The withdrawn resources that are stopped without a drain (`--now`); nil for none.
     public var undrained: [ResourceName]?
+    /// What follows from the probes; nil below protocol level 4.
+    public var probes: ProbeDecisions?
 
     /// Builds a sheet.
     public init(
@@ -104,6 +106,11 @@ public struct NodeReport: Hashable, Codable, Sendable {
     public var hears: [NodeID: Incarnation]?
     /// How slow its disk is; nil while writes are fast.
     public var diskDelay: DiskDelay?
+    /// The probes that `probed` and `version` do not wait for; nil below protocol level 4.
+    public var probes: ProbeProgress?
+
+    /// Whether no probe is unanswered.
+    public var hasProbedAll: Bool { probed && probes?.pending.isEmpty != false }
 
     /// Builds a report.
     public init(

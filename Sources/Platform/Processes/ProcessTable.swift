@@ -79,6 +79,27 @@ public enum ProcessTable {
         return living().map(\.pid).filter { !wanted.isDisjoint(with: marks(of: $0)) }
     }
 
+    /// The processes of some programs in this network namespace, by program and in the order of their ids.
+    ///
+    /// Neutron runs its own HAProxy and keepalived in other namespaces.
+    public static func running(_ programs: Set<String>) -> [String: [Int32]] {
+        func namespace(of pid: Int32) -> UInt64? {
+            var facts: stat = stat()
+            return stat("/proc/\(pid)/ns/net", &facts) == 0 ? UInt64(facts.st_ino) : nil
+        }
+        var result: [String: [Int32]] = [:]
+        for pid in listDirectory("/proc").compactMap({ Int32($0) }).sorted() {
+            let name: String = String(
+                decoding: readFile("/proc/\(pid)/comm", limit: 64)?.dropLast() ?? [],
+                as: UTF8.self
+            )
+            if programs.contains(name), namespace(of: pid) == namespace(of: getpid()) {
+                result[name, default: []].append(pid)
+            }
+        }
+        return result
+    }
+
     private static func mark(_ resource: String) -> [UInt8] { Array("\(ProcessMark.variable)=\(resource)".utf8) }
 
     private static func living() -> [ProcessFacts] {

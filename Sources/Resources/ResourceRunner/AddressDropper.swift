@@ -26,6 +26,9 @@ public struct AddressDropper: ~Copyable {
         return remove(addresses)
     }
 
+    /// The addresses on this node's interfaces; none if they cannot be listed.
+    public mutating func present() -> Set<IPAddress> { Set((try? route.addresses())?.map(\.address) ?? []) }
+
     /// Cancels the starts that were requested until now, and leaves the addresses where they are.
     public func cancelStarts() { gate.close() }
 

@@ -133,6 +133,16 @@ public final class AddressKeeper: Sendable {
         nudge()
     }
 
+    /// The address answers without a lease from now on, unless `manage` names it.
+    func abandon(_ address: IPAddress) {
+        kernel.change { wish in
+            wish.held.remove(address)
+            wish.lingering.remove(address)
+            wish.version += 1
+        }
+        nudge()
+    }
+
     /// The address is not on this node any more.
     func forget(_ address: IPAddress) {
         kernel.change { wish in

@@ -367,6 +367,13 @@ final class AddressOperations {
         watch.evaluate(at: Clock.monotonic())
     }
 
+    /// Leaves an address on its interface, outside the lease.
+    func abandon(_ name: ResourceName, _ address: IPAddress) {
+        forget(name)
+        keeper?.abandon(address)
+        tracker?.release(address, connections: [])
+    }
+
     /// Silences an address and removes it from every interface; returns whether it was on one.
     @discardableResult
     private func withdraw(_ address: IPAddress) throws(SystemError) -> Bool {

@@ -95,8 +95,11 @@ struct NetworkSnapshot {
         let lasting: [InterfaceAddress] = addresses.filter {
             $0.isGlobal && !$0.isTemporary && !$0.isDuplicate && !loopback.contains($0.link)
         }
-        let own: Set<IPAddress> = Set(lasting.map(\.address)).subtracting(allVirtual)
-        return Array(own.sorted().prefix(ConfigurationLimits.nodeAddresses))
+        // IPv4 keeps the kernel's order, in which an additional address follows the interface's first.
+        var seen: Set<IPAddress> = allVirtual
+        let own: [IPAddress] = lasting.map(\.address).filter { seen.insert($0).inserted }
+        let ordered: [IPAddress] = own.filter { $0.family == .v4 } + own.filter { $0.family != .v4 }.sorted()
+        return Array(ordered.prefix(ConfigurationLimits.nodeAddresses))
     }
 
     /// A link and all that carry its traffic: its parent, its ports, and theirs.

@@ -149,6 +149,7 @@ extension Operation {
     /// Its end, for one that did not even begin.
     func end(_ outcome: OperationOutcome, exitCode: Int32? = nil, took: Duration = .zero) -> OperationEnd {
         OperationEnd(
+            leavesRunning: leavesRunning,
             operation: id,
             resource: resource.name,
             kind: kind,

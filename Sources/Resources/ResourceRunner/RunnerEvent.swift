@@ -17,6 +17,8 @@ public enum RunnerEvent: Hashable, Sendable {
 
 /// The end of an operation, with what history wants to know.
 public struct OperationEnd: Hashable, Sendable {
+    /// See `Operation.leavesRunning`.
+    public var leavesRunning: Bool = false
     /// The operation's number.
     public var operation: UInt64
     /// Its resource.

@@ -72,6 +72,16 @@ final class SystemdUnits {
         return { call.cancel() }
     }
 
+    /// Gives a running unit its own restart policy and ordering back.
+    func abandon(_ unit: SystemdUnit, _ finish: @escaping Finish) {
+        guard unit.violation == nil, active.remove(unit.name) != nil else { return finish(.succeeded, nil) }
+        SystemdDropIn(unit: unit, directory: directory).remove()
+        let limit: Instant = Clock.monotonic() + RunnerLimits.reloadTime
+        ProgramRun.start(SystemdCall.invocation(program, Self.reload), on: loop, deadline: limit) { _ in
+            finish(.succeeded, nil)
+        }
+    }
+
     /// What speaks against a unit on this machine.
     func findObjections(to unit: SystemdUnit, _ completion: @escaping ([String]) -> Void) {
         guard access(directory, F_OK) == 0 else { return completion(["systemd is not running on this node"]) }

@@ -145,7 +145,20 @@ struct ClusterCommand: ParsableCommand {
 
         @OptionGroup var script: ActionOptions
 
-        func run(_ session: Session) throws(CommandFailure) { try nodes.run(.stop, skipsDrain: drain.now, session) }
+        @Flag(help: "With --all: leave resources and virtual IPs running. The load balancer stops.")
+        var leaveRunning: Bool = false
+
+        func run(_ session: Session) throws(CommandFailure) {
+            guard nodes.all || !leaveRunning else {
+                throw CommandFailure(
+                    .usage,
+                    "--leave-running requires --all, or other nodes would start the resources again"
+                )
+            }
+            var control: AgentControl = try nodes.control(session)
+            (control.skipsDrain, control.leavesRunning) = (drain.now, leaveRunning)
+            try control.run(.stop)
+        }
     }
 
     /// `cluster enable`.
@@ -187,9 +200,12 @@ struct ClusterCommand: ParsableCommand {
         @Option(parsing: .remaining, help: "The remote shell and its options (default: ssh). Must come last.")
         var rsh: [String] = []
 
-        func run(_ action: AgentAction, skipsDrain: Bool = false, _ session: Session) throws(CommandFailure) {
-            var control: AgentControl = try AgentControl(names: names, everyNode: all, remoteShell: rsh, session)
-            control.skipsDrain = skipsDrain
+        func control(_ session: Session) throws(CommandFailure) -> AgentControl {
+            try AgentControl(names: names, everyNode: all, remoteShell: rsh, session)
+        }
+
+        func run(_ action: AgentAction, _ session: Session) throws(CommandFailure) {
+            var control: AgentControl = try control(session)
             try control.run(action)
         }
     }

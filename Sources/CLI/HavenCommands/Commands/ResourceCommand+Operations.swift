@@ -136,16 +136,20 @@ extension ResourceCommand.Op {
             let interval: Milliseconds? = monitor["interval"].flatMap { Milliseconds($0, bare: .seconds) }
             let hasInterval: Bool = monitor["interval"] != nil
             let removesOrdinary: Bool =
-                !monitor.isForPromotedRole && operations.monitorInterval != 0
+                !monitor.isForPromotedRole && !monitor.isForStoppedRole && operations.monitorInterval != 0
                 && (!hasInterval || interval == operations.monitorInterval)
             let removesPromoted: Bool =
                 operations.promotedMonitor != nil && (monitor.isForPromotedRole || monitor["role"] == nil)
                 && (!hasInterval || interval == operations.promotedMonitor?.interval)
-            guard removesOrdinary || removesPromoted else {
+            let removesStopped: Bool =
+                operations.stoppedMonitor != nil && (monitor.isForStoppedRole || monitor["role"] == nil)
+                && (!hasInterval || interval == operations.stoppedMonitor?.interval)
+            guard removesOrdinary || removesPromoted || removesStopped else {
                 throw CommandFailure.missing(
                     "\(resource.name) has no such monitor; see haven resource config \(resource.name)"
                 )
             }
+            if removesStopped { resource.operations.stoppedMonitor = nil }
             if removesPromoted { resource.operations.promotedMonitor = nil }
             guard removesOrdinary else { return }
             resource.operations.monitorInterval = 0

@@ -15,7 +15,7 @@ struct ResourceCommand: ParsableCommand {
             Enable.self, Disable.self, Manage.self, Unmanage.self, Move.self, Ban.self, Clear.self, Cleanup.self,
             FailCount.self, Relations.self, Group.self, Clone.self, Promotable.self, Unclone.self, List.self,
             Describe.self, DebugStart.self, Restart.self, Status.self, Master.self, Relocate.self, Standards.self,
-            Providers.self, Agents.self,
+            Providers.self, Agents.self, Refresh.self,
         ]
     )
 
@@ -23,6 +23,7 @@ struct ResourceCommand: ParsableCommand {
     struct Delete: AgentCommand {
         static let configuration = CommandConfiguration(
             abstract: "Stop and delete resources, and delete the constraints that refer to them.",
+            discussion: "A resource with is-managed=false is deleted and keeps running.",
             aliases: ["remove"]
         )
 
@@ -121,6 +122,27 @@ struct ResourceCommand: ParsableCommand {
             abstract: "Clear failures, so that resources can run again where they failed."
         )
 
+        @OptionGroup var scope: CleanupScope
+        @OptionGroup var script: ActionOptions
+
+        func run(_ session: Session) throws(CommandFailure) { try scope.run(AdminRequest.cleanup, session) }
+    }
+
+    /// `resource refresh`.
+    struct Refresh: AgentCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Clear failures, and probe resources again on every node.",
+            discussion: "What is found running is adopted; multiple-active applies to a second instance."
+        )
+
+        @OptionGroup var scope: CleanupScope
+        @OptionGroup var script: ActionOptions
+
+        func run(_ session: Session) throws(CommandFailure) { try scope.run(AdminRequest.refresh, session) }
+    }
+
+    /// The arguments of `resource cleanup` and `resource refresh`.
+    struct CleanupScope: ParsableArguments {
         @Argument(help: "The resource (default: all).")
         var name: String?
 
@@ -130,9 +152,7 @@ struct ResourceCommand: ParsableCommand {
         @Option(help: "The node (default: all).")
         var node: NodeName?
 
-        @OptionGroup var script: ActionOptions
-
-        func run(_ session: Session) throws(CommandFailure) {
+        func run(_ request: (ResourceName?, NodeName?) -> AdminRequest, _ session: Session) throws(CommandFailure) {
             var (resource, node) = (name, node)
             var rest = words
             // "cleanup node=ctl1" names no resource.
@@ -151,7 +171,7 @@ struct ResourceCommand: ParsableCommand {
                     "\(resource) is a fence device; haven stonith check \(resource) clears its failures"
                 ])
             }
-            try session.carryOut(.cleanup(resource: resource, node: node))
+            try session.carryOut(request(resource, node))
         }
     }
 }

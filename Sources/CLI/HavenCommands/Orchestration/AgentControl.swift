@@ -23,6 +23,8 @@ struct AgentControl {
     private var failures: [CommandFailure] = []
     /// Whether nodes stop without waiting for requests in flight.
     var skipsDrain: Bool = false
+    /// Whether all nodes stop and leave their resources running.
+    var leavesRunning: Bool = false
 
     init(names: [NodeName], everyNode: Bool, remoteShell: [String], _ session: Session) throws(CommandFailure) {
         if everyNode, !names.isEmpty { throw CommandFailure(.usage, "specify node names or --all, not both") }
@@ -118,8 +120,9 @@ struct AgentControl {
     private mutating func stopHere(everyNode: Bool, _ targets: Targets?) throws(CommandFailure) {
         if skipsDrain { session.skipDrain(of: everyNode ? .cluster : .nodes(targets.map { [$0.own] } ?? [])) }
         let response: AdminResponse
-        do throws(AdminClientError) { response = try session.send(.stop(everyNode: everyNode)) } catch {
-            guard case .agentDown = error, let targets else { throw CommandFailure(error) }
+        let request: AdminRequest = leavesRunning ? .stopLeavingResources : .stop(everyNode: everyNode)
+        do throws(AdminClientError) { response = try session.send(request) } catch {
+            guard case .agentDown = error, !leavesRunning, let targets else { throw CommandFailure(error) }
             return try stopWithoutAgent(targets, CommandFailure(error))
         }
         switch response {

@@ -24,6 +24,8 @@ struct PcsOperation {
     /// Whether `role` selects the promoted monitor.
     var isForPromotedRole: Bool { ["promoted", "master"].contains(self["role"]?.lowercased() ?? "") }
 
+    var isForStoppedRole: Bool { name == "monitor" && self["role"]?.lowercased() == "stopped" }
+
     subscript(option: String) -> String? { settings.last { $0.name == option }?.value }
 
     /// Rewrites the options that Haven spells differently, and removes those that it does not have.
@@ -33,12 +35,9 @@ struct PcsOperation {
         if Self.withoutOptions.contains(name) {
             notes.append("op \(name) is ignored, because that operation has no options in Haven")
             isIgnored = true
-        } else if name == "monitor", self["role"]?.lowercased() == "stopped" {
-            notes.append("op monitor role=Stopped is ignored: stopped resources are probed when a node's agent starts")
-            isIgnored = true
         }
         if isIgnored { return [] }
-        let given: [Setting] = settings
+        let (given, isStopped): ([Setting], Bool) = (settings, isForStoppedRole)
         settings = []
         for setting in given {
             switch setting.name {
@@ -47,6 +46,8 @@ struct PcsOperation {
             case "start-delay", "interval-origin":
                 if ["0", "0s"].contains(setting.value) { continue }
                 notes.append("\(setting.name) of op \(name) is ignored: operations are not delayed")
+            case let option where isStopped && !["role", "interval", "timeout"].contains(option):
+                notes.append("\(option) of op monitor role=Stopped is ignored: multiple-active decides")
             case "depth" where name == "monitor":
                 settings.append(Setting(name: "OCF_CHECK_LEVEL", value: setting.value))
             default: settings.append(setting)
@@ -55,6 +56,7 @@ struct PcsOperation {
         if let enabled: Setting = given.last(where: { $0.name == "enabled" }) {
             try setEnabled(try Words.boolean(enabled.name, enabled.value))
         }
+        if isStopped, self["interval"] == nil { resumes = true }
         return given.filter { $0.name == "requires" }
     }
 
@@ -75,7 +77,11 @@ struct PcsOperation {
     func resume(in resource: inout Resource) {
         guard resumes else { return }
         let interval: Milliseconds = resource.kind.defaultOperations.monitorInterval
-        if isForPromotedRole {
+        if isForStoppedRole {
+            var monitor: RoleMonitor = resource.operations.stoppedMonitor ?? RoleMonitor()
+            if monitor.interval ?? 0 == 0 { monitor.interval = interval }
+            resource.operations.stoppedMonitor = monitor
+        } else if isForPromotedRole {
             if resource.operations.promotedMonitor?.interval == 0 {
                 resource.operations.promotedMonitor?.interval = interval
             }
@@ -86,7 +92,9 @@ struct PcsOperation {
 
     /// Pacemaker runs several monitors of one role, and Haven one.
     static func notes(onRepeatsIn operations: [PcsOperation]) -> [String] {
-        let roles: [Bool] = operations.filter { $0.name == "monitor" && !$0.isIgnored }.map(\.isForPromotedRole)
+        let roles: [[Bool]] = operations.filter { $0.name == "monitor" }.map {
+            [$0.isForPromotedRole, $0.isForStoppedRole]
+        }
         return Set(roles).count < roles.count ? ["a resource has one monitor per role, so the last options apply"] : []
     }
 }

@@ -49,19 +49,13 @@ enum PcsResourceForms {
     }
 
     private static func rewriteCleanups(_ line: inout PcsLine) {
-        if line.operands(after: "resource refresh") != nil {
-            line.rename("resource refresh", to: "resource cleanup")
-            line.notes.append(
-                "this only clears failures; resources are probed when a node's agent starts, and monitored afterwards"
-            )
-        }
         for verb in ["cleanup", "refresh"] where line.operands(after: "stonith \(verb)") != nil {
             // A passed check is what clears a device's failures.
             line.rename("stonith \(verb)", to: "stonith check")
             line.take(option: "--node")
             for name in ["node", "operation", "interval"] { _ = line.take(setting: name) }
         }
-        guard line.operands(after: "resource cleanup") != nil || line.operands(after: "resource failcount") != nil
+        guard ["cleanup", "refresh", "failcount"].contains(where: { line.operands(after: "resource \($0)") != nil })
         else { return }
         let filters: [String] = ["operation", "interval"].compactMap { line.take(setting: $0) }
         if !filters.isEmpty { line.notes.append("failures are counted per resource and node, not per operation") }

@@ -55,7 +55,7 @@ enum PcsSpellings {
 
     /// The commands that are rewritten together with their arguments.
     static let rewritten: [String] = [
-        "resource show", "resource refresh", "resource safe-disable", "resource move-with-constraint", "stonith show",
+        "resource show", "resource safe-disable", "resource move-with-constraint", "stonith show",
         "stonith cleanup", "stonith refresh", "stonith meta", "property defaults", "cluster corosync",
         "cluster authkey",
     ]
@@ -84,6 +84,7 @@ enum PcsSpellings {
         ("resource unmanage", ["--monitor"]),
         ("resource move", ["--strict", "--autodelete", "--force"]),
         ("resource cleanup", ["--strict", "--full", "--all", "--force"]),
+        ("resource refresh", ["--strict", "--full", "--all", "--force"]),
         ("resource failcount", ["--full"]),
         ("resource relations", ["--full"]),
         ("resource clone", ["--force"]),

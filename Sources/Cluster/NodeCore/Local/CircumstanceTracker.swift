@@ -9,6 +9,7 @@ struct CircumstanceTracker: Sendable {
     enum Observation {
         case obstacles([ResourceName: String])
         case addresses([IPAddress])
+        case managers([ResourceName: String])
         case drained(through: UInt64)
     }
 
@@ -30,6 +31,7 @@ struct CircumstanceTracker: Sendable {
         case .obstacles(let reasons): current.obstacles = reasons
         case .addresses(let addresses): current.addresses = addresses
         case .drained(let drain): current.drainedThrough = drain
+        case .managers(let managers): current.managers = managers
         case nil: break
         }
         current.clusterLevel = clusterLevel

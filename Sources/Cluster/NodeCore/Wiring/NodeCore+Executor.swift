@@ -22,6 +22,11 @@ extension NodeCore {
         }
     }
 
+    mutating func updateProbeRequests(now: Instant, into effects: inout [NodeEffect]) {
+        guard state.probes != nil else { return }
+        execute(.probeRequests(ProbeRequests(state, node: id, incarnation: incarnation)), now: now, into: &effects)
+    }
+
     mutating func applyGraceTimes(now: Instant, into effects: inout [NodeEffect]) {
         executor.prepare(state.graceTimes, retainsAddresses: retention.isEnabled, now: now)
         retention.timesChanged(to: state.graceTimes, into: &effects)
@@ -109,7 +114,7 @@ extension NodeCore {
         let mayLeave: Bool = departure.advance(
             isCommitted: (state.departures[id] ?? 0) >= incarnation || faults.leaveAtOnce,
             hasLeader: consensus.leader != nil,
-            isIdle: peers.hasProbed(id) && !peers.hasActiveResources(id)
+            isIdle: peers.reports[id]?.hasProbedAll == true && !peers.hasActiveResources(id)
         )
         if mayLeave { step(.leaving, now: now, into: &effects) }
     }

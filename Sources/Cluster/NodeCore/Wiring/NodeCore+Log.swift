@@ -126,6 +126,8 @@ extension NodeCore {
         if replayCost.add(changes: state.version - before.revision.version, to: state.configuration) {
             consensus.isSnapshotDue = true
         }
+        // An agent that restarted from an older snapshot would take an abandoned resource for its own.
+        if state.probes?.abandoned.last != before.abandoned { consensus.isSnapshotDue = true }
         if isLeading { replay.noteUpToDate(now: now) }
         if state.version != before.revision.version {
             timers.trackDrains(in: state.configuration, isCurrent: isCurrent, now: now, wallClock: wallClock)
@@ -202,6 +204,7 @@ extension NodeCore {
         proveVerifiedFences(now: now, into: &effects)
         updateCircumstances(now: now, into: &effects)
         updateAnnouncements(into: &effects)
+        updateProbeRequests(now: now, into: &effects)
         if isReconfigured {
             updateTiming(now: now, into: &effects)
             updateOwnStatus(now: now, into: &effects)
@@ -250,11 +253,13 @@ extension NodeCore {
 struct UnpublishedChanges: Sendable {
     fileprivate let revision: ConfigurationRevision
     fileprivate let bans: [StandingOrder]?
+    fileprivate let abandoned: ResourceName?
     /// Whether the node had caught up with the log.
     fileprivate let isCurrent: Bool
 
     fileprivate init(to state: ClusterState, isCurrent: Bool) {
         (revision, bans, self.isCurrent) = (ConfigurationRevision(state), state.standingOrders, isCurrent)
+        abandoned = state.probes?.abandoned.last
     }
 }
 

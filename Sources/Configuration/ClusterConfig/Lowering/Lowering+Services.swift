@@ -88,14 +88,14 @@ extension Lowering {
         let all: [Setting] = settings(fields)
         let role: [Setting] = entry.key == "monitor" ? all.filter { $0.name == "role" } : []
         let position: SourcePosition = fields.first { $0.key == "role" }?.value.position ?? entry.keyPosition
-        let isPromoted: Bool? = attempt(at: position) { () throws(WordProblem) in
-            try ResourceWords.namesPromotedRole(role)
+        let operation: String? = attempt(at: position) { () throws(WordProblem) in
+            role.isEmpty ? entry.key : try ResourceWords.monitorName(role)
         }
-        guard let isPromoted else { return }
+        guard let operation else { return }
         operationSettings[resource.name, default: []].append((entry.key, all))
         for setting in all {
             guard let field: SyntaxEntry = fields.first(where: { $0.key == setting.name }) else { continue }
-            let name: String = "\(isPromoted ? "promoted-" : "")\(entry.key)-\(field.key)"
+            let name: String = "\(operation.split(separator: " ").joined(separator: "-"))-\(field.key)"
             places.note(field.value.position, .resources, index, field: name)
             attempt(at: field.value.position) { () throws(WordProblem) in
                 try ResourceWords.set(operation: entry.key, role + [setting], of: &resource, .seconds)

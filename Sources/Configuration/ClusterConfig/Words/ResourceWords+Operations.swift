@@ -19,8 +19,7 @@ extension ResourceWords {
             throw WordProblem(operation, "operation \"\(operation)\" is not supported", remedy: remedy)
         }
         let isMonitor: Bool = operation == "monitor"
-        let isPromoted: Bool = try namesPromotedRole(isMonitor ? settings : [])
-        let prefix: String = isPromoted ? OperationSettings.promotedMonitorName : operation
+        let prefix: String = isMonitor ? try monitorName(settings) : operation
         for setting in settings {
             // pcs writes interval=0s for every operation that does not recur.
             let isImplied: Bool = setting.name == "interval" && ["0", "0s"].contains(setting.value)
@@ -35,28 +34,32 @@ extension ResourceWords {
         }
     }
 
-    /// Whether a monitor's settings are those of the promoted role; every other role is the ordinary monitor.
-    static func namesPromotedRole(_ settings: [Setting]) throws(WordProblem) -> Bool {
-        guard let role: Setting = settings.last(where: { $0.name == "role" }) else { return false }
+    /// What stands for the operation in the option names of the monitor whose `role` is among the settings.
+    static func monitorName(_ settings: [Setting]) throws(WordProblem) -> String {
+        guard let role: Setting = settings.last(where: { $0.name == "role" }) else { return "monitor" }
         switch role.value.lowercased() {
-        case "promoted", "master": return true
-        case "unpromoted", "slave", "started", "": return false
-        default: throw role.refused(expected: "Promoted, Unpromoted or Started")
+        case "promoted", "master": return OperationSettings.promotedMonitorName
+        case "stopped": return OperationSettings.stoppedMonitorName
+        case "unpromoted", "slave", "started", "": return "monitor"
+        default: throw role.refused(expected: "Promoted, Unpromoted, Started or Stopped")
         }
     }
 
     /// The settings of each operation.
     ///
-    /// A monitor of the promoted role follows the ordinary one and begins with `role`.
+    /// A monitor of another role follows the ordinary one and begins with `role`.
     public static func operations(_ resource: Resource) -> [(name: String, settings: [Setting])] {
         let all: [Setting] = OperationSettings.options.settings(of: resource.operations)
-        return (OperationSettings.operationNames + [OperationSettings.promotedMonitorName]).compactMap { prefix in
+        let roles: [String: String] = [
+            OperationSettings.promotedMonitorName: "Promoted", OperationSettings.stoppedMonitorName: "Stopped",
+        ]
+        return (OperationSettings.operationNames + roles.keys.sorted()).compactMap { prefix in
             let settings: [Setting] = all.compactMap { setting in
                 suffix(of: setting.name, after: prefix).map { Setting(name: $0, value: setting.value) }
             }
             if settings.isEmpty { return nil }
-            guard prefix == OperationSettings.promotedMonitorName else { return (prefix, settings) }
-            return ("monitor", [Setting(name: "role", value: "Promoted")] + settings)
+            guard let role: String = roles[prefix] else { return (prefix, settings) }
+            return ("monitor", [Setting(name: "role", value: role)] + settings)
         }
     }
 

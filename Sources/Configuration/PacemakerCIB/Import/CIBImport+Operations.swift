@@ -88,6 +88,13 @@ extension CIBImport {
             let isOrdinary: Bool = Self.isPlain(role) || hasRoles && (role == "unpromoted" || role == "slave")
             if interval == 0 || isOff {
                 probes.append(("monitor", monitor.line))
+            } else if role == "stopped", settings.stoppedMonitor == nil {
+                var stopped: RoleMonitor = readMonitor(monitor, interval: interval, what)
+                if stopped.onFail != nil || stopped.checkLevel != nil {
+                    findings.note(monitor.line, what, "the role Stopped has only an interval and a timeout")
+                }
+                (stopped.onFail, stopped.checkLevel) = (nil, nil)
+                settings.stoppedMonitor = stopped
             } else if isPromoted, promoted == nil {
                 promoted = readMonitor(monitor, interval: interval, what)
             } else if isOrdinary, ordinary == nil {
@@ -96,7 +103,7 @@ extension CIBImport {
                 // pcs gives Galera and Redis both a monitor without a role and one for Unpromoted.
                 findings.note(monitor.line, what, "each role has one monitor, and the first one for it applies")
             } else {
-                findings.missing(monitor.line, what, "a resource has only one monitor, on the node where it runs")
+                findings.missing(monitor.line, what, "a resource has only one monitor for each role")
             }
         }
         guard ordinary != nil || promoted != nil else {

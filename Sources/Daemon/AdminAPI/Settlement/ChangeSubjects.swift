@@ -30,7 +30,7 @@ public enum ChangeSubjects {
         case .edit(.replaceResource(let resource), _): [resource.name]
         case .edit(.replaceResources(let resources, _), _): resources.map(\.name)
         case .move(let name, _, _), .ban(let name, _, _), .clear(let name), .clearOnNode(let name, _): [name]
-        case .cleanup(let name?, _): [name]
+        case .cleanup(let name?, _), .refresh(let name?, _): [name]
         default: []
         }
     }

@@ -31,6 +31,10 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     case skipDrain(DrainScope)
     /// Forgets failures, of one resource or of all, on one node or on all.
     case cleanup(resource: ResourceName?, node: NodeName?)
+    /// Like `cleanup`, and probes the resource, or all, again on every node.
+    case refresh(resource: ResourceName?, node: NodeName?)
+    /// Stops the agents of all nodes and leaves the resources running; answered like `stop`.
+    case stopLeavingResources
     /// Powers a node off and verifies it: answered by `done` when it is off.
     case fence(node: NodeName)
     /// States, in the place of a fence device, that a lost node is off: what it held is recovered at once.

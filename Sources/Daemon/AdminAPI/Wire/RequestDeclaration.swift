@@ -67,6 +67,7 @@ extension AdminRequest {
             RequestDeclaration(.leader, isChange: true)
         case .edit(let edit, _): RequestDeclaration(.leader, isChange: true, protocolLevel: edit.leadersLevel)
         case .seedAttributes, .limitStandby, .replaceNode: RequestDeclaration(.leader, isChange: true, protocolLevel: 4)
+        case .refresh, .stopLeavingResources: RequestDeclaration(.leader, isChange: true, protocolLevel: 4)
         case .ban, .clear: RequestDeclaration(.leader, isChange: true, protocolLevel: 2)
         case .restart, .skipDrain, .clearOnNode:
             RequestDeclaration(.leader, isChange: true, protocolLevel: RequestDeclaration.drainLevel)

@@ -126,6 +126,12 @@ extension AgentLoop {
             let local: LocalStatus = localStatus
             submit(request, uid: uid) { reply(local.added(to: $0)) }
         case .confirmOff(let node) where !core.consensus.isQuorate: confirmWithoutQuorum(node, uid: uid, reply: reply)
+        case .stopLeavingResources: stopCluster(after: request, uid: uid, reply: reply)
+        case .refresh(let resource, let node) where !core.state.probesDecide:
+            handleOnLeader(.cleanup(resource: resource, node: node), uid: uid) { response in
+                guard case .done(let version, let notes) = response else { return reply(response) }
+                reply(.done(version: version, notes: notes + ["nothing is probed again until every node is upgraded"]))
+            }
         // A cluster that cannot drain has nothing to skip.
         case .skipDrain where core.state.protocolLevel < request.declaration.protocolLevel || !statusBuilder.isQuorate:
             reply(done)
@@ -275,11 +281,7 @@ extension AgentLoop {
             beginLeaving()
         case .stop(everyNode: true):
             guard core.consensus.isQuorate else { return stopAllAgents(uid: uid, reply: reply) }
-            // Committed first, so that no node is fenced for stopping and any majority can restart the cluster.
-            submit(.stopAll, uid: uid) { [inbox] response in
-                if case .failed = response { return reply(response) }
-                inbox.put(.stopRecorded(uid: uid, reply: reply))
-            }
+            stopCluster(after: .stopAll, uid: uid, reply: reply)
         default: reply(.failed(.noHandler))
         }
     }
@@ -299,6 +301,14 @@ extension AgentLoop {
             shutdown.markAwaited()
             if !shutdown.isLeaving { beginLeaving() }
         default: break
+        }
+    }
+
+    /// Commits the stop first, so that no node is fenced for stopping and any majority can restart the cluster.
+    private func stopCluster(after request: AdminRequest, uid: UInt32, reply: @escaping AdminReply) {
+        submit(request, uid: uid) { [inbox] response in
+            if case .failed = response { return reply(response) }
+            inbox.put(.stopRecorded(uid: uid, reply: reply))
         }
     }
 

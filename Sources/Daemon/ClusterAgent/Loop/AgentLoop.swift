@@ -81,7 +81,7 @@ final class AgentLoop {
         peerRequests = PeerRequests(links: links)
         barriers = ChangeBarriers(links: links, proxy: proxy)
         arbiter = ArbiterClient(sources: sources, log: log)
-        resources = ResourceExecutor(parts)
+        resources = try ResourceExecutor(parts)
         addresses = VirtualIPMonitor(operations: parts.operations, links: links, log: log)
         fencing = FenceCoordinator(parts)
         statsSocket = try StatsSocketServer(paths: parts.paths, inbox: inbox, log: log)
@@ -193,6 +193,7 @@ final class AgentLoop {
         case .disk(.failing(let reason)): feed(.writeFailed(reason))
         case .disk(.broken(let reason)): exit = .fault(reason)
         case .operationEnded(let resource, let operation, let outcome, let exitCode):
+            matchClaims()
             resources.operationEnded(operation)
             timeline.operationEnded(resource, operation: operation, outcome, exitCode: exitCode, core: core)
             feed(.operationEnded(resource, operation: operation, outcome))
@@ -218,6 +219,9 @@ final class AgentLoop {
         case .fenceHosts(let device, let hosts): fencing.hostLists.ended(device, hosts, feed: feed)
         case .sticks: sticks.send(core: core)
         case .summaries(let messages): send(messages)
+        case .managerClaims(let claims):
+            resources.claims = claims
+            matchClaims()
         case .drainProgress: advanceDrains()
         case .attributesRecorded(let end):
             if attributes.batchEnded(end, now: Clock.monotonic()) {
@@ -278,6 +282,7 @@ final class AgentLoop {
     private func refreshIfNeeded() {
         // A replay passes through outdated configurations.
         guard needsRefresh, !core.consensus.hasUnappliedEntries else { return }
+        matchClaims()
         needsRefresh = false
         membership.follow(core)
         timeline.follow(core)
@@ -290,6 +295,12 @@ final class AgentLoop {
         arbiter.follow(core.arbitersToAsk, timing: core.consensus.timing, feed: feed)
         fencing.follow(core.state, isLeading: core.isLeading, feed: feed)
         if !shutdown.hasLeft { resources.updateGuard(core.state) }
+    }
+
+    private func matchClaims() {
+        guard let input: NodeInput = resources.matchClaims(core.state) else { return }
+        needsRefresh = true
+        feed(input)
     }
 
     private func refreshProxy() {

@@ -42,6 +42,8 @@ enum AgentNews: InboxEvent {
     case summaries([OutgoingSummary])
     /// A drain has begun or finished.
     case drainProgress
+    /// What Pacemaker and keepalived manage on this node has changed.
+    case managerClaims(ManagerClaims)
     /// An operator wants a resource started here without the cluster, and this is how the cluster is.
     case debugStart(ResourceName, AdminResponse, reply: AdminReply)
     /// An operator may have started a resource here without the cluster.

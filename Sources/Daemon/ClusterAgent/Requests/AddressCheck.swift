@@ -30,23 +30,54 @@ struct AddressCheck {
 
     /// The first new virtual IP that is a node's own address; nil for none.
     func objection(toVirtualIPsOf changed: ClusterConfiguration) -> Refusal? {
-        guard let (resource, address, node) = conflicts(in: changed).first else { return nil }
+        guard
+            let (resource, address, node) = conflicts(in: changed).first(where: {
+                !isAdoptable($0, $1, on: $2, changed)
+            })
+        else { return nil }
+        let isHeld: Bool = level >= ProbeLedger.protocolLevel && seemsHeldByAnotherManager(changed)
         let when: String = running.contains(node.id) ? "" : " and start its agent"
         return Refusal(
             "resource \"\(resource.name)\": \(address) is an address of node \(node.name), which would lose it",
             remedy: "use a free address, or first remove this one from \(node.name)\(when)"
+                + (isHeld ? "; to adopt it, create the resource with is-managed=false" : "")
         )
     }
 
     /// Whether each new virtual IP that a node has is an additional address in its subnet there, as it is while
     /// Pacemaker or keepalived holds it.
     func seemsHeldByAnotherManager(_ changed: ClusterConfiguration) -> Bool {
-        conflicts(in: changed).allSatisfy { resource, address, node in
-            var prefix: Int = address.family == .v4 ? Self.usualPrefixes.v4 : Self.usualPrefixes.v6
-            if case .virtualIP(let virtual) = resource.kind { prefix = min(prefix, virtual.prefix ?? prefix) }
-            return !node.addresses.contains(address)
-                && own[node.id, default: []].contains { $0 != address && $0.shares(prefix: prefix, with: address) }
-        }
+        conflicts(in: changed).allSatisfy { isAdditional($1, of: $0, on: $2, beside: own[$2.id] ?? []) }
+    }
+
+    /// A mistyped address must not cost a node its own, so one that may be its first is only adopted while unmanaged.
+    private func isAdoptable(
+        _ resource: Resource,
+        _ address: IPAddress,
+        on node: Node,
+        _ changed: ClusterConfiguration
+    ) -> Bool {
+        guard level >= ProbeLedger.protocolLevel, running.contains(node.id) else { return false }
+        let all: [IPAddress] = own[node.id] ?? []
+        let earlier: [IPAddress] = all.prefix { $0 != address && $0.family == .v4 }
+        return isAdditional(
+            address,
+            of: resource,
+            on: node,
+            beside: changed.isManaged(resource.name, on: nil) ? earlier : all
+        )
+    }
+
+    private func isAdditional(
+        _ address: IPAddress,
+        of resource: Resource,
+        on node: Node,
+        beside others: [IPAddress]
+    ) -> Bool {
+        var prefix: Int = address.family == .v4 ? Self.usualPrefixes.v4 : Self.usualPrefixes.v6
+        if case .virtualIP(let virtual) = resource.kind { prefix = min(prefix, virtual.prefix ?? prefix) }
+        return !node.addresses.contains(address)
+            && others.contains { $0 != address && $0.shares(prefix: prefix, with: address) }
     }
 
     private func conflicts(in changed: ClusterConfiguration) -> [(Resource, IPAddress, Node)] {

@@ -125,6 +125,15 @@ extension RequestDesk {
         case .cleanup(let resource, let node): return cleanup(resource, node: node, state: state)
         case .fence(let name): return fence(name, core: core)
         case .confirmOff(let name): return confirmOff(name, core: core)
+        case .refresh(let resource, let node):
+            return cleanup(resource, node: node, state: state).map { cleanups in
+                // First, so that a start that the cleanup allows waits for the probes.
+                let refresh: Change = .refresh(resource.map(state.configuration.members))
+                return if case .changes(let changes) = cleanups { .changes([refresh] + changes) } else {
+                    .changes([refresh])
+                }
+            }
+        case .stopLeavingResources: return .success(.changes([.stopAllLeavingResources]))
         case .stopAll: return .success(.changes([.stopAll]))
         case .record(let changes, let batch): return .success(.changes([.attributes(changes, batch)]))
         case .seedAttributes(let seed, let names): return .success(.changes([.seedAttributes(seed, resources: names)]))

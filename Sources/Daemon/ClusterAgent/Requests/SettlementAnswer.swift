@@ -125,11 +125,12 @@ struct SettlementAnswer {
 
     private static func activity(_ reason: BlockReason) -> SettlementView.Unit.Activity {
         switch reason {
-        case .needsFenceDevice, .needsConfirmation, .stopFailed, .probeFailed, .multipleActive, .leftAfterFailure:
+        case .needsFenceDevice, .needsConfirmation, .stopFailed, .probeFailed, .multipleActive, .leftAfterFailure,
+            .leftRunning, .managedElsewhere:
             .blocked
         case .waitsForResource, .waitsForOrder, .waitsForFence: .waiting
         case .waitsForLease, .waitsForStop, .waitsForDrain, .waitsForProbe, .waitsForNotification, .strays,
-            .pausesAfterFailure:
+            .pausesAfterFailure, .waitsForAdoption:
             .changing
         }
     }

@@ -34,7 +34,8 @@ final class GuardDesk {
     /// What the list was made of.
     private struct Basis: Equatable {
         var version: ConfigurationVersion
-        var ordered: Set<IPAddress>
+        var addresses: Set<IPAddress>
+        var spared: Set<ResourceName>
         var hasInherited: Bool
     }
 
@@ -65,12 +66,13 @@ final class GuardDesk {
     /// - Parameters:
     ///   - state: What the nodes agree on; its version tells whether anything changed.
     ///   - node: This one.
-    ///   - ordered: Addresses that were started here, whatever has become of their resources.
-    func update(_ state: ClusterState, on node: NodeID, ordered: Set<IPAddress>) {
-        let basis = Basis(version: state.version, ordered: ordered, hasInherited: inherited != nil)
+    ///   - addresses: The virtual IPs that the cluster has claimed or started here.
+    ///   - spared: Resources whose processes must survive, because they are outside the cluster's control.
+    func update(_ state: ClusterState, on node: NodeID, addresses: Set<IPAddress>, spared: Set<ResourceName>) {
+        let basis = Basis(version: state.version, addresses: addresses, spared: spared, hasInherited: inherited != nil)
         guard basis != written else { return }
         let configuration = state.configuration
-        list.addresses = ordered.union(configuration.virtualAddresses)
+        list.addresses = addresses
         let requirements = configuration.requirements()
         list.leased = Set(requirements.filter { $0.value == .lease }.keys)
         // What runs on without a quorum does so without an agent, too.
@@ -88,10 +90,11 @@ final class GuardDesk {
         let time = configuration.properties.watchdogTimeout ?? ClusterProperties.defaultWatchdogTimeout
         list.watchdogSeconds = Int32(time.count / 1000)
         if let inherited {
-            list.addresses.formUnion(inherited.addresses)
             list.leased.formUnion(inherited.leased.filter { list.others.contains($0) == false })
             if !isFrozen { list.others.formUnion(inherited.others.subtracting(list.leased)) }
         }
+        list.leased = list.leased.filter { !spared.contains(UnitName.configured($0)) }
+        list.others = list.others.filter { !spared.contains(UnitName.configured($0)) }
         do throws(SystemError) {
             try list.write(paths.list)
             written = basis

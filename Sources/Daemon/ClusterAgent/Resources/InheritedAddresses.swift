@@ -10,6 +10,9 @@ struct InheritedAddresses {
 
     init(_ addresses: Set<IPAddress>) { remaining = addresses }
 
+    /// The cluster leaves an address on its interface.
+    mutating func abandon(_ address: IPAddress) { remaining.remove(address) }
+
     /// Removes those that the replayed configuration does not have.
     ///
     /// - Parameters:

@@ -21,6 +21,7 @@ final class OperationDesk {
     /// Whether this agent has had a lease.
     private(set) var hasHadLease: Bool = false
     private var inherited: InheritedAddresses = InheritedAddresses([])
+    var unclaimed: UnclaimedAddresses = UnclaimedAddresses()
     /// The configuration whose virtual IPs the runner has.
     private var followed: ConfigurationVersion?
 
@@ -80,7 +81,14 @@ final class OperationDesk {
     }
 
     /// These are the virtual IPs of the cluster, as far as the log has been replayed.
-    func manage(_ configuration: ClusterConfiguration) { keeper?.manage(configuration.virtualAddresses) }
+    func manage(_ configuration: ClusterConfiguration) { keeper?.manage(claimed(of: configuration)) }
+
+    /// The virtual IPs that answer on this node only under its lease.
+    func claimed(of configuration: ClusterConfiguration) -> Set<IPAddress> {
+        let configured: Set<IPAddress> = configuration.virtualAddresses
+        unclaimed.follow(configured, own: ordered.union(inherited.remaining)) { dropper.present() }
+        return configured.union(inherited.remaining).subtracting(unclaimed.all)
+    }
 
     /// An earlier agent of this boot may have left these addresses on the interfaces.
     func inherit(_ addresses: Set<IPAddress>) { inherited = InheritedAddresses(addresses) }
@@ -89,6 +97,7 @@ final class OperationDesk {
     ///
     /// - Returns: Whether no address of an earlier agent is left that the configuration does not have.
     func follow(_ state: ClusterState) -> Bool {
+        defer { manage(state.configuration) }
         guard followed != state.version else { return true }
         let configured: Set<IPAddress> = state.configuration.virtualAddresses
         // Before the kernel is told: it stops silencing what is not configured.
@@ -96,7 +105,6 @@ final class OperationDesk {
             let failures: [SystemError] = dropper.remove(obsolete)
             return report(failures)
         }
-        keeper?.manage(configured.union(inherited.remaining))
         var virtual: [ResourceName: VirtualIP] = [:]
         var floating: Set<IPAddress> = ordered.union(inherited.remaining)
         for resource in state.configuration.resources {
@@ -120,10 +128,16 @@ final class OperationDesk {
         return notices + [trouble].compactMap(\.self)
     }
 
-    /// Remembers what a start will bring here.
+    /// Records the address that a start or stop claims or abandons.
     func note(_ operation: Operation) {
-        guard case .virtualIP(let address) = operation.resource.kind, ordered.count < Self.mostOrdered else { return }
-        ordered.insert(address.address)
+        guard case .virtualIP(let virtual) = operation.resource.kind else { return }
+        guard !operation.leavesRunning else {
+            ordered.remove(virtual.address)
+            inherited.abandon(virtual.address)
+            return unclaimed.abandon(virtual.address)
+        }
+        unclaimed.claim(virtual.address)
+        if operation.kind == .start, ordered.count < Self.mostOrdered { ordered.insert(virtual.address) }
     }
 
     func run(_ operation: Operation) { runner.run(operation) }
@@ -146,7 +160,7 @@ final class OperationDesk {
     /// Takes every virtual IP from this node's interfaces, now.
     func dropAllVirtualIPs(of configuration: ClusterConfiguration) {
         suspendVirtualIPs()
-        let addresses = ordered.union(configuration.virtualAddresses).union(inherited.remaining)
+        let addresses = ordered.union(claimed(of: configuration))
         if addresses.isEmpty { return }
         let failures: [SystemError] = dropper.drop(addresses)
         report(failures)
@@ -174,6 +188,7 @@ final class OperationDesk {
     private static func remark(_ end: OperationEnd) -> String? {
         let took = "\(end.took.milliseconds) ms"
         switch (end.kind, end.outcome) {
+        case _ where end.leavesRunning: return "\(end.resource) is left as it is, outside cluster control"
         case (.reload, .failed(let reason)): return "restarting \(end.resource): \(reason)"
         case (.start, .succeeded), (.stop, .succeeded), (.kill, .succeeded), (.reload, .succeeded):
             return "\(end.resource): \(end.kind.rawValue) done in \(took)"

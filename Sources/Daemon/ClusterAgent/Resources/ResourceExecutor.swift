@@ -8,6 +8,7 @@ import Primitives
 import Recovery
 import ReplicatedState
 import ResourceRunner
+import Supervision
 
 /// Runs resource operations under the node's lease: it keeps the runner, the guard and the drains in step.
 final class ResourceExecutor {
@@ -19,8 +20,16 @@ final class ResourceExecutor {
     private let inbox: Inbox<AgentNews>
     private let log: Logger
     private var plannedStops: PlannedStops
+    private let managerWatch: Worker<ManagerWatch.Message>
+    /// What Pacemaker and keepalived manage on this node.
+    var claims: ManagerClaims = ManagerClaims() { didSet { matchedVersion = nil } }
+    private var matchedVersion: ConfigurationVersion?
+    private var managers: [ResourceName: String] = [:]
+    private let incarnation: Incarnation
 
-    init(_ parts: AgentParts) {
+    init(_ parts: AgentParts) throws(SystemError) {
+        managerWatch = try ManagerWatch.start { [inbox = parts.inbox] in inbox.put(.managerClaims($0)) }
+        incarnation = parts.core.incarnation
         node = parts.identity.node
         operations = parts.operations
         leaseGuard = parts.guarding
@@ -59,7 +68,26 @@ final class ResourceExecutor {
     }
 
     /// Updates the list of what the guard stops when the lease ends.
-    func updateGuard(_ state: ClusterState) { leaseGuard.update(state, on: node, ordered: operations.ordered) }
+    func updateGuard(_ state: ClusterState) {
+        let addresses: Set<IPAddress> = operations.ordered.union(operations.claimed(of: state.configuration))
+        let spared: [ResourceName] =
+            state.leavesRunning(node, incarnation) ? state.configuration.resources.map(\.name) : Array(managers.keys)
+        leaseGuard.update(state, on: node, addresses: addresses, spared: Set(spared))
+    }
+
+    /// Returns the resources that another cluster manager has, if they have changed.
+    func matchClaims(_ state: ClusterState) -> NodeInput? {
+        guard exchange(&matchedVersion, with: state.version) != state.version else { return nil }
+        let matched: [ResourceName: String] = claims.managers(of: state.configuration.resources)
+        guard exchange(&managers, with: matched) != matched else { return nil }
+        _ = managerWatch.post(.contested(!matched.isEmpty))
+        // An address that this cluster serves stays silent on its other nodes, whichever program adds it there.
+        let theirs: [Resource] = state.configuration.resources.filter {
+            matched[$0.name] != nil && state.assignments[$0.name] == nil
+        }
+        operations.unclaimed.managedElsewhere = Set(theirs.compactMap(AddressCheck.virtualAddress))
+        return .managers(matched)
+    }
 
     /// Lets the guard exit, because nothing runs here any more.
     func releaseGuard() { leaseGuard.shutDown(hasLeft: true) }
@@ -70,6 +98,7 @@ final class ResourceExecutor {
     }
 
     func shutDown(hasLeft: Bool) {
+        _ = managerWatch.post(.shutDown)
         operations.shutDown(hasLeft: hasLeft)
         leaseGuard.shutDown(hasLeft: hasLeft)
     }
@@ -78,6 +107,15 @@ final class ResourceExecutor {
 
     /// Runs an operation, after a drain if it is the planned stop of a virtual IP.
     func run(_ operation: Operation, state: ClusterState) {
+        if operation.kind == .probe, managerWatch.post(.check { [runner = operations.runner] in runner.run(operation) })
+        {
+            return
+        }
+        if operation.kind == .stop, case .virtualIP = operation.resource.kind {
+            operations.note(operation)
+            operations.manage(state.configuration)
+            updateGuard(state)
+        }
         if operation.kind == .start {
             // Whatever must stop with the lease is in the guard's list before it starts.
             operations.note(operation)

@@ -93,6 +93,12 @@ struct EventText {
         case .adopt(let node, _, _, let units):
             let names: String = units.map(\.resource).joined(separator: ", ")
             return [(.notice, "the restarted agent of \(name(node)) keeps \(names)")]
+        case .adoptFound(let adoptions, _):
+            return adoptions.map(\.assignment).map {
+                (.notice, "adopting \($0.resource), found running on \(name($0.node))")
+            }
+        case .stopAllLeavingResources: return [(.notice, "an operator is stopping all nodes; resources keep running")]
+        case .refresh: return []
         case .fenceHosts(let device, _, let hosts):
             if let failure = hosts.failure { return [(.warning, "\(device) did not list its nodes: \(failure)")] }
             let names: String = hosts.nodes.isEmpty ? "no node" : hosts.nodes.joined(separator: ", ")

@@ -1,3 +1,4 @@
+import ClusterModel
 import Primitives
 import Recovery
 
@@ -18,7 +19,13 @@ enum NoticeText {
         case .stopFailed(let node): "its stop failed on \(name(node)), so it may still run there"
         case .probeFailed(let node, let reason):
             "cannot be probed or stopped on \(name(node)), so it may run there (\(reason)); check its parameters"
-        case .waitsForProbe(let node): "\(name(node)) has restarted and is probing its resources"
+        case .waitsForProbe(let node): "waits for its probe on \(name(node))"
+        case .waitsForAdoption(let node): "was found running on \(name(node)) and is being adopted"
+        case .leftRunning(let node):
+            "was left running on \(name(node)): start Haven there, or if that node is off, run: "
+                + "haven stonith confirm \(name(node))"
+        case .managedElsewhere(let node, let manager):
+            "is managed by \(manager) on \(name(node)), so Haven does not act on it: stop \(manager), or see haven takeover"
         case .waitsForResource(let other): "waits for \(other)"
         case .waitsForOrder(let other, let order): "waits for \(other) (constraint \(order))"
         case .waitsForNotification(let other): "waits until the instances of \(other) have been notified"
@@ -29,6 +36,16 @@ enum NoticeText {
         case .leftAfterFailure(let node):
             "failed on \(name(node)) and is blocked (on-fail=block) until: haven resource cleanup"
         }
+    }
+
+    /// One warning for each other cluster manager that has resources of this cluster.
+    static func otherManagers(_ notices: [RecoveryNotice], name: (NodeID) -> NodeName) -> [String] {
+        var resources: [String: Set<ResourceName>] = [:]
+        for case .blocked(let unit, .managedElsewhere(let node, let manager)) in notices {
+            resources["\(manager) on \(name(node))", default: []].insert(UnitName.configured(unit))
+        }
+        return resources.map { "Haven does not act on what \($0) manages: \($1.sorted().joined(separator: ", "))" }
+            .sorted()
     }
 
     /// What belongs among the warnings of a status; nil for what is shown elsewhere.

@@ -276,7 +276,7 @@ struct StatusBuilder {
 
     /// The warnings about current faults that no other part of the status shows.
     private var faults: [String] {
-        var faults: [String] = foreignLevels
+        var faults: [String] = foreignLevels + NoticeText.otherManagers(core.notices, name: name)
         if core.consensus.isMeeting {
             faults.append(
                 "a node with a diverged log is reachable: nothing is started or changed until one branch is abandoned"

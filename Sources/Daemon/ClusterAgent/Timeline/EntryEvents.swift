@@ -34,6 +34,13 @@ struct EntryEvents {
             return action("cleaned up the failures of \(resource)\(on(node))", resource, node)
         case .restart(let resource, let node): return action("restarted \(resource)\(on(node))", resource, node)
         case .stopAll: return action("stopped all nodes", nil, nil)
+        case .stopAllLeavingResources: return action("stopped all nodes and left the resources running", nil, nil)
+        case .refresh(let names):
+            return action("refreshed \(names?.joined(separator: ", ") ?? "all resources")", names?.first, nil)
+        case .adoptFound(let adoptions, _):
+            guard entry.after.lastEpoch > entry.before.lastEpoch else { return nil }
+            let places: [String] = adoptions.map(\.assignment).map { "\($0.resource) on \(name($0.node))" }
+            return notice("adopted without a restart: \(places.joined(separator: ", "))")
         case .useKey(let generation): return notice("the cluster key was rotated to generation \(generation)")
         case .raiseLevel(let level): return notice("the cluster is now at protocol level \(level)")
         case .fenceCancelled(let node, _, let reason):

@@ -57,7 +57,7 @@ final class TimelineRecorder {
         }
         for effect in effects {
             switch effect {
-            case .run(let operation) where [.start, .stop, .kill].contains(operation.kind):
+            case .run(let operation) where [.start, .stop, .kill].contains(operation.kind) && !operation.leavesRunning:
                 transitions[operation.resource.name] = operation.id
                 record(.operationBegan(operation), core: core)
             case .suspendVirtualIPs: record(.virtualIPsSuspended, core: core)

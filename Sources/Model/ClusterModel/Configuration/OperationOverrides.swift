@@ -1,6 +1,6 @@
 public import Primitives
 
-/// The monitor of a clone instance while it is promoted.
+/// The monitor of the role Promoted or Stopped.
 ///
 /// A nil setting is that of the ordinary monitor.
 public struct RoleMonitor: Hashable, Codable, Sendable {
@@ -48,6 +48,16 @@ extension OperationSettings {
 }
 
 extension Resource {
+    /// The interval between monitors on a node where this unit is stopped; 0 for none.
+    ///
+    /// systemd units have such a monitor by default, because package upgrades start them.
+    public var stoppedMonitorInterval: Milliseconds {
+        if let monitor: RoleMonitor = operations.stoppedMonitor {
+            return monitor.interval ?? operations.monitorInterval
+        }
+        return if case .systemd = kind { operations.monitorInterval } else { 0 }
+    }
+
     /// The configured response to a failed start of this unit, which for a promoted role is the promotion.
     public var onStartFailure: OnFail? {
         copy?.isPromotion == true ? operations.failurePolicies?.promote : operations.failurePolicies?.start

@@ -137,6 +137,8 @@ public struct OperationSettings: Hashable, Codable, Sendable {
     public var promotedMonitor: RoleMonitor?
     /// `on-fail` of the other operations; nil: their defaults.
     public var failurePolicies: ActionFailurePolicies?
+    /// The monitor on the nodes where the resource is stopped; nil: the default of its class.
+    public var stoppedMonitor: RoleMonitor?
 
     /// States the times.
     public init(start: Milliseconds, stop: Milliseconds, monitor: Milliseconds, interval: Milliseconds) {

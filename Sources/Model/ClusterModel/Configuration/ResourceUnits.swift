@@ -235,6 +235,9 @@ public enum UnitName {
         return String(name[..<colon])
     }
 
+    /// The name of the configured resource that a unit belongs to.
+    public static func configured(_ unit: ResourceName) -> ResourceName { resource(ofCopy: unit) ?? unit }
+
     /// Whether a name is that of a copy of a resource, or of its promoted role.
     public static func isCopy(_ name: ResourceName, of resource: ResourceName) -> Bool {
         name.utf8.count > resource.utf8.count && name.utf8.starts(with: resource.utf8)

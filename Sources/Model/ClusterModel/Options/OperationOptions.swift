@@ -6,11 +6,14 @@ extension OperationSettings {
     public static let options: OptionTable<OperationSettings> = OptionTable(
         "operation option",
         [OperationOptions.actions, OperationOptions.monitor, OperationOptions.promotedMonitor].flatMap { $0 }
+            + OperationOptions.stoppedMonitor
     )
     /// The operations that can be configured.
     public static let operationNames: [String] = ["start", "stop", "promote", "demote", "notify", "monitor"]
     /// What stands for the operation in the names of the options of `monitor role=Promoted`.
     public static let promotedMonitorName: String = "promoted monitor"
+    /// The same for `monitor role=Stopped`.
+    public static let stoppedMonitorName: String = "stopped monitor"
 }
 
 private enum OperationOptions {
@@ -160,6 +163,31 @@ private enum OperationOptions {
                 checkLevel,
                 help: "The depth of the monitor of a promoted instance."
             ),
+        ])
+
+    static let stoppedMonitor: [OptionEntry<OperationSettings>] =
+        OptionPart(\OperationSettings.stoppedMonitor, initial: RoleMonitor(), level: 4, isDroppedWhenEmpty: true)
+        .entries([
+            .optional(
+                "stopped monitor interval",
+                \.interval,
+                interval,
+                default: .text("as monitor interval for systemd resources, otherwise 0"),
+                level: 4,
+                help: """
+                    The interval between monitors on the nodes where the resource is stopped. `0` disables them.
+
+                    `multiple-active` applies to a second instance that they find.
+                    """
+            ).unset(by: ""),
+            .optional(
+                "stopped monitor timeout",
+                \.timeout,
+                timeout,
+                default: .text("as monitor timeout"),
+                level: 4,
+                help: "The timeout of the monitor on the nodes where the resource is stopped."
+            ).unset(by: ""),
         ])
 
     private static func onFail(

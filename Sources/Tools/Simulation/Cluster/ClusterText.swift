@@ -53,6 +53,11 @@ enum ClusterText {
         case .fenceConfirmed(let node, let incarnation):
             "operator: n\(node.rawValue) incarnation \(incarnation) is off"
         case .stopAll: "stop all"
+        case .stopAllLeavingResources: "stop all, leaving resources"
+        case .refresh(let names): "refresh \(names?.joined(separator: ", ") ?? "all")"
+        case .adoptFound(let adoptions, _):
+            "adopt "
+                + adoptions.map(\.assignment).map { "\($0.resource) on n\($0.node.rawValue)" }.joined(separator: ", ")
         case .watchdog(let node, _, let armed):
             "watchdog of n\(node.rawValue): \(armed.map { "\($0.time) ms" } ?? "none")"
         case .seedAttributes(let state, _): "\(state.count) initial attributes"

@@ -1,0 +1,119 @@
+import ClusterModel
+import Glibc
+import KeepalivedConfig
+import LinuxIO
+import Primitives
+import Processes
+import Supervision
+import XML
+
+/// Reads what a running Pacemaker or keepalived manages, on a thread of its own.
+final class ManagerWatch {
+    enum Message: Sendable {
+        /// Calls the closure once current claims have been reported.
+        case check(@Sendable () -> Void)
+        /// Whether a resource waits for the other manager to release it.
+        case contested(Bool)
+        case shutDown
+    }
+
+    /// How long a reading counts as current, and the interval while a resource is contested.
+    private static let shortInterval: Duration = .seconds(1)
+    private static let interval: Duration = .seconds(10)
+    private static let queryTimeout: Duration = .seconds(3)
+    private static let mostMessages: Int = 4096
+    private static let longestFile: Int = 2 << 20
+
+    private let loop: EventLoop
+    private let report: @Sendable (ManagerClaims) -> Void
+    private var claims: ManagerClaims = ManagerClaims()
+    private var readAt: Instant?
+    private var isContested: Bool = false
+    private var timer: EventLoop.Token?
+
+    static func start(report: @escaping @Sendable (ManagerClaims) -> Void) throws(SystemError) -> Worker<Message> {
+        try Worker(name: "manager-watch", limit: mostMessages) { ManagerWatch(loop: $0, report: report).receive }
+    }
+
+    private init(loop: EventLoop, report: @escaping @Sendable (ManagerClaims) -> Void) {
+        (self.loop, self.report) = (loop, report)
+    }
+
+    private func receive(_ message: Message) {
+        switch message {
+        case .check(let then):
+            if readAt.map({ Clock.monotonic() >= $0 + Self.shortInterval }) ?? true { read() }
+            then()
+        case .contested(let contested):
+            isContested = contested
+            schedule()
+        case .shutDown: loop.stop()
+        }
+    }
+
+    private func schedule() {
+        loop.remove(timer)
+        let next: Instant = Clock.monotonic() + (isContested ? Self.shortInterval : Self.interval)
+        timer = loop.schedule(at: next) { [weak self] in self?.read() }
+    }
+
+    /// A configuration that cannot be read counts as unchanged.
+    private func read() {
+        let running: [String: [Int32]] = ProcessTable.running(["pacemakerd", "keepalived"])
+        var current: ManagerClaims = ManagerClaims()
+        if let pid: Int32 = running["pacemakerd"]?.first { current.pacemaker = Self.cib(of: pid) ?? claims.pacemaker }
+        for pid in running["keepalived"] ?? [] {
+            current.keepalived.formUnion(Self.addresses(ofKeepalived: pid) ?? claims.keepalived)
+        }
+        if current != claims { report(current) }
+        (claims, readAt) = (current, Clock.monotonic())
+        schedule()
+    }
+
+    /// The stored CIB serves while Pacemaker starts, or if it runs in a container.
+    private static func cib(of pid: Int32) -> [ManagerClaims.Primitive]? {
+        let limit: Int = ManagerClaims.cibLimits.longest
+        if let program: String = Invocation.find("cibadmin") {
+            var query: Invocation = Invocation(program, ["--query", "--scope=configuration"])
+            query.output = .capture(limit: limit)
+            if let result: RunResult = try? ChildProcess.run(query, timeout: queryTimeout), result.isSuccess {
+                return ManagerClaims.primitives(inCIB: result.output.bytes)
+            }
+        }
+        return readFile("/proc/\(pid)/root/var/lib/pacemaker/cib/cib.xml", limit: limit).flatMap(
+            ManagerClaims.primitives
+        )
+    }
+
+    private static func addresses(ofKeepalived pid: Int32) -> Set<IPAddress>? {
+        func text(_ path: String) -> String? {
+            readFile(path, limit: longestFile).map { String(decoding: $0, as: UTF8.self) }
+        }
+        func resolve(_ path: String, in directory: String) -> String {
+            path.hasPrefix("/") ? "/proc/\(pid)/root\(path)" : "\(directory)/\(path)"
+        }
+        let words: [String] = text("/proc/\(pid)/cmdline")?.split(separator: "\0").dropFirst().map(String.init) ?? []
+        let arguments: ProgramArguments = ProgramArguments(words: words)
+        let given: String = arguments.value(short: "-f", long: "--use-file") ?? "/etc/keepalived/keepalived.conf"
+        let path: String = resolve(given, in: "/proc/\(pid)/cwd")
+        let host: Substring? = text("/proc/sys/kernel/hostname")?.prefix { $0 != "." && !$0.isNewline }
+        let id: String? = arguments.value(short: "-i", long: "--config-id") ?? host.map(String.init)
+        guard let content: String = text(path) else { return nil }
+        let includes: KeepalivedIncludes = { pattern, parent, _ in
+            let directory: String = String(parent[..<(parent.lastIndex(of: "/") ?? parent.endIndex)])
+            return paths(matching: resolve(pattern, in: directory)).compactMap { name in
+                text(name).map { KeepalivedFile(name: name, text: $0) }
+            }
+        }
+        let file: KeepalivedFile = KeepalivedFile(name: path, text: content, node: "local", configID: id)
+        return (try? ImportedVirtualIPs(files: [file], includes: includes))
+            .map { Set($0.resources.compactMap(AddressCheck.virtualAddress)) }
+    }
+
+    private static func paths(matching pattern: String) -> [String] {
+        var matches: glob_t = glob_t()
+        defer { globfree(&matches) }
+        guard glob(pattern, GLOB_BRACE, nil, &matches) == 0 else { return [] }
+        return (0..<Int(matches.gl_pathc)).compactMap { index in matches.gl_pathv[index].map { String(cString: $0) } }
+    }
+}
