@@ -108,6 +108,9 @@ extension PlantedBug {
         recovery("unfenced recovery before the kill", 5, .clusterStory(nodes: 3, fencing: false, isolation), ["S1:"]) {
             $0.recovery.forgetKillDelay = true
         },
+        recovery("a start before the probes", 5, .clusterStory(nodes: 3, fencing: true, manualMove), ["S12"]) {
+            $0.recovery.startBeforeProbes = true
+        },
         recovery("the cluster's level raised too early", 50, [3, 5], ["S9"]) { $0.raiseLevelEarly = true },
         recovery("entries above the cluster's level", 400, [2], ["S9"]) { $0.ignoreClusterLevel = true },
         recovery("a failed fence taken for a success", 2000, [3, 5], ["S1", "S8"]) {
@@ -170,6 +173,19 @@ extension PlantedBug {
         let holders: [NodeID] = simulator.places(of: "solo")
         simulator.partition([holders, simulator.voters.filter { !holders.contains($0) }])
         try simulator.run(for: .seconds(15))
+    }
+
+    /// A service is moved by hand to a node whose probe is slow.
+    private static func manualMove(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        try simulator.run(for: .seconds(5))
+        guard let leader: NodeID = simulator.leader, let holder: NodeID = simulator.places(of: "solo").first,
+            let other: NodeID = simulator.voters.first(where: { $0 != holder })
+        else { return }
+        simulator.stopManually("solo", on: holder)
+        simulator.startManually("solo", on: other)
+        simulator.delayProbes(of: "solo", on: other, by: .seconds(2))
+        simulator.change(.refresh(nil), on: leader)
+        try simulator.run(for: .seconds(5))
     }
 
     /// One of three leaves and comes back as another dies: two of three are there.

@@ -26,13 +26,14 @@ extension Trial {
         simulator.endFaultsForAll()
         simulator.upgrade(all: true, without: [])
         try waitUntilAllRuns(without: [], "L3", &simulator)
+        if seed >= Self.firstManualSeed { try checkManualActions(&simulator) }
     }
 
     private static func isFlapping(_ notice: RecoveryNotice) -> Bool {
         if case .flapping = notice { true } else { false }
     }
 
-    private func waitUntilAllRuns(
+    func waitUntilAllRuns(
         without away: Set<NodeID>,
         _ rule: String,
         _ simulator: inout ClusterSimulator,

@@ -170,6 +170,10 @@ public struct Trial: Sendable {
 
     private func run(_ simulator: inout ClusterSimulator, _ report: inout TrialReport) throws(SimulationFailure) {
         try simulator.run(for: Self.prelude)
+        if seed >= Self.firstManualSeed {
+            var random: SeededGenerator = SeededGenerator(seed: seed ^ 0x510E_9208)
+            simulator.disturbProbes(&random)
+        }
         let start = simulator.now
         for fault in schedule.faults {
             let due = start + fault.at * 1_000_000

@@ -181,7 +181,8 @@ struct ClusterObserver: Sendable {
         // What runs on is what the power controller, by lying, took nothing from: safety.md names the assumption. Only
         // addresses go on to be checked, for they rest on leases and not on controllers.
         if activity.incarnation <= host.falselyDead, !isAddress(name) { return false }
-        if activity.isSilent { return false }
+        // S12 covers what was started manually.
+        if activity.isSilent || activity.manualSince != nil { return false }
         let isGuarded = isAddress(name) || !isFencing
         guard isGuarded else { return true }
         if host.isRunning, host.disk.incarnation == activity.incarnation {

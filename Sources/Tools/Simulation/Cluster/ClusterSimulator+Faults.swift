@@ -169,6 +169,9 @@ extension ClusterSimulator {
         if isUpgraded, state.protocolLevel < ProtocolLevel.newest {
             return "the cluster stays at level \(state.protocolLevel)"
         }
+        if core.contains(where: { agent.core.reports[$0]?.probes?.pending.isEmpty == false }) {
+            return "a probe is due"
+        }
         if now < controllersRestAt { return "a controller is at work" }
         if now < hangsEndAt { return "an operation hangs" }
         if state.assignments.values.contains(where: { $0.restart == true && core.contains($0.node) }) {

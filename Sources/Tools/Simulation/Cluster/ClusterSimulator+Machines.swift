@@ -20,9 +20,11 @@ extension ClusterSimulator {
         if operation.kind == .start {
             if !operation.resumes { starts += 1 }
             observer.starts(name, on: host, at: now)
+            checkProbes(beforeStartOf: operation.resource, on: host)
             activate(operation, index)
         }
-        if operation.kind == .stop { stopsOf[name, default: 0] += 1 }
+        if operation.kind == .notify { notifications += 1 }
+        if operation.kind == .stop, !operation.leavesRunning { stopsOf[name, default: 0] += 1 }
         if operation.kind == .start || operation.kind == .stop { host.moves += 1 }
         let isAddress = if case .virtualIP = operation.resource.kind { true } else { false }
         if !isAddress, fails(host.runner.hangs) {
@@ -31,7 +33,11 @@ extension ClusterSimulator {
             let end = Happening.operationEnds(index, host.disk.incarnation, operation.id, .timedOut)
             return queue.insert(end, at: now + patience.nanoseconds)
         }
-        let delay = Int64.random(in: duration(of: operation), using: &random) * Self.millisecond
+        var delay = Int64.random(in: duration(of: operation), using: &random) * Self.millisecond
+        if operation.kind == .probe, let slow = host.runner.probes[operation.resource.instance] {
+            delay += slow.delay.nanoseconds
+            hangsEndAt = max(hangsEndAt, now + delay)
+        }
         queue.insert(.operationEnds(index, host.disk.incarnation, operation.id, .done), at: now + delay)
     }
 
@@ -104,6 +110,7 @@ extension ClusterSimulator {
         }
         switch operation.kind {
         case .probe:
+            if host.runner.probes[operation.resource.instance]?.fails == true { return .failed("confused") }
             let names = host.activeNames(of: operation.resource)
             return names.isEmpty ? .notRunning : .succeeded
         case .start:
@@ -111,6 +118,12 @@ extension ClusterSimulator {
             activate(operation, index)
             return .succeeded
         case .monitor:
+            if UnitName.isPromotion(name), host.active[name] == nil,
+                let role = host.activeNames(of: operation.resource).min()
+            {
+                // It was adopted as this role.
+                host.active[name] = host.active.removeValue(forKey: role)
+            }
             let isThere = host.active[name] != nil
             // Only a monitor of what is meant to run lies: what is seen after a stop or a kill, or by a probe, is the
             // proof that nothing runs, and no cluster can do without one.
@@ -118,6 +131,9 @@ extension ClusterSimulator {
             return isThere ? .failed("sick") : .succeeded
         case .notify: return fails(host.runner.lies) ? .failed("deaf") : .succeeded
         case .reload: return fails(host.runner.lies) ? .failed("stubborn") : .succeeded
+        case .stop where operation.leavesRunning:
+            host.active[name]?.manualSince = 0
+            return .succeeded
         case .stop, .kill:
             if !isAddress, fails(host.runner.failedStops) { return .failed("stuck") }
             for name in host.activeNames(of: operation.resource) { host.active[name] = nil }

@@ -2,8 +2,8 @@ import ClusterModel
 import Consensus
 import NodeCore
 public import Primitives
-public import ReplicatedState
 import Recovery
+public import ReplicatedState
 
 /// A cluster of complete nodes in one thread and in virtual time: the cores that production runs, over machines whose
 /// networks, disks, clocks, runners and power controllers are imagined.
@@ -80,6 +80,8 @@ public struct ClusterSimulator {
     public internal(set) var starts = 0
     /// The entries that each node has reported as new; set it to `[:]` to begin recording them.
     public var reportedEntries: [NodeID: [Change]]?
+    /// Notifications of clone instances so far.
+    public internal(set) var notifications: Int = 0
     /// Stops so far, by resource.
     var stopsOf: [ResourceName: Int] = [:]
     /// See `starts`.

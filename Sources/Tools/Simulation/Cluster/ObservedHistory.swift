@@ -313,7 +313,7 @@ struct ObservedHistory: Sendable {
     /// Who leaves runs nothing; but what an earlier agent left may be unknown to one that leaves before it has learned of
     /// it from anybody, and then its departure is not on record and proves nothing.
     mutating func left(_ host: SimulatedHost) {
-        if host.disk.incarnation <= host.falselyDead { return }
+        if host.disk.incarnation <= host.falselyDead || state.leavesRunning(host.id, host.disk.incarnation) { return }
         let isRecorded = (state.departures[host.id] ?? 0) >= host.disk.incarnation
         let rest = host.active.filter { isRecorded || $0.value.incarnation == host.disk.incarnation }.keys.sorted()
         if !rest.isEmpty { fail("S2: \(host.id) leaves while \(rest.joined(separator: ", ")) may run there") }

@@ -66,6 +66,8 @@ final class SimulatedHost {
         var history: Int
         /// Whether it is an address that the kernel keeps silent whatever the lease says.
         var isSilent: Bool = false
+        /// If it was started manually, the newest probe request at that time.
+        var manualSince: UInt64?
     }
 
     let id: NodeID
@@ -205,6 +207,8 @@ final class SimulatedHost {
         var failedStarts = Rate()
         var failedStops = Rate()
         var lies = Rate()
+        /// The slow probes, by resource.
+        var probes: [ResourceName: (delay: Duration, fails: Bool)] = [:]
     }
 
     init(id: NodeID, clock: VirtualClock, isMember: Bool, level: UInt8) {
@@ -237,9 +241,9 @@ final class SimulatedHost {
 
     /// Under which names something of a resource is active: it may have been cloned since it was started.
     ///
-    /// With a copy its promoted role ends, but not the other way round.
+    /// With a copy its promoted role ends, but not the other way round. An agent cannot tell roles apart.
     func activeNames(of resource: Resource) -> [ResourceName] {
-        if resource.copy?.isPromotion == true { return active[resource.name] == nil ? [] : [resource.name] }
+        if resource.copy?.isPromotion == true { return active.keys.filter(resource.isRole) }
         return active.keys.filter { UnitName.resource(ofCopy: $0) ?? $0 == resource.instance }
     }
 
