@@ -147,8 +147,8 @@ final class ResourceExecutor {
 
     /// Starts a resource here outside the cluster's control, if the leader's `status` allows it.
     ///
-    /// The resource is probed afterwards. While it runs here the cluster starts it nowhere else, and it is stopped once
-    /// the cluster manages it again.
+    /// The resource is probed afterwards. While it runs here the cluster starts it nowhere else, and it is adopted if
+    /// it is the only instance.
     func debugStart(
         _ name: ResourceName,
         status: AdminResponse,

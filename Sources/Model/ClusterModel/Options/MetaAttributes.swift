@@ -90,7 +90,7 @@ private enum MetaAttributes {
                 - `stop_unexpected`: stop only the instance that the cluster did not start.
                 - `block`: leave all instances alone until only one is left.
 
-                A virtual IP that a probe finds was not answering, so it is only removed.
+                A second virtual IP is only removed.
                 """
         ),
         .optional(
