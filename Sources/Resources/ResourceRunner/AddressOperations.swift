@@ -86,6 +86,11 @@ final class AddressOperations {
             case .start: return try start(operation, virtual, drops: drops, finish: end)
             case .notify: end(.succeeded)
             case .reload: end(.failed(OperationKind.onlyAtStart))
+            case .stop where operation.leavesRunning:
+                forget(name)
+                keeper?.abandon(virtual.address)
+                tracker?.release(virtual.address, connections: [])
+                end(.succeeded)
             case .stop, .kill:
                 try stop(name, virtual.address)
                 end(.succeeded)
@@ -365,13 +370,6 @@ final class AddressOperations {
         }
         tracker?.release(address, connections: ended)
         watch.evaluate(at: Clock.monotonic())
-    }
-
-    /// Leaves an address on its interface, outside the lease.
-    func abandon(_ name: ResourceName, _ address: IPAddress) {
-        forget(name)
-        keeper?.abandon(address)
-        tracker?.release(address, connections: [])
     }
 
     /// Silences an address and removes it from every interface; returns whether it was on one.

@@ -105,26 +105,19 @@ final class ResourceWorker {
             finish(.failed(violation), nil)
             return nil
         }
-        if operation.leavesRunning {
-            abandon(operation.resource, finish)
-            return nil
-        }
         switch operation.resource.kind {
         case .virtualIP(let address): return addresses.run(operation, address, drops: drops) { finish($0, nil) }
+        case .systemd(let unit) where operation.leavesRunning:
+            units.abandon(unit, finish)
+            return nil
+        case _ where operation.leavesRunning:
+            // A process keeps its record, so that a later probe finds it.
+            finish(.succeeded, nil)
+            return nil
         case .process(let specification): return processes.run(operation, specification, finish)
         case .ocf(let specification): return agents.run(operation, specification, finish)
         case .systemd(let unit): return units.run(operation, unit, finish)
         }
-    }
-
-    /// Removes what ties a running resource to the cluster. A process keeps its record, so that a probe finds it.
-    private func abandon(_ resource: Resource, _ finish: @escaping Finish) {
-        switch resource.kind {
-        case .virtualIP(let virtual): addresses.abandon(resource.name, virtual.address)
-        case .systemd(let unit): return units.abandon(unit, finish)
-        case .process, .ocf: break
-        }
-        finish(.succeeded, nil)
     }
 
     /// As an ordered start, but what comes of it is told to whoever asked, and to nobody else.

@@ -25,7 +25,8 @@ enum NoticeText {
             "was left running on \(name(node)): start Haven there, or if that node is off, run: "
                 + "haven stonith confirm \(name(node))"
         case .managedElsewhere(let node, let manager):
-            "is managed by \(manager) on \(name(node)), so Haven does not act on it: stop \(manager), or see haven takeover"
+            "is managed by \(manager) on \(name(node)), so Haven does not act on it: "
+                + "stop \(manager), or see haven takeover"
         case .waitsForResource(let other): "waits for \(other)"
         case .waitsForOrder(let other, let order): "waits for \(other) (constraint \(order))"
         case .waitsForNotification(let other): "waits until the instances of \(other) have been notified"

@@ -144,7 +144,11 @@ struct StatusBuilder {
         if standing.node == nil {
             view.disabledDependency = dependencies.cause(for: resource.copy?.resource ?? resource.name)
         }
-        view.managed = configuration.isManaged(resource.name, on: state.assignments[resource.name]?.node)
+        view.managed =
+            configuration.isManaged(resource.name, on: state.assignments[resource.name]?.node)
+            && !core.notices.contains {
+                if case .blocked(resource.name, .managedElsewhere) = $0 { true } else { false }
+            }
         view.restarting = state.assignments[resource.name]?.restart
         if case .virtualIP(let address) = resource.kind { view.address = address.address }
         view.group = configuration.group(with: resource.copy?.resource ?? resource.name)?.name
