@@ -469,8 +469,8 @@ targets += group(
             "HavenCommandsTests",
             [
                 "AdminAPI", "CLinux", "ClusterConfig", "ClusterModel", "ConfigurationSchema", "HavenCommands", "Lab",
-                "LinuxIO", "LoadBalancerModel", "Placement", "Primitives", "ReplicatedState", "RuleLanguage",
-                "TestSupport", "Timeline", argumentParser,
+                "LinuxIO", "LoadBalancerModel", "Placement", "Primitives", "Processes", "ReplicatedState",
+                "RuleLanguage", "TestSupport", "Timeline", argumentParser,
             ]
         ),
     ]

@@ -1,5 +1,6 @@
 import ClusterModel
 import Primitives
+import Processes
 import Testing
 
 @testable import HavenCommands

@@ -2,6 +2,7 @@ import CLinux
 import Foundation
 import LinuxIO
 import Primitives
+import Processes
 
 /// Talks to the HAProxy of this node, and stops and starts it without ending a connection.
 struct HAProxyControl {

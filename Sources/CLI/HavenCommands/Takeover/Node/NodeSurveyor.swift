@@ -2,6 +2,7 @@ import CLinux
 import ClusterModel
 import ClusterSetup
 import Primitives
+import Processes
 
 /// Finds the former programs on this node and collects their configuration. It changes nothing.
 final class NodeSurveyor {

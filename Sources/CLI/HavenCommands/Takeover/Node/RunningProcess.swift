@@ -5,11 +5,9 @@ import Processes
 struct RunningProcess {
     let id: Int32
 
-    /// The processes of a program in this network namespace. Neutron runs its own HAProxy and keepalived in others.
+    /// The processes of a program in this network namespace.
     static func all(named name: String) -> [RunningProcess] {
-        let namespace: String? = RunningProcess(id: getpid()).link("ns/net")
-        return listDirectory("/proc").compactMap { Int32($0) }.sorted().map { RunningProcess(id: $0) }
-            .filter { $0.strings("comm", separator: "\n") == [name] && $0.link("ns/net") == namespace }
+        ProcessTable.running([name])[name, default: []].map { RunningProcess(id: $0) }
     }
 
     /// The TCP sockets that the processes of a program have open.

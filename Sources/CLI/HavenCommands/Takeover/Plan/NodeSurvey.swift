@@ -50,28 +50,3 @@ struct NodeSurvey: Codable {
 
     func runs(_ program: FormerProgram) -> Bool { services.contains { $0.program == program && $0.wasRunning } }
 }
-
-/// The command line of a running program.
-struct ProgramArguments {
-    let words: [String]
-
-    /// The arguments that follow each occurrence of an option, and those after `--`: HAProxy's syntax.
-    func values(after option: String, includingRest: Bool = false) -> [String] {
-        let options: ArraySlice<String> = words.prefix { $0 != "--" }
-        let values: [String] = zip(options, options.dropFirst()).filter { $0.0 == option }.map(\.1)
-        return values + (includingRest ? Array(words.dropFirst(options.count + 1)) : [])
-    }
-
-    /// The last value of an option in the syntax of getopt_long.
-    func value(short: String, long: String) -> String? {
-        var result: String?
-        for (word, next) in zip(words, words.dropFirst() + [""]) {
-            if word == short || word == long {
-                result = next
-            } else if let prefix: String = [long + "=", short].first(where: word.hasPrefix) {
-                result = String(word.dropFirst(prefix.count))
-            }
-        }
-        return result
-    }
-}

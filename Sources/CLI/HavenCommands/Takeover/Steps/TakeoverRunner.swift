@@ -1,5 +1,6 @@
 import CLinux
 import ClusterModel
+import ClusterSetup
 import LinuxIO
 
 /// Runs the steps of a takeover or its undo that the journal does not list as finished.
@@ -49,7 +50,15 @@ struct TakeoverRunner {
         if !isCheck, !FileLock.tryLock(try Descriptor.open(Self.lockPath, O_RDWR | O_CREAT, mode: 0o600).release()) {
             throw CommandFailure(.failed, "another haven takeover runs on this node; wait for its end")
         }
-        return try TakeoverContext.loadJournal(session.host)
+        guard let journal: TakeoverJournal = try TakeoverContext.loadJournal(session.host) else { return nil }
+        let needsCluster: Bool =
+            journal.finished.contains(.setUp) && !journal.finished.contains(.stopHaven)
+            && !journal.begun.contains(.removeHaven)
+        if needsCluster, !session.host.isFile(AgentPaths.standard.identity) {
+            let remedy: String = "start the former programs yourself, and delete \(TakeoverContext.journalPath)"
+            throw CommandFailure(.failed, "the Haven cluster of the recorded takeover no longer exists; \(remedy)")
+        }
+        return journal
     }
 
     private func checkResumption(of journal: TakeoverJournal, name: String?, nodes: [String]) throws {

@@ -50,7 +50,7 @@ struct UndoSteps {
     func stopHaven() throws {
         let agent: AgentService = AgentService(paths: .standard)
         // The command fails while the stop of an interrupted undo is still under way.
-        try Polling.wait(TakeoverLimits.settling) {
+        try Polling.wait(TakeoverLimits.reaction) {
             if agent.isRunning {
                 try SystemProgram.run(SystemProgram.haven, ["cluster", "stop", "--all", "--leave-running"])
             }
