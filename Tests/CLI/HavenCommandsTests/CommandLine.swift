@@ -120,7 +120,8 @@ final class CommandLineHarness {
             for change in changes { recorded.make(change) }
             return .done(version: version, notes: [])
         case .record, .move, .ban, .clear, .cleanup, .fence, .confirmOff, .stop, .stopNode, .stopAll, .unblock,
-            .clearSticks, .storeSticks, .clearOnNode, .restart, .skipDrain:
+            .clearSticks, .storeSticks, .clearOnNode, .restart, .skipDrain, .refresh, .stopLeavingResources,
+            .seedAttributes, .limitStandby, .replaceNode:
             return .done(version: version, notes: ["carried out"])
         case .placement(let resource): return .placement(placement(of: resource))
         case .forecast(let supposition):

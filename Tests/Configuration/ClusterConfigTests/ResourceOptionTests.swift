@@ -75,6 +75,7 @@ struct ResourceOptionTests {
         ("IPaddr2", "ip=10.0.0.9 nic=eth0:a broadcast=- noprefixroute=true arp_count_refresh=2 arp_interval=9"),
         ("IPaddr2", "ip=fd00::9 cidr_netmask=64 preferred_lft=0 nodad=false arp_bg=true arp_count=2"),
         ("redis", "op monitor role=Promoted interval=2s OCF_CHECK_LEVEL=0"),
+        ("redis", "op monitor role=Stopped interval=11s timeout=3s"),
         ("redis", "op monitor interval=5s monitor role=Promoted timeout=2s stop on-fail=block promote on-fail=stop"),
     ])
     func `A cluster file keeps every setting`(agent: String, line: String) throws {
@@ -99,7 +100,7 @@ struct ResourceOptionTests {
         ("IPaddr2", "ip=10.0.0.9 op monitor role=Promoted interval=1s", "only OCF resources"),
         ("redis", "op stop on-fail=restart", "use one of fence, block, ignore, standby"),
         ("redis", "op start on-fail=demote", "start on-fail cannot be"),
-        ("redis", "op monitor role=Stopped", "use Promoted, Unpromoted or Started"),
+        ("redis", "op monitor role=Paused", "use Promoted, Unpromoted, Started or Stopped"),
         ("redis", "op monitor role=Promoted timeout=1ms", "promoted monitor timeout"),
     ])
     func `Wrong settings are refused`(agent: String, line: String, message: String) {
@@ -111,5 +112,19 @@ struct ResourceOptionTests {
         let clone = try CloneWords.parse(resource: "r", words: ["promoted-node-max=1", "master-node-max=2"])
         #expect(clone == ResourceClone(of: "r"))
         #expect(throws: WordProblems.self) { try CloneWords.parse(resource: "r", words: ["promoted-node-max=0"]) }
+    }
+
+    @Test(
+        arguments: [
+            ("redis", "", 0), ("redis", "op monitor role=Stopped interval=11s", 11000),
+            ("systemd:a", "op monitor interval=7s", 7000), ("systemd:a", "op monitor role=Stopped interval=0", 0),
+        ] as [(String, String, Milliseconds)]
+    )
+    func `Only systemd units are monitored on idle nodes by default`(
+        agent: String,
+        line: String,
+        interval: Milliseconds
+    ) throws {
+        #expect(try parse(agent, line).stoppedMonitorInterval == interval)
     }
 }

@@ -56,4 +56,20 @@ struct AddressCheckTests {
         let all = Dictionary(uniqueKeysWithValues: (1...3).map { ("n\($0)", Self.addresses("fd00::\($0)")) })
         #expect(try refusal(.setAddresses(all)) == nil)
     }
+
+    @Test(arguments: [
+        ("10.2.0.30", true, true), ("10.2.0.1", true, false), ("10.2.0.1", false, true), ("10.1.0.1", false, false),
+    ])
+    func `An additional address is adopted, and a node's first one only while unmanaged`(
+        address: String,
+        isManaged: Bool,
+        isAccepted: Bool
+    ) throws {
+        let own = [NodeID(1): Self.addresses("10.1.0.1", "10.1.0.30", "10.2.0.1", "10.2.0.30")]
+        let check = AddressCheck(present: present, level: 4, running: [NodeID(1)], own: own)
+        var changed = present
+        changed.resources = [try virtualIP(address)]
+        changed.resources[0].managed = isManaged
+        #expect((check.objection(toVirtualIPsOf: changed) == nil) == isAccepted)
+    }
 }
