@@ -24,6 +24,8 @@ struct NodeView {
     @Indirect private(set) var report: NodeReport?
     private var reported: [ResourceName: ResourceReport] = [:]
     private var pendingProbes: Set<ResourceName> = []
+    /// When a report last arrived, repetitions included.
+    private var reportedAt: Instant?
     /// The newest orders that were sent to the newest session.
     @Indirect var sent: SentSheet?
 
@@ -75,8 +77,9 @@ struct NodeView {
     /// Takes a report if it is of the session that is heard and not older than the one known.
     ///
     /// - Returns: Whether it says anything new.
-    mutating func take(_ new: NodeReport) -> Bool {
+    mutating func take(_ new: NodeReport, now: Instant) -> Bool {
         guard let present, new.incarnation == present.incarnation, new.session == present.session else { return false }
+        reportedAt = now
         if let report, report.sequence >= new.sequence { return false }
         guard new.resources.count <= RecoveryLimits.mostResources else { return false }
         report = new
@@ -89,11 +92,14 @@ struct NodeView {
     /// What the newest report says of a resource.
     func report(of resource: ResourceName) -> ResourceReport? { reported[resource] }
 
+    /// When the wait for its probes ends: a node with neither a lease nor reports cannot hear the leader.
+    var probeDeadline: Instant? { leaselessSince.map { (reportedAt ?? $0) + RecoveryLimits.returnTime } }
+
     /// Whether the newest report lists the probe of a unit as unanswered.
     func isProbing(_ unit: ResourceName) -> Bool { pendingProbes.contains(unit) }
 
     private mutating func forgetReport() {
-        report = nil
+        (report, reportedAt) = (nil, nil)
         (reported, pendingProbes) = ([:], [])
     }
 }

@@ -13,13 +13,14 @@ struct ProbeSurvey: Sendable {
     /// Nothing was found, and nothing waits.
     init() {}
 
-    init(_ state: ClusterState, online: [(node: Node, view: NodeView)]) {
+    init(_ state: ClusterState, online: [(node: Node, view: NodeView)], now: Instant) {
         let ledger: ProbeLedger = state.probes ?? ProbeLedger()
         for (node, view) in online.reversed() {
             for entry in view.report?.resources ?? [] where entry.found == true && !entry.state.isDown {
                 unexpected[entry.resource, default: []].append(node.id)
                 if entry.isFoundRunning { found[entry.resource, default: []].insert(node.id, at: 0) }
             }
+            if let deadline: Instant = view.probeDeadline, now >= deadline { continue }
             for resource in Self.unanswered(by: node, view, ledger, state) {
                 obstacles[resource] = .waitsForProbe(node.id)
             }

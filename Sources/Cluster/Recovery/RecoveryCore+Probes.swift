@@ -11,12 +11,15 @@ extension RecoveryCore {
         case stop
     }
 
-    mutating func surveyProbes(_ state: ClusterState) {
+    mutating func surveyProbes(_ round: inout Round) {
+        let state: ClusterState = round.state
         guard state.probesDecide else { return }
         let online: [(node: Node, view: NodeView)] = state.configuration.nodes.compactMap { node in
             isHeard(node.id, state) && !isBeingFenced(node.id, state) ? nodes[node.id].map { (node, $0) } : nil
         }
-        survey = ProbeSurvey(state, online: online)
+        survey = ProbeSurvey(state, online: online, now: round.now)
+        if survey.isQuiet { return }
+        for deadline in online.compactMap(\.view.probeDeadline) { round.wake(at: deadline) }
     }
 
     /// Proposes adoptions, and lists in `round.unwanted` what must stop.
@@ -82,10 +85,13 @@ extension RecoveryCore {
         if candidates[unit] != nil || underWay[unit] != nil && state.assignments[unit] == nil { return .wait }
         if let given: Assignment = state.assignments[unit] {
             if given.node == node {
-                // `adoptionCandidates` has refused what an earlier incarnation started.
-                if !isAtHome(given, node) { return .stop }
+                // `adoptionCandidates` has refused what an earlier incarnation started, or placement has withdrawn it.
+                if !isAtHome(given, node) || withdrawals[unit]?.epoch == given.epoch { return .stop }
             } else if activity(of: unit, given, &round) != nil {
-                return isHeard(given.node, state) && isProbing(unit, on: given.node, state) ? .wait : .stop
+                // An address that was removed by hand is still stopped on its former node.
+                let isReleasing: Bool = resource.isAddress && report(of: unit, on: given.node)?.state == .stopping
+                return isHeard(given.node, state) && (isReleasing || isProbing(unit, on: given.node, state))
+                    ? .wait : .stop
             } else if !isHeard(given.node, state) {
                 return .wait
             }

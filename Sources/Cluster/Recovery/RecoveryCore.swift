@@ -133,7 +133,7 @@ public struct RecoveryCore: Sendable {
             guard heardElsewhere != nodes else { return }
             heardElsewhere = nodes
         case .report(let report):
-            guard nodes[report.node]?.take(report) == true else { return }
+            guard nodes[report.node]?.take(report, now: now) == true else { return }
             observeHealth(of: report.node, now: now)
         case .fenceResult(let node, let incarnation, let failure):
             takeFenceResult(node, incarnation, failure: failure, now: now)
@@ -170,7 +170,7 @@ public struct RecoveryCore: Sendable {
         decideFences(&round)
         noteAddresses(&round)
         acknowledgePolicy(&round)
-        surveyProbes(state)
+        surveyProbes(&round)
         round.adoptable = adoptionCandidates(&round)
         proposeAdoptions(&round)
         if isSettled(now: now, &round), !awaitsAbsentNodes(&round) {

@@ -93,7 +93,7 @@ extension PlantedBug {
         recovery("a suspended address resumes with any lease", 100, [3, 5], ["S1", "S2"]) {
             $0.recovery.resumeWithoutSheet = true
         },
-        recovery("a start behind a probe is overlooked", 20, .clusterStory(nodes: 3, orderedClone), ["S6"]) {
+        recovery("a start behind a slow disk is overlooked", 20, .clusterStory(nodes: 3, orderedClone), ["S6"]) {
             $0.recovery.overlookPendingStarts = true
         },
         recovery("a node with a full disk reports to no new leader", 5, .clusterStory(nodes: 3, fullDisk), ["L1"]) {
@@ -235,7 +235,14 @@ extension PlantedBug {
             configuration.resources.append(Resource(name: "broker", kind: .ocf(agent)))
             configuration.clones = [ResourceClone(of: "broker")]
             configuration.orderClones()
+            configuration.resources[configuration.resources.count - 1].enabled = false
         }
+        try simulator.run(for: .seconds(2))
+        // That node gets its order before the configuration that the start needs.
+        if let node: NodeID = simulator.voters.first(where: { $0 != simulator.leader }) {
+            simulator.stallDisk(of: node, for: .milliseconds(300))
+        }
+        simulator.configure { $0.resources[$0.resources.count - 1].enabled = true }
         try simulator.run(for: .seconds(2))
     }
 

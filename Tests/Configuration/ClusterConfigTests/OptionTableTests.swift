@@ -103,7 +103,7 @@ extension OptionTableTests {
 
     static func operation(_ setting: Setting) -> [String] {
         let parts = names(setting.name)
-        let role = parts.count == 3 ? ["role=Promoted"] : []
+        let role = parts.count == 3 ? ["role=\(parts[0])"] : []
         return ["op", parts[parts.count - 2]] + role + ["\(parts[parts.count - 1])=\(setting.value)"]
     }
 
@@ -287,7 +287,8 @@ extension OptionTableTests {
         released: [
             1: ["start timeout", "stop timeout", "monitor interval", "monitor timeout"],
             2: ["promote timeout", "demote timeout", "monitor late", "monitor on-fail", "monitor OCF_CHECK_LEVEL"],
-        ]
+        ],
+        otherFields: ["stoppedMonitor.onFail", "stoppedMonitor.checkLevel"]
     )
 
     static let properties = OptionSubject<ClusterProperties>(

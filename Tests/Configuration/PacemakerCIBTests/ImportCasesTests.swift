@@ -98,6 +98,8 @@ struct ImportCasesTests {
         "<meta_attributes", "<instance_attributes", "target-role\" value=\"Promoted\"",
         // The resource of this clone is listed as not carried over.
         "dlm-clone-meta_attributes-clone-max",
+        // A node has one instance, and so one promotion score.
+        "master-child_rsc1:0",
     ]
 
     @Test(.enabled(if: SchedulerCasesTests.exists, SchedulerCasesTests.condition))
@@ -122,7 +124,9 @@ struct ImportCasesTests {
                     continue
                 }
                 let other = try ImportText.imported(document.without(index), corosync)
-                if other.configuration == whole.configuration, other.findings == whole.findings {
+                if other.configuration == whole.configuration, other.findings == whole.findings,
+                    other.agentState == whole.agentState
+                {
                     silent.append("\(document.name):\(index + 1): \(element)")
                 }
             }

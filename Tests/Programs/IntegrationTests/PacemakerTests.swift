@@ -38,10 +38,13 @@ extension IntegrationTests {
             #expect(try cluster.run("ctl1", setUp).isSuccess)
             let plan = try cluster.haven("ctl1", "plan", "-f", "/run/cluster.yaml")
             #expect(plan.contains("VirtualIP would start on ctl2") && plan.contains("Cashier would start on"))
-            #expect(plan.contains("10.99.0.30 is an address of node ctl2"))
-            try stopPacemaker()
-            #expect(try cluster.owners(of: TestCluster.virtualAddress).isEmpty)
             try cluster.haven("ctl1", "apply", "-f", "/run/cluster.yaml")
+            try cluster.waitUntil("Haven leaves the resources to Pacemaker", on: "ctl1") { view in
+                view.resources.count { places[$0.name] != nil && $0.reason.contains("Pacemaker") } == places.count
+            }
+            #expect(try cluster.owners(of: TestCluster.virtualAddress) == ["ctl2"])
+
+            try stopPacemaker()
             // Which copy was the first to say that it can be promoted is chance, here and there.
             try cluster.waitUntil("Haven runs everything where it was", on: "ctl1") { view in
                 view.place(of: "Scheduler:promoted") != nil && places.allSatisfy { view.place(of: $0) == $1 }

@@ -218,6 +218,7 @@ enum OptionPages {
 
     private static func facts(_ option: OptionDescription, _ separator: String) -> [String] {
         let name = option.name.replacing(OperationSettings.promotedMonitorName, with: "monitor role=Promoted")
+            .replacing(OperationSettings.stoppedMonitorName, with: "monitor role=Stopped")
         var syntax = "`\(name)\(option.values == .flag ? "" : separator + option.values.syntax)`"
         switch option.values {
         case .integer(let range): syntax += ", \(range.lowerBound) to \(range.upperBound)"

@@ -176,4 +176,41 @@ struct AdoptionTests {
         #expect(site.cluster.places(of: "theirs") == [site.holder] && site.cluster.stops(of: "theirs") == 0)
         #expect(site.cluster.unfinished == nil)
     }
+
+    @Test
+    func `A node that cannot hear the leader delays no start for long`() throws {
+        var site = try Site()
+        let deaf = try #require(site.others.first { $0 != site.cluster.leader })
+        for node in site.cluster.voters where node != deaf { site.cluster.cut(from: node, to: deaf) }
+        try configure(&site) { $0.resources.append(service("new")) }
+        try site.run(2)
+        #expect(site.cluster.places(of: "new").count == 1)
+    }
+
+    @Test
+    func `A service that is found on a node in standby is moved once`() throws {
+        var site = try Site()
+        let node = site.others[0]
+        let index = try #require(site.cluster.state.configuration.nodes.firstIndex { $0.id == node })
+        try configure(&site) { $0.nodes[index].standby = true }
+        site.cluster.startManually("new", on: node)
+        try configure(&site) { $0.resources.append(service("new")) }
+        #expect(site.cluster.places(of: "new").map { $0 != node } == [true] && site.cluster.stops(of: "new") == 1)
+    }
+
+    @Test
+    func `An address that was moved in maintenance is adopted without a stop on its new node`() throws {
+        var site = try Site()
+        let address = VirtualIP(address: try #require(IPAddress("10.9.0.1")), prefixLength: 24)
+        try configure(&site) { $0.resources.append(Resource(name: "new", kind: .virtualIP(address))) }
+        try configure(&site) { $0.properties.maintenanceMode = true }
+        for _ in site.cluster.voters {
+            let from = try #require(site.cluster.places(of: "new").first)
+            let to = site.cluster.voters.first { $0 > from } ?? site.cluster.voters[0]
+            site.cluster.stopManually("new", on: from)
+            site.cluster.startManually("new", on: to)
+            try change(.refresh(nil), &site)
+            #expect(site.cluster.answering(for: "new") == [to])
+        }
+    }
 }

@@ -57,6 +57,7 @@ extension ResourceCommand.Op {
                 haven resource op Data stop on-fail=block
 
                 monitor role=Promoted selects the promoted monitor, which applies to promoted instances.
+                monitor role=Stopped runs on the nodes where the resource is stopped.
                 """
         )
 

@@ -4,6 +4,7 @@ import ClusterConfig
 import ClusterModel
 import ConfigurationSchema
 import Primitives
+import ReplicatedState
 
 /// `resource`.
 struct ResourceCommand: ParsableCommand {
@@ -138,7 +139,16 @@ struct ResourceCommand: ParsableCommand {
         @OptionGroup var scope: CleanupScope
         @OptionGroup var script: ActionOptions
 
-        func run(_ session: Session) throws(CommandFailure) { try scope.run(AdminRequest.refresh, session) }
+        func run(_ session: Session) throws(CommandFailure) {
+            do {
+                try scope.run(AdminRequest.refresh, session)
+            } catch {
+                guard let status: StatusView = try? session.status(), status.level ?? 1 < ProbeLedger.protocolLevel
+                else { throw error }
+                try scope.run(AdminRequest.cleanup, session)
+                session.note(["nothing is probed again until every node is upgraded"])
+            }
+        }
     }
 
     /// The arguments of `resource cleanup` and `resource refresh`.

@@ -113,9 +113,6 @@ struct Proposal {
         where seed != nil && merged.node(named: node) == nil {
             session.printError("warning: \(file): agent-state of \(node) is ignored, because there is no such node")
         }
-        for warning in SharedWriter.warnings(from: current, to: merged, on: session.host) {
-            session.printError("warning: \(warning)")
-        }
         hasReadInput = file == "-" || document.secrets.values.contains { $0.values.contains(.file("-")) }
     }
 
@@ -197,6 +194,8 @@ struct Proposal {
         let checks: ChangeChecks = try ChangeChecks(from: current, to: merged, secrets: secrets, session)
         for warning in checks.warnings { session.printError("warning: \(text(of: [warning]))") }
         if !checks.errors.isEmpty { throw CommandFailure(.failed, text(of: checks.errors)) }
+        let shared: [String] = SharedWriter.objections(from: current, to: merged, on: session.host)
+        if !shared.isEmpty { throw CommandFailure(.failed, shared.joined(separator: "\n")) }
     }
 
     private func warnOfInheritedProblems(_ session: Session) {

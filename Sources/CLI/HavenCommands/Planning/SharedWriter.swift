@@ -4,7 +4,7 @@ import Primitives
 
 /// Detects a single-writer listener that would share its port with another load balancer on this node.
 enum SharedWriter {
-    static func warnings(
+    static func objections(
         from current: ClusterConfiguration,
         to wanted: ClusterConfiguration,
         on host: HostAccess
@@ -16,7 +16,7 @@ enum SharedWriter {
         return added.compactMap { listener in
             listener.binds.first(where: taken.contains).map { bind in
                 "listener \(listener.name): another program listens on \(bind) and may use a different server, so "
-                    + "clients could write to two servers; stop that program first, or migrate with haven takeover"
+                    + "clients could write to two servers; stop that program first, or use haven takeover or --force"
             }
         }
     }

@@ -127,11 +127,6 @@ extension AgentLoop {
             submit(request, uid: uid) { reply(local.added(to: $0)) }
         case .confirmOff(let node) where !core.consensus.isQuorate: confirmWithoutQuorum(node, uid: uid, reply: reply)
         case .stopLeavingResources: stopCluster(after: request, uid: uid, reply: reply)
-        case .refresh(let resource, let node) where !core.state.probesDecide:
-            handleOnLeader(.cleanup(resource: resource, node: node), uid: uid) { response in
-                guard case .done(let version, let notes) = response else { return reply(response) }
-                reply(.done(version: version, notes: notes + ["nothing is probed again until every node is upgraded"]))
-            }
         // A cluster that cannot drain has nothing to skip.
         case .skipDrain where core.state.protocolLevel < request.declaration.protocolLevel || !statusBuilder.isQuorate:
             reply(done)

@@ -108,7 +108,7 @@ struct PcsResourceTests {
             ("clear db-ha ctl1", .clearOnNode(resource: "db-ha", node: "ctl1")),
             ("clear db-ha --promoted", .clear(resource: "db:promoted")),
             ("failcount reset db-ha ctl3", .cleanup(resource: "db-ha", node: "ctl3")),
-            ("refresh db-ha node=ctl3 --full", .cleanup(resource: "db-ha", node: "ctl3")),
+            ("refresh db-ha node=ctl3 --full", .refresh(resource: "db-ha", node: "ctl3")),
             ("cleanup db-ha operation=monitor interval=15s", .cleanup(resource: "db-ha", node: nil)),
             ("debug-start db-ha --full", .debugStart("db")),
         ]

@@ -133,11 +133,11 @@ struct SiteImportTests {
     }
 
     @Test(arguments: [("0CEA", "0A", 1), ("0CEA", "01", 0), ("0CEB", "0A", 0)])
-    func `A new single writer on a port in use gets a warning`(port: String, state: String, count: Int) throws {
+    func `A new single writer on a port in use is refused`(port: String, state: String, count: Int) throws {
         let harness = CommandLineHarness()
         harness.files["/proc/net/tcp"] = "0: 1E0200C0:\(port) 00000000:0000 \(state) 0:0 0:0 0 0 0 4711 1\n"
         let (wanted, host) = (try SampleSite().imported().configuration, harness.session.host)
-        #expect(SharedWriter.warnings(from: harness.configuration, to: wanted, on: host).count == count)
-        #expect(SharedWriter.warnings(from: wanted, to: wanted, on: host) == [])
+        #expect(SharedWriter.objections(from: harness.configuration, to: wanted, on: host).count == count)
+        #expect(SharedWriter.objections(from: wanted, to: wanted, on: host) == [])
     }
 }
