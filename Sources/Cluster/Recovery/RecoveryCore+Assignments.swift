@@ -47,11 +47,7 @@ extension RecoveryCore {
             let isPaused = round.standing?.paused.contains(resource) == true || round.restarts.contains(resource)
             let mustStop = mustStop(resource, assignment, round.state)
             guard mustStop || isPaused || !isAtHome(assignment, target) else {
-                if case .probeFailed = reason { round.conditions.append(.blocked(resource, reason)) }
-                if let wait: BlockReason = survey.obstacle(to: resource), runState(of: resource, assignment) != .running
-                {
-                    round.conditions.append(.blocked(resource, wait))
-                }
+                noteProbeWaits(of: resource, assignment, reason, &round)
                 continue
             }
             if !mustStop, let obstacle = stopObstacle(to: resource, assignment, graph, &round) {
@@ -78,9 +74,21 @@ extension RecoveryCore {
             round.conditions.append(.blocked(resource, reason))
         }
         assign(held, graph, plan, &round)
+        noteOtherManagers(&round)
+    }
+
+    private func noteOtherManagers(_ round: inout Round) {
         for unit in survey.isQuiet ? [] : startOrder where survey.isManagedElsewhere(unit) {
             if let reason: BlockReason = survey.obstacle(to: unit) { round.conditions.append(.blocked(unit, reason)) }
         }
+    }
+
+    /// Reports the probes that keep a resource from starting on its assigned node.
+    private func noteProbeWaits(of unit: ResourceName, _ given: Assignment, _ reason: BlockReason, _ round: inout Round)
+    {
+        if case .probeFailed = reason { round.conditions.append(.blocked(unit, reason)) }
+        guard let wait: BlockReason = survey.obstacle(to: unit), runState(of: unit, given) != .running else { return }
+        round.conditions.append(.blocked(unit, wait))
     }
 
     /// Whether an assignment is where the plan wants it, for the node's present incarnation.

@@ -108,8 +108,12 @@ extension RecoveryCore {
         for node in round.state.moves.values { flaps.trust(node) }
         if flaps.refresh(&round) || situation != input {
             situation = input
-            plan = flaps.damp(PlacementPlan(waivingObstaclesFor: input, graph, sequence), graph, sequence)
-            plansMade += 1
+            let next: PlacementPlan = flaps.damp(
+                PlacementPlan(waivingObstaclesFor: input, graph, sequence),
+                graph,
+                sequence
+            )
+            if plan.map(next.reverses) != true { (plan, plansMade) = (next, plansMade + 1) }
         }
         round.conditions += flaps.avoided.map(RecoveryNotice.flapping)
         if let plan { banRetries.review(plan, graph, &round) }

@@ -9,6 +9,11 @@
 #include <sys/socket.h>
 #include <time.h>
 
+/* By default OpenSSL frees its global state in exit(), while other threads may still use it. */
+__attribute__((constructor)) static void skip_cleanup_at_exit(void) {
+    OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
+}
+
 /* MARK: The wire */
 
 static int wire_read(BIO *bio, char *buffer, int size) {

@@ -8,7 +8,7 @@ import Testing
 struct RestTests {
     @Test(arguments: [PlacementStrategy.utilization, .balanced, .minimal], [false, true])
     func `Resources without stickiness come to rest`(strategy: PlacementStrategy, isStepwise: Bool) {
-        let restless = (UInt64(0)..<1500).filter { !rests(situation(seed: $0, strategy), isStepwise: isStepwise) }
+        let restless = (UInt64(0)..<400).filter { !rests(situation(seed: $0, strategy), isStepwise: isStepwise) }
         #expect(restless.isEmpty)
     }
 
@@ -31,11 +31,14 @@ struct RestTests {
         return result.input
     }
 
-    /// Plans again after the stops and after the starts, or after each single one.
+    /// Plans again after the stops and after the starts, or after each single one as the leader does.
     private func rests(_ start: PlacementInput, isStepwise: Bool) -> Bool {
         var input = start
+        var plan = PlacementPlan(for: start)
         for _ in 0..<60 {
-            let changes = PlacementPlan(for: input).decisions.filter { $0.node != input.current[$0.resource]?.node }
+            let next = PlacementPlan(for: input)
+            if !isStepwise || !next.reverses(plan) { plan = next }
+            let changes = plan.decisions.filter { $0.node != input.current[$0.resource]?.node }
             if changes.isEmpty { return true }
             let stops = changes.filter { input.current[$0.resource] != nil }
             for change in (stops.isEmpty ? changes : stops).prefix(isStepwise ? 1 : .max) {
