@@ -43,7 +43,7 @@ extension NodeExecutor {
     /// A lease that is renewed later does not cancel these stops.
     mutating func endLease(now: Instant, into effects: inout [ExecutorEffect]) {
         let end = min(now, lease?.until ?? now)
-        lease = nil
+        (lease, isReturning) = (nil, false)
         sheet = nil
         held = nil
         seen = nil
@@ -64,6 +64,7 @@ extension NodeExecutor {
 
     /// Voids what may not run without a lease, or not any longer.
     mutating func voidUnlessKept(into effects: inout [ExecutorEffect]) {
+        if isReturning, !leaving { return }
         let kept = keptWithoutLease()
         let stopsAll = isPatienceOver && configuration?.properties.withoutQuorum == .stop
         for name in names where !kept.contains(name) {

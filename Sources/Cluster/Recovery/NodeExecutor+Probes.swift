@@ -25,7 +25,10 @@ extension NodeExecutor {
     var probesDecide: Bool { circumstances.clusterLevel >= ProbeLedger.protocolLevel }
 
     /// Sets the requests of the stored state, before the first configuration.
-    public mutating func prepare(_ requests: ProbeRequests) { probeRequests = requests }
+    public mutating func prepare(_ requests: ProbeRequests) {
+        probeRequests = requests
+        isReturning = requests.ledger.leftRunning[node] != nil
+    }
 
     var probeProgress: ProbeProgress? {
         guard probesDecide, configuration != nil else { return nil }
@@ -38,8 +41,19 @@ extension NodeExecutor {
         guard probeRequests.version == version, probeRequests.ledger.last > lastProbeRequest else { return }
         for name in names where probeRequests.ledger.request(for: name) > lastProbeRequest && units.contains(name) {
             cells[name]?.isProbeDue = true
+            repeatFailedProbe(of: name)
         }
         lastProbeRequest = probeRequests.ledger.last
+    }
+
+    /// A probe that failed in maintenance must not stop a service that a new probe would find healthy.
+    private mutating func repeatFailedProbe(of name: ResourceName) {
+        guard var cell: ResourceCell = cells[name], cell.phase == .stopping(.rest), cell.operation == nil,
+            cell.epoch <= cell.floor, cell.failedStops == 0, !cell.wasFound, !cell.isVoid
+        else { return }
+        cell.resource = configuration?.resource(named: name) ?? cell.resource
+        (cell.phase, cell.reason) = (.unprobed, "")
+        cells[name] = cell
     }
 
     /// Whether a start must wait for a probe on any node.

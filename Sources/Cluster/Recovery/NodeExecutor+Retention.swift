@@ -40,6 +40,7 @@ extension NodeExecutor {
     /// An unmanaged address is removed too, but stays suspended, so that its resumption adds it again.
     mutating func endRetention(into effects: inout [ExecutorEffect]) {
         retainedUntil = nil
+        if isReturning, !leaving { return }
         if lease == nil { effects.append(.dropAllVirtualIPs) }
         let suspended: [ResourceName] = names.filter { cells[$0]?.isSuspended == true && !isFrozen($0) }
         let ended: Set<ResourceName> = Precedence.reached(from: suspended) {
@@ -53,7 +54,7 @@ extension NodeExecutor {
     mutating func markFound(_ cell: inout ResourceCell, by probe: UInt64, now: Instant) {
         (cell.wasFound, cell.isNew) = (true, false)
         let survives: Bool = retention > .zero && (cell.resource.isAddress || !isGuarded(cell.resource.name))
-        guard survives || probesDecide && lease != nil else {
+        guard survives || isReturning || probesDecide && lease != nil else {
             cell.phase = cell.resource.multipleActive == .block ? .found : .stopping(.rest)
             return
         }
@@ -74,7 +75,7 @@ extension NodeExecutor {
     /// Whether a resource that was found running waits for the leader's decision.
     func awaitsDecision(on cell: inout ResourceCell, _ pass: inout Pass) -> Bool {
         if sheet != nil { return isTolerated(cell.resource.name) }
-        if cell.resource.multipleActive == .block, !cell.isSuspended { return true }
+        if isReturning || cell.resource.multipleActive == .block && !cell.isSuspended { return true }
         let needsQuorum: Bool = needsLease(cell.resource.name) || configuration?.properties.withoutQuorum == .stop
         if probesDecide, !needsQuorum { return cell.adoptableUntil != nil }
         // There is no lease, and so no sheet, before the last probe has ended.

@@ -37,7 +37,7 @@ extension NodeExecutor {
         held = nil
         if sheet?.number == new.number { return false }
         newest = new.number
-        sheet = new
+        (sheet, isReturning) = (new, false)
         left = Set((new.leave ?? []) + (new.adopt ?? []))
         let orders = Dictionary(new.run.map { ($0.resource, $0.epoch) }, uniquingKeysWith: max)
         for name in names { cells[name]?.wanted = orders[name] }

@@ -68,6 +68,10 @@ public struct NodeExecutor: Sendable {
     var newest = SheetNumber(term: 0, sequence: 0)
     /// The report that was made when the present lease began; see `OrderSheet.answers`.
     var tenure: UInt64 = 0
+    /// Whether the former agent left its resources running, and no leader has taken charge since.
+    ///
+    /// No other node starts them meanwhile, so they need no lease.
+    var isReturning: Bool = false
     @Indirect var probeRequests: ProbeRequests = ProbeRequests()
     /// The newest request whose units are marked.
     var lastProbeRequest: UInt64 = 0
@@ -127,7 +131,7 @@ public struct NodeExecutor: Sendable {
             changed = take(configuration, version, now: now) || changed
             if lease == nil {
                 // Unless the kernel silences what an earlier agent left, it must be gone before a lease lets it be reached.
-                if retainedUntil == nil { effects.append(.dropAllVirtualIPs) }
+                if retainedUntil == nil, !isReturning { effects.append(.dropAllVirtualIPs) }
                 voidUnlessKept(into: &effects)
             }
         case .probeRequests(let requests):

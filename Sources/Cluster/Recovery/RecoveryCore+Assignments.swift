@@ -74,12 +74,17 @@ extension RecoveryCore {
             round.conditions.append(.blocked(resource, reason))
         }
         assign(held, graph, plan, &round)
-        noteOtherManagers(&round)
+        yieldToOtherManagers(&round)
     }
 
-    private func noteOtherManagers(_ round: inout Round) {
+    /// Reports what another manager has, and releases it once it is down here, so that the other one can serve it.
+    private mutating func yieldToOtherManagers(_ round: inout Round) {
         for unit in survey.isQuiet ? [] : startOrder where survey.isManagedElsewhere(unit) {
             if let reason: BlockReason = survey.obstacle(to: unit) { round.conditions.append(.blocked(unit, reason)) }
+            guard let given: Assignment = round.state.assignments[unit], activity(of: unit, given, &round) == nil else {
+                continue
+            }
+            release(unit, given, target: nil, &round)
         }
     }
 

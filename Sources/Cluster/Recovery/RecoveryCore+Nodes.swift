@@ -12,6 +12,9 @@ extension RecoveryCore {
             guard let incarnation = present(node.id)?.incarnation,
                 incarnation > round.state.incarnations[node.id, default: 0]
             else { continue }
+            // What it has left running is outside the lease until then, so nothing may replace it.
+            let hasJoined: Bool = nodes[node.id]?.holdsLease == true && report(of: node.id)?.probed == true
+            if round.state.probes?.leftRunning[node.id] != nil, !hasJoined { continue }
             want(.announce(node.id), .announce(node: node.id, incarnation: incarnation), &round)
         }
     }

@@ -50,6 +50,7 @@ public struct Transition: Sendable {
             let target: NodeID? = plan.node(of: name)
             places[name] = configuration.isManaged(name, on: current ?? target) ? target : current
             if current == places[name] { staying[name] = current }
+            if state.abandons(name, for: configuration) { places[name] = current }
         }
         let redefined: [Resource] = classifyRedefinitions(since: state.configuration, reloadable: reloadable)
         // Instances that take turns never interrupt a dependent that needs any one of them.

@@ -68,6 +68,7 @@ extension ClusterState {
             record.outcome = .verified
             record.means = means
             record.incarnation = max(incarnation, means?.through ?? 0)
+            if record.incarnation >= incarnations[node, default: 0] { probes?.leftRunning[node] = nil }
         }
         fences[node] = record
         if record.outcome == .verified { withdrawAll(from: node, upTo: record.incarnation) }

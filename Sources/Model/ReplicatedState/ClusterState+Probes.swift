@@ -1,4 +1,4 @@
-import ClusterModel
+public import ClusterModel
 public import Primitives
 
 /// The log entries that request probes and record what follows from them.
@@ -9,6 +9,12 @@ extension ClusterState {
     /// Whether that incarnation stops with the cluster and leaves its resources running.
     public func leavesRunning(_ node: NodeID, _ incarnation: Incarnation) -> Bool {
         probes?.leftRunning[node] != nil && incarnations[node] == incarnation
+    }
+
+    /// Whether a change deletes an unmanaged unit, which then keeps running.
+    public func abandons(_ unit: ResourceName, for wanted: ClusterConfiguration) -> Bool {
+        probesDecide && configuration.resource(named: unit)?.managed == false
+            && wanted.resource(named: UnitName.configured(unit)) == nil
     }
 
     private mutating func updateProbes(_ change: (inout ProbeLedger, ClusterState) -> Void) {

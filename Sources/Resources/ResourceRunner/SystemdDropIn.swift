@@ -34,6 +34,8 @@ struct SystemdDropIn {
         return true
     }
 
+    var exists: Bool { access(path, F_OK) == 0 || access(formerPath, F_OK) == 0 }
+
     /// Removes the file, and its directory unless that holds other drop-ins.
     func remove() {
         _ = unlink(path)

@@ -74,8 +74,10 @@ final class SystemdUnits {
 
     /// Gives a running unit its own restart policy and ordering back.
     func abandon(_ unit: SystemdUnit, _ finish: @escaping Finish) {
-        guard unit.violation == nil, active.remove(unit.name) != nil else { return finish(.succeeded, nil) }
-        SystemdDropIn(unit: unit, directory: directory).remove()
+        let dropIn: SystemdDropIn = SystemdDropIn(unit: unit, directory: directory)
+        active.remove(unit.name)
+        guard unit.violation == nil, dropIn.exists else { return finish(.succeeded, nil) }
+        dropIn.remove()
         let limit: Instant = Clock.monotonic() + RunnerLimits.reloadTime
         ProgramRun.start(SystemdCall.invocation(program, Self.reload), on: loop, deadline: limit) { _ in
             finish(.succeeded, nil)

@@ -150,17 +150,21 @@ struct AdoptionTests {
         #expect(site.cluster.state.assignments["renamed"] != nil && site.cluster.state.assignments["solo"] == nil)
     }
 
-    @Test
-    func `What a stop left running waits for its node and is adopted again`() throws {
+    @Test(arguments: [0, 40])
+    func `What a stop left running waits for its node and is adopted again`(isolation: Double) throws {
         var site = try Site { $0.configuration.orders = nil }
         try change(.stopAllLeavingResources, &site)
         #expect(site.cluster.leader == nil)
         for node in site.others { site.cluster.startAgent(node) }
         try site.run(60)
         #expect(site.cluster.leader != nil && site.cluster.places(of: "solo") == [site.holder])
+        site.isolateHolder()
         site.cluster.startAgent(site.holder)
-        try site.run(5)
-        #expect(site.stopped == [] && site.cluster.unfinished == nil)
+        try site.heal(after: isolation)
+        #expect(
+            site.stopped == [] && site.cluster.unfinished == nil,
+            "\(site.stopped) \(site.cluster.failure("").transcript.suffix(60).joined(separator: "\n"))"
+        )
     }
 
     @Test
@@ -212,5 +216,30 @@ struct AdoptionTests {
             try change(.refresh(nil), &site)
             #expect(site.cluster.answering(for: "new") == [to])
         }
+    }
+
+    @Test
+    func `A probe that failed while a resource was unmanaged is repeated before any stop`() throws {
+        var site = try Site()
+        site.cluster.startManually("new", on: site.holder)
+        site.cluster.delayProbes(of: "new", on: site.holder, by: .zero, fails: true)
+        try configure(&site) {
+            $0.resources.append(service("new"))
+            $0.resources[4].managed = false
+        }
+        site.cluster.delayProbes(of: "new", on: site.holder, by: .zero)
+        try configure(&site) { $0.resources[4].managed = true }
+        #expect(site.cluster.places(of: "new") == [site.holder] && site.cluster.stops(of: "new") == 0)
+    }
+
+    @Test
+    func `The address of a lost node is released to the other manager that has it`() throws {
+        var site = try Site { $0.configuration.properties.stonithEnabled = false }
+        site.cluster.setManagers(["vip": "keepalived"], on: site.others[0])
+        try site.run(2)
+        #expect(site.cluster.answering(for: "vip") == [site.holder])
+        site.cluster.powerOff(site.holder)
+        try site.run(4)
+        #expect(site.cluster.state.assignments["vip"] == nil)
     }
 }

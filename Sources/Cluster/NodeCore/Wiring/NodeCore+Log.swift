@@ -126,8 +126,11 @@ extension NodeCore {
         if replayCost.add(changes: state.version - before.revision.version, to: state.configuration) {
             consensus.isSnapshotDue = true
         }
-        // An agent that restarted from an older snapshot would take an abandoned resource for its own.
-        if state.probes?.abandoned.last != before.abandoned { consensus.isSnapshotDue = true }
+        // An agent that restarted from an older snapshot would misjudge which running resources are its own.
+        if state.probes?.abandoned.last != before.abandoned || state.probes?.leftRunning[id] != before.leftRunning?[id]
+        {
+            consensus.isSnapshotDue = true
+        }
         if isLeading { replay.noteUpToDate(now: now) }
         if state.version != before.revision.version {
             timers.trackDrains(in: state.configuration, isCurrent: isCurrent, now: now, wallClock: wallClock)
@@ -254,12 +257,13 @@ struct UnpublishedChanges: Sendable {
     fileprivate let revision: ConfigurationRevision
     fileprivate let bans: [StandingOrder]?
     fileprivate let abandoned: ResourceName?
+    fileprivate let leftRunning: [NodeID: [ResourceName]]?
     /// Whether the node had caught up with the log.
     fileprivate let isCurrent: Bool
 
     fileprivate init(to state: ClusterState, isCurrent: Bool) {
         (revision, bans, self.isCurrent) = (ConfigurationRevision(state), state.standingOrders, isCurrent)
-        abandoned = state.probes?.abandoned.last
+        (abandoned, leftRunning) = (state.probes?.abandoned.last, state.probes?.leftRunning)
     }
 }
 

@@ -86,7 +86,10 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
         return differences
     }
 
-    private static func secretParameters(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
+    private static func secretParameters(
+        _ old: ClusterConfiguration,
+        _ new: ClusterConfiguration
+    ) -> [ConfigurationDifference] {
         new.resources.flatMap { resource -> [ConfigurationDifference] in
             resource.secretParameters.sorted().compactMap { name in
                 guard let earlier: Resource = old.resources.first(where: { $0.name == resource.name }),
@@ -189,7 +192,8 @@ extension Facts {
     }
 
     private static func flat(_ operation: (name: String, settings: [Setting])) -> [Setting] {
-        let prefix: String = operation.settings.first?.name == "role" ? "promoted-\(operation.name)" : operation.name
+        let role: Setting? = operation.settings.first { $0.name == "role" }
+        let prefix: String = role.map { "\($0.value.lowercased())-\(operation.name)" } ?? operation.name
         return operation.settings.filter { $0.name != "role" }
             .map { Setting(name: "\(prefix)-\($0.name)", value: $0.value) }
     }

@@ -33,6 +33,11 @@ extension CIBImport {
         for element in elements where element.name == "rsc_order" { readOrder(element, &orders) }
     }
 
+    private func hasDependents(_ id: String) -> Bool {
+        configuration.child("constraints")?.children("rsc_colocation").contains { $0.attributes["with-rsc"] == id }
+            == true
+    }
+
     /// The things that a constraint names; nil where it means nothing without one that is missing, which is told.
     mutating func subjects(_ ids: [String], of element: XMLElement) -> [Subject]? {
         let label = Self.label(element)
@@ -47,6 +52,11 @@ extension CIBImport {
             switch fates[id] {
             case .carried(let first, let last): subjects.append(Subject(first: first, last: last))
             case .fenceDevice: needless = "every node can use the fence device \"\(id)\""
+            case .balancer where element.attributes["node"] != nil && hasDependents(id):
+                let reason: String =
+                    "it also places what is colocated with \"\(id)\", which the built-in load balancer replaces"
+                findings.missing(element.line, label, reason, "give those resources this location")
+                return nil
             case .balancer: needless = "every node runs the built-in load balancer, which replaces \"\(id)\""
             case .left:
                 findings.missing(element.line, label, "\"\(id)\" is not carried over")

@@ -98,7 +98,9 @@ struct ResourceForecast {
             return !state.configuration.isManaged(unit, on: assignment.node)
                 && wanted.isManaged(unit, on: assignment.node)
         }.map { "\($0) would restart or reload if its parameters were changed while it was unmanaged" }
-        return heldBack + postponed + resumed
+        let abandoned: [String] = names.filter { places[$0] != nil && state.abandons($0, for: wanted) }
+            .map { "\($0) is unmanaged, so it would keep running outside the cluster's control" }
+        return heldBack + postponed + resumed + abandoned
     }
 
     /// Which stops would wait for a start that never comes; a resource on a lost node waits for nothing.

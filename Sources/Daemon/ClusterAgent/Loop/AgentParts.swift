@@ -91,7 +91,7 @@ struct AgentParts {
             inbox: inbox,
             log: log
         )
-        operations.manage(core.state.configuration)
+
         guarding = GuardDesk(
             program: options.guardProgram,
             paths: GuardDesk.GuardPaths(lease: paths.lease, list: paths.guardList),
@@ -99,7 +99,9 @@ struct AgentParts {
             realtime: options.realtime,
             log: log
         )
+        // First, or the addresses of the former agent would count as foreign and escape the lease.
         operations.inherit(guarding.inheritedAddresses)
+        operations.manage(core.state.configuration)
         fences = try FenceDesk(searchPath: options.fenceAgentPath, memory: paths.controllers, inbox: inbox)
         sticks = StickDesk { inbox.put(.sticks) }
         proxy = Self.proxySupervisor(options, sticks: sticks, inbox: inbox, log: log)

@@ -106,6 +106,7 @@ extension RequestDesk {
             }
             return Self.configuration(after: edit, core).flatMap { changed in
                 if let refusal = AddressCheck(core).objection(toVirtualIPsOf: changed) { return .failure(refusal) }
+                if let refusal = Self.objection(toDeletionsIn: changed, core) { return .failure(refusal) }
                 var changes: [Change] = Self.liftingStandbyLimits(for: edit, state)
                 if changed != state.configuration {
                     changes.insert(.configure(expected: state.version, changed), at: 0)

@@ -104,12 +104,31 @@ extension RequestDesk {
         return AdminFailure(.refused, reason)
     }
 
+    /// The deletion of a managed resource stops it, which must not happen to one that another manager has too.
+    static func objection(toDeletionsIn changed: ClusterConfiguration, _ core: NodeCore) -> Refusal? {
+        for case .blocked(let unit, .managedElsewhere(_, let manager)) in core.notices {
+            let name: ResourceName = UnitName.configured(unit)
+            guard core.state.assignments[unit] != nil, changed.resource(named: name) == nil,
+                core.state.configuration.resource(named: name)?.managed == true
+            else { continue }
+            return Refusal(
+                "\(name) would stop, but \(manager) manages it too",
+                remedy: "run haven resource unmanage \(name) first"
+            )
+        }
+        return nil
+    }
+
     /// What speaks against another list of nodes.
     static func objection(to changed: ClusterConfiguration, _ core: NodeCore) -> Refusal? {
         for node in core.state.configuration.nodes {
             guard let after = changed.node(node.id) else {
                 if node.id == core.id || isAlive(node.id, core) {
                     return Refusal("\(node.name) is running", remedy: "haven node remove \(node.name) stops it first")
+                }
+                if core.state.probes?.leftRunning[node.id]?.isEmpty == false {
+                    let remedy: String = "start its agent, or power it off and run haven stonith confirm \(node.name)"
+                    return Refusal("resources were left running on \(node.name)", remedy: remedy)
                 }
                 if core.state.mayRun(node.id) {
                     let remedy =

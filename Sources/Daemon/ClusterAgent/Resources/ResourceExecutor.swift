@@ -70,23 +70,28 @@ final class ResourceExecutor {
     /// Updates the list of what the guard stops when the lease ends.
     func updateGuard(_ state: ClusterState) {
         let addresses: Set<IPAddress> = operations.ordered.union(operations.claimed(of: state.configuration))
-        let spared: [ResourceName] =
-            state.leavesRunning(node, incarnation) ? state.configuration.resources.map(\.name) : Array(managers.keys)
+        let isLeftRunning: Bool =
+            state.leavesRunning(node, incarnation) || state.probes?.leftRunning[node] != nil && !hasHadLease
+        let spared: [ResourceName] = isLeftRunning ? state.configuration.resources.map(\.name) : Array(managers.keys)
         leaseGuard.update(state, on: node, addresses: addresses, spared: Set(spared))
     }
 
     /// Returns the resources that another cluster manager has, if they have changed.
     func matchClaims(_ state: ClusterState) -> NodeInput? {
+        defer { followClaimedAddresses(state) }
         guard exchange(&matchedVersion, with: state.version) != state.version else { return nil }
         let matched: [ResourceName: String] = claims.managers(of: state.configuration.resources)
         guard exchange(&managers, with: matched) != matched else { return nil }
         _ = managerWatch.post(.contested(!matched.isEmpty))
-        // An address that this cluster serves stays silent on its other nodes, whichever program adds it there.
-        let theirs: [Resource] = state.configuration.resources.filter {
-            matched[$0.name] != nil && state.assignments[$0.name] == nil
+        return .managers(matched)
+    }
+
+    /// An address that this cluster serves stays silent on its other nodes, whichever program adds it there.
+    private func followClaimedAddresses(_ state: ClusterState) {
+        let theirs: [Resource] = managers.keys.filter { state.assignments[$0] == nil }.compactMap {
+            state.configuration.resource(named: $0)
         }
         operations.unclaimed.managedElsewhere = Set(theirs.compactMap(AddressCheck.virtualAddress))
-        return .managers(matched)
     }
 
     /// Lets the guard exit, because nothing runs here any more.
@@ -111,7 +116,10 @@ final class ResourceExecutor {
         {
             return
         }
-        if operation.kind == .stop, case .virtualIP = operation.resource.kind {
+        // An address that another node serves must stay silent here.
+        let staysSilent: Bool =
+            operation.leavesRunning && state.assignments[operation.resource.name]?.node ?? node != node
+        if operation.kind == .stop, case .virtualIP = operation.resource.kind, !staysSilent {
             operations.note(operation)
             operations.manage(state.configuration)
             updateGuard(state)

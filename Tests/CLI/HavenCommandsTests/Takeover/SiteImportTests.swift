@@ -140,4 +140,45 @@ struct SiteImportTests {
         #expect(SharedWriter.objections(from: harness.configuration, to: wanted, on: host).count == count)
         #expect(SharedWriter.objections(from: wanted, to: wanted, on: host) == [])
     }
+
+    @Test(arguments: [
+        ("bind :::3307", 1), ("bind :::3307 v6only", 0), ("bind /run/db.sock", 1), ("global\nnoreuseport", 1),
+    ])
+    func `A bind that cannot be shared is a fault`(line: String, count: Int) throws {
+        var site = try SampleSite()
+        for node in ["n1", "n2"] {
+            site.surveys[node]?.files["/etc/haproxy.cfg"]? += Array("\(line)\n".utf8)
+            site.surveys[node]?.haproxyPorts = [Endpoint(address: try #require(IPAddress("::")), port: 3307)]
+        }
+        #expect(try site.imported().obstacles.count { $0.kind == .fault } == count)
+    }
+
+    @Test
+    func `A wildcard bind is reached through the virtual IP`() throws {
+        var configuration = try SampleSite().imported().configuration
+        configuration.listeners[1].binds = [Endpoint(address: try #require(IPAddress("0.0.0.0")), port: 3306)]
+        #expect(ServingNode(configuration).destinations(of: configuration.listeners[1]) == [IPAddress("192.0.2.30")])
+    }
+
+    @Test
+    func `A file that changes after the import is a loss, unlike Pacemaker's status`() throws {
+        var site = try SampleSite()
+        var journal = TakeoverJournal(name: "c", nodes: [], localNode: "n1", services: [:])
+        site.surveys["n1"]?.files["cib"] = Array("<resources/><constraints/><status>".utf8)
+        journal.digests = try NodeSurvey.digests(of: site.surveys)
+        site.surveys["n1"]?.files["cib"]? += Array("<node_state/>".utf8)
+        site.surveys["n2"]?.files["/etc/haproxy.cfg"]? += Array("  maxconn 9\n".utf8)
+        let changes = journal.changes(in: try NodeSurvey.digests(of: site.surveys))
+        #expect(changes.map { $0.line.hasPrefix("n2:/etc/haproxy.cfg: not carried over") } == [true])
+    }
+
+    @Test
+    func `A flag accepts a late finding only after it was shown`() {
+        var journal = TakeoverJournal(name: "c", nodes: [], localNode: "n1", services: [:])
+        for isAccepted in [false, true] {
+            journal.accepted.insert(.failure)
+            journal.record([Obstacle(.failure, at: "Haven", "a server is down")], of: .servers)
+            #expect(journal.accepted.contains(.failure) == isAccepted)
+        }
+    }
 }

@@ -78,6 +78,7 @@ final class NodeSurveyor {
         guard chdir(directory) == 0 else { throw CommandFailure(.failed, "cannot enter HAProxy's \(directory)") }
         survey.haproxyInputs = process.arguments.values(after: "-f", includingRest: true)
         survey.haproxyEnvironment = process.environment
+        survey.haproxyPorts = Set(RunningProcess.sockets(of: "haproxy").filter(\.isListening).map(\.local))
         let result: CombinedImport = try recordImport(of: survey.haproxyInputs, environment: process.environment)
         survey.haproxyState = HAProxyControl(statsSockets: result.configuration.properties.statsSockets ?? [])?.state()
     }

@@ -1,6 +1,7 @@
 import CLinux
 import ClusterModel
 import FenceRunner
+import LoadBalancerModel
 import Primitives
 import Synchronization
 
@@ -15,6 +16,10 @@ struct NodeVerification: Codable {
         for file in ExternalDependency.tlsFiles(of: configuration) where file.isMissing(on: host) {
             faults.append("the TLS file \(file.name) is missing; copy it to this node")
         }
+        let certificates: [String] = configuration.listeners.flatMap(\.tlsInUse).filter { $0.key == nil }.flatMap(
+            \.certificates
+        )
+        faults += Set(certificates).sorted().flatMap { CertificateCheck.faults(of: $0, on: host) }
         for resource in configuration.resources {
             guard try !Self.isInstalled(resource.kind) else { continue }
             failures.append("resource \(resource.name) cannot run here: \(resource.kind.agentName) is not installed")

@@ -1,4 +1,5 @@
 import ClusterModel
+import Cryptography
 import LoadBalancerModel
 import Primitives
 
@@ -43,10 +44,31 @@ struct NodeSurvey: Codable {
     var haproxyEnvironment: [String: String] = [:]
     /// Nil if no socket of HAProxy gives it.
     var haproxyState: HAProxyState?
+    /// Where HAProxy listens.
+    var haproxyPorts: Set<Endpoint> = []
+
     var keepalivedInput: String?
     var keepalivedID: String?
     var files: [String: [UInt8]] = [:]
     var directories: [String: [String]] = [:]
 
     func runs(_ program: FormerProgram) -> Bool { services.contains { $0.program == program && $0.wasRunning } }
+
+    /// The digests of all files by `NODE:PATH`; of the CIB only resources and constraints count.
+    static func digests(of surveys: [NodeName: NodeSurvey]) throws -> [String: [UInt8]] {
+        var result: [String: [UInt8]] = [:]
+        for (node, survey) in surveys {
+            for (path, bytes) in survey.files {
+                var part: ArraySlice<UInt8> = bytes[...]
+                if path == "cib", let start: Range<Int> = bytes.firstRange(of: "<resources".utf8) {
+                    let ends: [Int] = ["</constraints>", "<constraints/>"].compactMap {
+                        bytes[start.upperBound...].firstRange(of: $0.utf8)?.lowerBound
+                    }
+                    part = bytes[start.upperBound..<(ends.first ?? bytes.endIndex)]
+                }
+                result["\(node):\(path)"] = try SHA256.digest(part)
+            }
+        }
+        return result
+    }
 }

@@ -12,12 +12,19 @@ struct ServingNode {
         routing = PoolRouting(configuration.listeners, files: configuration.ruleFiles ?? [])
     }
 
-    /// The addresses through which clients reach a listener, directly or by a route.
+    /// The addresses through which clients reach a listener, directly or by a route; a wildcard stands for the virtual IPs.
     func destinations(of listener: Listener) -> [IPAddress] {
-        Set(routing.entrances(to: listener, among: configuration.listeners).flatMap(\.binds).map(\.address)).sorted()
+        let bound: [IPAddress] = routing.entrances(to: listener, among: configuration.listeners).flatMap(\.binds).map(
+            \.address
+        )
+        let wildcards: [IPAddress] = bound.filter { $0.bytes.allSatisfy { $0 == 0 } }
+        let covered: Set<IPAddress> = configuration.virtualAddresses.filter {
+            wildcards.map(\.family).contains($0.family)
+        }
+        return covered.union(bound).subtracting(wildcards).sorted()
     }
 
-    /// The node with most of the destinations. For a wildcard bind it is the one with most virtual IPs.
+    /// The node with most of the destinations. Of equal ones it is that with most virtual IPs.
     func node(of listener: Listener, addresses: [NodeName: Set<IPAddress>]) -> NodeName? {
         let wanted: [IPAddress] = destinations(of: listener)
         let virtual: Set<IPAddress> = configuration.virtualAddresses

@@ -42,6 +42,7 @@ struct SiteImport {
         // That warning asks for the other nodes' binds, which `merge` adds.
         for finding in imported.findings where !finding.element.hasPrefix("bind address ") { add(finding) }
         for node in balancers.dropFirst() { merge(try run(on: node), of: node, reference: balancers[0]) }
+        checkBinds()
         checkProxyState()
         checkAddresses()
     }
@@ -112,6 +113,28 @@ struct SiteImport {
             }
             if !isKnown { add(finding) }
         }
+    }
+
+    /// Finds the binds that Haven cannot share with a running HAProxy.
+    private mutating func checkBinds() {
+        var faults: [String] =
+            imported.findings.contains { $0.element.hasPrefix("noreuseport") }
+            ? ["its ports cannot be shared; remove noreuseport"] : []
+        let ports: Set<Endpoint> = Set(surveys.values.flatMap(\.haproxyPorts))
+        for listener in configuration.listeners {
+            if listener.localBinds?.isEmpty == false {
+                faults.append("\(listener.name) binds a Unix socket, which cannot be shared; use a loopback port")
+            }
+            // The kernel prefers Haven's IPv4 socket to a dual-stack one, whatever the pin says.
+            for bind in listener.binds where bind.address == IPAddress("::") && ports.contains(bind) {
+                let twin: Endpoint = Endpoint(address: .unspecified, port: bind.port)
+                guard listener.binds.contains(twin), !ports.contains(twin) else { continue }
+                faults.append(
+                    "\(listener.name) has a dual-stack socket; use \"bind *:\(bind.port)\" and \"bind :::\(bind.port) v6only\""
+                )
+            }
+        }
+        obstacles += faults.map { Obstacle(.fault, at: "HAProxy", "\($0), and reload HAProxy") }
     }
 
     private mutating func checkProxyState() {

@@ -29,9 +29,15 @@ enum TakeoverStep: String, Codable {
     /// The steps of an undo in order, each with the steps that make it necessary.
     fileprivate static let reversals: [(step: TakeoverStep, after: Set<TakeoverStep>)] = [
         (.returnPorts, [.configure]), (.releaseHaven, [.adopt]), (.startPacemaker, [.releasePacemaker, .adopt]),
-        (.stopHaven, [.configure]), (.resumePacemaker, [.releasePacemaker]), (.startKeepalived, [.releaseKeepalived]),
-        (.enable, [.configure]), (.removeHaven, [.setUp]),
+        (.enable, [.configure]), (.stopHaven, [.configure]), (.resumePacemaker, [.releasePacemaker]),
+        (.startKeepalived, [.releaseKeepalived]),
+        (.removeHaven, [.setUp]),
     ]
+}
+
+/// The checks that need a running Haven, and whose findings would harm clients or data.
+enum LateCheck: String, Codable {
+    case probes, proxies, servers
 }
 
 /// What a takeover found and how far it has come. It holds no fence device or user list password.
@@ -43,6 +49,8 @@ struct TakeoverJournal: Codable {
     /// The former programs of each node, as they were before the takeover.
     var services: [NodeName: [FormerService]]
     var accepted: Set<Obstacle.Kind> = []
+    /// The late findings that have stopped the takeover once, so that the operator has seen them.
+    var reported: Set<LateCheck> = []
     var begun: Set<TakeoverStep> = []
     var finished: Set<TakeoverStep> = []
     var isUndoing: Bool = false
@@ -56,6 +64,8 @@ struct TakeoverJournal: Codable {
     var heldAddresses: Set<IPAddress>?
     /// Haven's configuration as it was loaded, with masked secrets.
     var loaded: ClusterConfiguration?
+    /// The digests of the imported files, by `NODE:PATH`.
+    var digests: [String: [UInt8]] = [:]
     /// Whether Haven's server states and stick tables have superseded HAProxy's.
     var hasProxyState: Bool = false
 
@@ -81,6 +91,22 @@ struct TakeoverJournal: Codable {
             (.adopt, nil), (.handOverPorts, .haproxy), (.retire, nil),
         ]
         return all.filter { $0.needs.map(has) ?? true }.map(\.step)
+    }
+
+    /// A flag that was given for other findings does not accept these: they stop the takeover once.
+    mutating func record(_ obstacles: [Obstacle], of check: LateCheck) {
+        if !obstacles.isEmpty, reported.insert(check).inserted { accepted.subtract(obstacles.map(\.kind)) }
+    }
+
+    /// The files that have changed since their import.
+    func changes(in current: [String: [UInt8]]) -> [Obstacle] {
+        current.filter { digests[$0] ?? $1 != $1 }.keys.sorted().map {
+            Obstacle(
+                .loss,
+                at: $0,
+                "it changed after the import; make that change in Haven too, or undo and begin again"
+            )
+        }
     }
 
     var isComplete: Bool { finished.isSuperset(of: steps) }

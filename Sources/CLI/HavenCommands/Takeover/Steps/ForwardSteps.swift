@@ -40,10 +40,16 @@ struct ForwardSteps {
             return node
         }
         context.journal.sections = result.sections
+        context.journal.digests = try NodeSurvey.digests(of: surveys)
         context.journal.vrrpAddresses = result.imported.vrrpAddresses
         context.journal.ports = SharedPort.all(of: configuration.listeners)
         context.journal.statsSockets = configuration.properties.statsSockets ?? []
         try context.save()
+        // A pin does not survive a reboot, after which both load balancers would get clients.
+        let enabled: [NodeName] = journal.nodes.map(\.name).filter {
+            journal.service(.haproxy, on: $0)?.wasEnabled == true
+        }
+        try context.change(.haproxy, on: enabled) { .setEnabled(false, units: [$0]) }
         try context.change(.haproxy) { _ in .pinPorts(journal.ports) }
         try apply(configuration, result.imported)
         context.journal.loaded = try session.configuration().0
@@ -92,12 +98,18 @@ struct ForwardSteps {
             let missing: [String] = try Polling.remainder(after: TakeoverLimits.settling) {
                 expected.subtracting(RunningInstance.all(in: try session.status())).map(\.text).sorted()
             }
-            try context.enforce(missing.map { Obstacle(.move, at: "Haven", "its probes do not find \($0)") })
+            try context.enforce(
+                missing.map { Obstacle(.move, at: "Haven", "its probes do not find \($0)") },
+                of: .probes
+            )
             configuration.properties.maintenanceMode = false
             // Promotion scores reach the leader shortly after the probes that set them.
-            let moves: [String] = try Polling.remainder(after: TakeoverLimits.reaction) {
-                try session.query(.forecast(Supposition(configuration: configuration))).moves.map {
-                    "\($0.resource) from \($0.from ?? "stopped") to \($0.to ?? "stopped"): \($0.reason)"
+            var moves: [String] = try Polling.remainder(after: TakeoverLimits.reaction) { try forecast(configuration) }
+            if !moves.isEmpty, configuration.properties.resourceStickiness == Score(0) {
+                configuration.properties.resourceStickiness = Score(1)
+                if try forecast(configuration).isEmpty {
+                    try setStickiness(Score(1))
+                    moves = []
                 }
             }
             try context.enforce(moves.map { Obstacle(.move, at: "Haven", $0) })
@@ -105,6 +117,20 @@ struct ForwardSteps {
         }
         try Polling.wait(TakeoverLimits.settling, context.havenActivity)
         for text in RunningInstance.all(in: try session.status()).map(\.text).sorted() { context.report("  \(text)") }
+    }
+
+    private func forecast(_ configuration: ClusterConfiguration) throws -> [String] {
+        try session.query(.forecast(Supposition(configuration: configuration))).moves.map {
+            "\($0.resource) from \($0.from ?? "stopped") to \($0.to ?? "stopped"): \($0.reason)"
+        }
+    }
+
+    /// Haven breaks ties otherwise than Pacemaker, so without stickiness it would move resources for balance.
+    private func setStickiness(_ score: Score) throws {
+        context.journal.loaded?.properties.resourceStickiness = score
+        try context.save()
+        try context.edit(.setProperty(.resourceStickiness(score)))
+        context.report("  note: resource-stickiness is now \(score), so that nothing moves only to even out the nodes")
     }
 
     /// In maintenance mode, Pacemaker leaves its resources running when it stops.

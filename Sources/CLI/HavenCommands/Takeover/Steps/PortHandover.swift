@@ -26,10 +26,12 @@ struct PortHandover {
                 }
                 .map { "\(node) has not checked the server \(listener.name)/\($0.name) yet" }
         }
+        var faults: [Obstacle] = []
         for node in journal.nodes(running: .haproxy) {
             guard let query: AdminQuery<NodeProgress> = AdminQuery<NodeProgress>.nodeProgress.on(node) else { continue }
-            try context.enforce(try session.query(query).proxyFaults.map { Obstacle(.failure, at: node, $0) })
+            faults += try session.query(query).proxyFaults.map { Obstacle(.failure, at: node, $0) }
         }
+        try context.enforce(faults, of: .proxies)
     }
 
     func toHaven() throws {
@@ -37,6 +39,10 @@ struct PortHandover {
         let configuration: ClusterConfiguration = try session.configuration().0
         let addresses: [NodeName: Set<IPAddress>] = try context.site.addresses()
         let states: [NodeName: HAProxyState] = try haproxyStates()
+        let unread: [NodeName] = journal.nodes(running: .haproxy).filter { states[$0] == nil && !journal.hasProxyState }
+        try context.enforce(
+            unread.map { Obstacle(.loss, at: $0, "HAProxy's server states and stick tables cannot be read") }
+        )
         var serving: Set<[String]> = []
         var writers: [String: String] = [:]
         let finder: ServingNode = ServingNode(configuration)
@@ -104,7 +110,7 @@ struct PortHandover {
                     .map { "server \(listener.name)/\($0.name) is up for HAProxy on \(node), but down: \($0.reason)" }
             }
         }
-        try context.enforce(down.map { Obstacle(.failure, at: "Haven", $0) })
+        try context.enforce(down.map { Obstacle(.failure, at: "Haven", $0) }, of: .servers)
     }
 
     /// Where HAProxy ran; but one that Pacemaker ran beside a virtual IP has to follow that address.
@@ -114,7 +120,8 @@ struct PortHandover {
         let bound: Set<IPAddress> = configuration.virtualAddresses.intersection(binds)
         let virtual: Set<IPAddress> = bound.isEmpty ? configuration.virtualAddresses : bound
         let holders: [NodeName] = try context.site.addresses().filter { !$1.isDisjoint(with: virtual) }.map(\.key)
-        return former.count == 1 && holders.count == 1 ? holders : Set(former + holders).sorted()
+        guard former.count == 1 else { return Set(former + holders).sorted() }
+        return holders.contains(former[0]) ? former : holders.min().map { [$0] } ?? former
     }
 
     private func restoreState(of configuration: ClusterConfiguration, on nodes: [NodeName]) throws {

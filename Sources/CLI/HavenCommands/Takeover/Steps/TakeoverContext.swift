@@ -46,6 +46,13 @@ final class TakeoverContext {
         }
     }
 
+    /// The same for findings that the initial check could not show.
+    func enforce(_ obstacles: [Obstacle], of check: LateCheck) throws {
+        journal.record(obstacles, of: check)
+        try save()
+        try enforce(obstacles)
+    }
+
     /// Changes the service of a program on some nodes; by default on those where it was running.
     func change(_ program: FormerProgram, on nodes: [NodeName]? = nil, _ change: (_ unit: String) -> NodeChange) throws
     {

@@ -19,6 +19,9 @@ struct TakeoverRunner {
             try checkResumption(of: journal, name: name, nodes: nodes)
             if journal.isComplete { return session.print("The takeover is complete; haven takeover --undo goes back.") }
             context = TakeoverContext(journal, remoteShell: remoteShell, session)
+            if journal.finished.contains(.configure), journal.begun.isDisjoint(with: [.handOverPorts, .retire]) {
+                obstacles = journal.changes(in: try NodeSurvey.digests(of: context.site.ask { _ in .survey }))
+            }
         } else {
             let check: SiteCheck =
                 try SiteCheck(name: name, nodes: nodes, shell: ClusterMembership.shell(remoteShell), session.host)
@@ -79,7 +82,12 @@ struct TakeoverRunner {
         context.report("Cluster \(context.journal.name): \(nodes)")
         if isCheck { for (_, line) in left { context.report(line) } }
         try context.enforce(obstacles)
-        if isCheck { return context.report("The check passed, and nothing was changed.") }
+        if isCheck {
+            let isResumed: Bool = !context.journal.begun.isDisjoint(with: all)
+            return context.report(
+                "\(isResumed ? "These steps are left" : "The check passed"), and nothing was changed."
+            )
+        }
         for (step, line) in left {
             let isRepeated: Bool = !context.journal.begun.insert(step).inserted
             try context.save()
