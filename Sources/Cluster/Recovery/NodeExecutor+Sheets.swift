@@ -63,7 +63,9 @@ extension NodeExecutor {
         }
         // A node that cannot write its log never learns that a maintenance has ended; the leader knows.
         for name in names where new.version > version && orders[name] == nil && circumstances.storageFault != nil {
-            guard let cell = cells[name], cell.isLeaving, cell.epoch > 0, isHandsOff(name, cell) else { continue }
+            guard let cell = cells[name], cell.isLeaving, isHandsOff(name, cell),
+                cell.epoch > 0 || new.probes?.stop.contains(name) == true
+            else { continue }
             cells[name]?.isVoid = true
             changed = true
         }

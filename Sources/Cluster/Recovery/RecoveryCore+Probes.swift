@@ -201,6 +201,11 @@ extension RecoveryCore {
         guard state.probesDecide else { return nil }
         var decisions: ProbeDecisions = ProbeDecisions(request: state.probes?.last ?? 0)
         decisions.stop = round.unwanted[node] ?? []
+        if let report: NodeReport = report(of: node), report.storageFault != nil {
+            // The stop after a failed probe may wait there for the end of a maintenance that it cannot learn of.
+            decisions.stop += report.resources.filter { $0.state == .stopping && !isHandsOff($0.resource, node, state) }
+                .map(\.resource)
+        }
         if state.probes.map({ !$0.abandoned.isEmpty || !$0.leftRunning.isEmpty }) == true {
             let active: [ResourceName] = report(of: node)?.resources.filter { !$0.state.isDown }.map(\.resource) ?? []
             decisions.abandon = active.filter { isAbandoned($0, on: node, state) }

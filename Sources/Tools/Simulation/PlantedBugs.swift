@@ -93,7 +93,7 @@ extension PlantedBug {
         recovery("a suspended address resumes with any lease", 100, [3, 5], ["S1", "S2"]) {
             $0.recovery.resumeWithoutSheet = true
         },
-        recovery("a start behind a slow disk is overlooked", 20, .clusterStory(nodes: 3, orderedClone), ["S6"]) {
+        recovery("a start that waits for a slot is overlooked", 20, .clusterStory(nodes: 3, orderedClone), ["S6"]) {
             $0.recovery.overlookPendingStarts = true
         },
         recovery("a node with a full disk reports to no new leader", 5, .clusterStory(nodes: 3, fullDisk), ["L1"]) {
@@ -231,18 +231,21 @@ extension PlantedBug {
     private static func orderedClone(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         try simulator.run(for: .seconds(6))
         simulator.configure { configuration in
+            let first: Int = configuration.resources.count
             let agent = OCFSpecification(provider: "simulated", type: "broker")
             configuration.resources.append(Resource(name: "broker", kind: .ocf(agent)))
             configuration.clones = [ResourceClone(of: "broker")]
             configuration.orderClones()
-            configuration.resources[configuration.resources.count - 1].enabled = false
+            for number in 0..<ExecutorLimits.concurrentStarts {
+                let (name, node): (ResourceName, NodeName) = ("a\(number)", configuration.nodes[0].name)
+                configuration.resources.append(Resource(name: name, kind: .ocf(agent)))
+                configuration.locations.append(.init(id: "at-\(name)", resource: name, node: node, score: .infinity))
+            }
+            for index in first..<configuration.resources.count { configuration.resources[index].enabled = false }
         }
         try simulator.run(for: .seconds(2))
-        // That node gets its order before the configuration that the start needs.
-        if let node: NodeID = simulator.voters.first(where: { $0 != simulator.leader }) {
-            simulator.stallDisk(of: node, for: .milliseconds(300))
-        }
-        simulator.configure { $0.resources[$0.resources.count - 1].enabled = true }
+        // All at once, so that the first instance waits for a start slot.
+        simulator.configure { for index in $0.resources.indices { $0.resources[index].enabled = true } }
         try simulator.run(for: .seconds(2))
     }
 

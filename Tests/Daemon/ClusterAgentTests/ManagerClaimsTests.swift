@@ -52,4 +52,16 @@ struct ManagerClaimsTests {
         unclaimed.follow(Set(all), own: []) { Set(all) }
         #expect(unclaimed.all == [])
     }
+
+    @Test
+    func `A found address is not silenced before its start has ended`() throws {
+        let address = try #require(IPAddress("10.0.0.9"))
+        var unclaimed = UnclaimedAddresses()
+        unclaimed.follow([address], own: []) { [address] }
+        unclaimed.claim(address, after: 7)
+        unclaimed.operationEnded(6)
+        #expect(unclaimed.all == [address])
+        unclaimed.operationEnded(7)
+        #expect(unclaimed.all == [])
+    }
 }

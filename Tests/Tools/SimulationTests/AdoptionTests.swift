@@ -161,10 +161,7 @@ struct AdoptionTests {
         site.isolateHolder()
         site.cluster.startAgent(site.holder)
         try site.heal(after: isolation)
-        #expect(
-            site.stopped == [] && site.cluster.unfinished == nil,
-            "\(site.stopped) \(site.cluster.failure("").transcript.suffix(60).joined(separator: "\n"))"
-        )
+        #expect(site.stopped == [] && site.cluster.unfinished == nil)
     }
 
     @Test

@@ -15,6 +15,8 @@ enum TakeoverLimits {
     static let reaction: Duration = .seconds(10)
     /// How long Haven's proxy may finish its connections during an undo.
     static let drain: Duration = .seconds(30)
+    /// How long a client that Haven's proxy accepted last may take to send its request.
+    static let firstRequest: Duration = .seconds(5)
     /// Between two tests of a condition.
     static let pollInterval: Duration = .milliseconds(200)
     /// Bytes of a program's output, a file or a node's reply.

@@ -136,8 +136,9 @@ final class OperationDesk {
             inherited.abandon(virtual.address)
             return unclaimed.abandon(virtual.address)
         }
-        unclaimed.claim(virtual.address)
-        if operation.kind == .start, ordered.count < Self.mostOrdered { ordered.insert(virtual.address) }
+        guard operation.kind == .start else { return unclaimed.claim(virtual.address) }
+        unclaimed.claim(virtual.address, after: operation.id)
+        if ordered.count < Self.mostOrdered { ordered.insert(virtual.address) }
     }
 
     func run(_ operation: Operation) { runner.run(operation) }

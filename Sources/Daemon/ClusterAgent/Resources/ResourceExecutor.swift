@@ -148,7 +148,10 @@ final class ResourceExecutor {
         runPlannedStops { $0 == operation }
     }
 
-    func operationEnded(_ operation: UInt64) { plannedStops.end(operation) }
+    func operationEnded(_ operation: UInt64) {
+        plannedStops.end(operation)
+        operations.unclaimed.operationEnded(operation)
+    }
 
     /// Answers a query about resource agents, on another thread.
     func answer(_ query: ResourceAgentQuestion, reply: @escaping AdminReply) { operations.answer(query, reply) }

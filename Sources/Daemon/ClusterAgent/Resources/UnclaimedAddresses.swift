@@ -10,6 +10,8 @@ struct UnclaimedAddresses {
     }
     private var found: Set<IPAddress> = []
     private var seen: Set<IPAddress> = []
+    /// Found addresses by the start that adopts them.
+    private var adopting: [UInt64: IPAddress] = [:]
 
     var all: Set<IPAddress> { found.union(managedElsewhere) }
 
@@ -20,7 +22,16 @@ struct UnclaimedAddresses {
         if !candidates.isEmpty { found = candidates.intersection(onInterfaces()) }
     }
 
-    /// The cluster starts, adopts or stops an address.
+    /// A claim before the start has admitted the address would silence it in between.
+    mutating func claim(_ address: IPAddress, after start: UInt64) {
+        if found.contains(address) { adopting[start] = address }
+    }
+
+    mutating func operationEnded(_ operation: UInt64) {
+        if let address: IPAddress = adopting.removeValue(forKey: operation) { claim(address) }
+    }
+
+    /// The cluster has adopted an address, or stops it.
     mutating func claim(_ address: IPAddress) { found.remove(address) }
 
     /// The cluster leaves an address on its interface.

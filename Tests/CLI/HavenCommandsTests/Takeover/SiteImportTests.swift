@@ -150,7 +150,7 @@ struct SiteImportTests {
             site.surveys[node]?.files["/etc/haproxy.cfg"]? += Array("\(line)\n".utf8)
             site.surveys[node]?.haproxyPorts = [Endpoint(address: try #require(IPAddress("::")), port: 3307)]
         }
-        #expect(try site.imported().obstacles.count { $0.kind == .fault } == count)
+        #expect(try site.imported().obstacles.count { $0.line.hasPrefix("HAProxy: to be corrected") } == count)
     }
 
     @Test
@@ -180,5 +180,15 @@ struct SiteImportTests {
             journal.record([Obstacle(.failure, at: "Haven", "a server is down")], of: .servers)
             #expect(journal.accepted.contains(.failure) == isAccepted)
         }
+    }
+
+    @Test
+    func `Parked binds stay distinct and valid`() throws {
+        var configuration = try SampleSite().imported().configuration
+        let problems = configuration.validate()
+        configuration.listeners = ParkedBinds.park(configuration.listeners)
+        let binds = configuration.listeners.flatMap(\.binds).map(\.description)
+        #expect(binds == ["127.254.0.1:1984", "127.254.0.2:1984", "127.254.0.3:3306"])
+        #expect(configuration.validate() == problems)
     }
 }

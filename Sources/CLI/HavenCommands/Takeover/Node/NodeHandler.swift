@@ -26,7 +26,9 @@ enum NodeHandler {
         case .haproxyState(let sockets): return HAProxyControl(statsSockets: sockets)?.state() as HAProxyState?
         case .proxyConnections(let ports):
             let numbers: Set<UInt16> = Set(ports.map(\.endpoint.port))
-            return RunningProcess.sockets(of: "haven-proxy").count { numbers.contains($0.local.port) }
+            return RunningProcess.sockets(of: "haven-proxy").count {
+                numbers.contains($0.local.port) && !ParkedBinds.contains($0.local)
+            }
         case .change(let change):
             // The change of an interrupted takeover may still be running.
             let lock: Int32 = try Descriptor.open(lockPath, O_RDWR | O_CREAT, mode: 0o600).release()

@@ -72,21 +72,30 @@ struct PortHandover {
     func toHAProxy() throws {
         var configuration: ClusterConfiguration = try session.configuration().0
         if !configuration.listeners.isEmpty {
-            if journal.begun.contains(.handOverPorts) {
+            let isParked: Bool = configuration.listeners.flatMap(\.binds).contains(where: ParkedBinds.contains)
+            if journal.begun.contains(.handOverPorts), !isParked {
                 let nodes: [NodeName] = try haproxyNodes(configuration)
                 try context.change(.haproxy, on: nodes) { _ in .pinPorts(journal.ports) }
                 try context.change(.haproxy, on: nodes) { .startHAProxy(unit: $0) }
                 if journal.hasProxyState { try restoreState(of: configuration, on: nodes) }
+                configuration.listeners = ParkedBinds.park(configuration.listeners)
+                try context.edit(.replaceAll(configuration))
             }
+            if journal.begun.contains(.handOverPorts) { _ = try connections(after: TakeoverLimits.firstRequest) }
             (configuration.listeners, configuration.properties.statsSockets) = ([], nil)
             try context.edit(.replaceAll(configuration))
         }
-        let open: [String] = try Polling.remainder(after: TakeoverLimits.drain) {
+        for line in try connections(after: TakeoverLimits.drain) { context.report(line) }
+        try context.site.change { _ in .unpinPorts(journal.ports) }
+    }
+
+    /// Waits for the end of the proxies' connections, and describes those that remain.
+    private func connections(after limit: Duration) throws -> [String] {
+        try Polling.remainder(after: limit) {
             let counts: [NodeName: Int] = try context.site.ask { _ in .proxyConnections(journal.ports) }
             return counts.filter { $1 > 0 }.map { "  \($0): connections that will end when Haven stops: \($1)" }
+                .sorted()
         }
-        for line in open.sorted() { context.report(line) }
-        try context.site.change { _ in .unpinPorts(journal.ports) }
     }
 
     /// Returns the single writer, if the listener has one.
