@@ -10,7 +10,7 @@ CLIENTS = 3
 PAUSE_SECONDS = 0.2
 
 
-def run():
+def run() -> None:
     while not Path("/run/load.stop").exists():
         try:
             with socket.create_connection((sys.argv[1], 5000), 5) as connection:

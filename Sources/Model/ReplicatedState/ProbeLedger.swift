@@ -67,7 +67,9 @@ public struct ProbeDecisions: Hashable, Codable, Sendable {
     public var request: UInt64
     /// Assigned units that must not start or restart, because they may run elsewhere.
     public var hold: [ResourceName] = []
-    /// Units that were found running and must stop. The others wait to be adopted.
+    /// Units that were found running and must stop.
+    ///
+    /// The others wait to be adopted.
     public var stop: [ResourceName] = []
     /// Units that leave the cluster's control and keep running.
     public var abandon: [ResourceName] = []

@@ -39,7 +39,9 @@ enum Polling {
         }
     }
 
-    /// Waits until `pending` returns nothing. An error counts as pending, because the other side may be starting.
+    /// Waits until `pending` returns nothing.
+    ///
+    /// An error counts as pending, because the other side may be starting.
     static func wait(_ limit: Duration, _ pending: () throws -> [String]) throws {
         let left: [String] = remainder(after: limit) {
             do { return try pending() } catch { return [CommandFailure(wrapping: error).message] }

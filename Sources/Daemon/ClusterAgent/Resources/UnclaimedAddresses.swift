@@ -15,7 +15,9 @@ struct UnclaimedAddresses {
 
     var all: Set<IPAddress> { found.union(managedElsewhere) }
 
-    /// Takes the configured addresses. `own` are those that an agent of this boot may have added.
+    /// Takes the configured addresses.
+    ///
+    /// `own` are those that an agent of this boot may have added.
     mutating func follow(_ configured: Set<IPAddress>, own: Set<IPAddress>, onInterfaces: () -> Set<IPAddress>) {
         let candidates: Set<IPAddress> = found.union(configured.subtracting(seen).subtracting(own))
         seen = configured

@@ -1,7 +1,9 @@
 import CTLS
 import Glibc
 
-/// Loads a certificate as HAProxy's next start would. The file may have changed since the last one.
+/// Loads a certificate as HAProxy's next start would.
+///
+/// The file may have changed since the last one.
 enum CertificateCheck {
     /// Files beside a certificate that are none themselves.
     private static let companions: [String] = [".key", ".issuer", ".ocsp", ".sctl"]

@@ -2,7 +2,9 @@ import ClusterModel
 import Foundation
 import Primitives
 
-/// What a takeover asks of one node. It travels as JSON on standard input, because it may hold secrets.
+/// What a takeover asks of one node.
+///
+/// It travels as JSON on standard input, because it may hold secrets.
 enum NodeRequest: Codable {
     /// Answered by a `NodeSurvey`.
     case survey
@@ -24,7 +26,9 @@ enum NodeRequest: Codable {
     }
 }
 
-/// A change to a node. Repeating it does no harm.
+/// A change to a node.
+///
+/// Repeating it does no harm.
 enum NodeChange: Codable {
     case pinPorts([SharedPort])
     case unpinPorts([SharedPort])

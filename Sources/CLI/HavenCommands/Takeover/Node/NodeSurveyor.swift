@@ -4,7 +4,9 @@ import ClusterSetup
 import Primitives
 import Processes
 
-/// Finds the former programs on this node and collects their configuration. It changes nothing.
+/// Finds the former programs on this node and collects their configuration.
+///
+/// It changes nothing.
 final class NodeSurveyor {
     private let host: HostAccess
     private var survey: NodeSurvey = NodeSurvey()

@@ -5,7 +5,9 @@ import LoadBalancerModel
 import Primitives
 import Synchronization
 
-/// What a configuration needs and this node lacks. The checks need no agent and change nothing.
+/// What a configuration needs and this node lacks.
+///
+/// The checks need no agent and change nothing.
 struct NodeVerification: Codable {
     /// What keeps the node from serving.
     private(set) var faults: [String] = []

@@ -3,7 +3,9 @@ import Cryptography
 import LoadBalancerModel
 import Primitives
 
-/// A program that Haven replaces. The raw value is the usual name of its systemd service.
+/// A program that Haven replaces.
+///
+/// The raw value is the usual name of its systemd service.
 enum FormerProgram: String, Codable, CaseIterable {
     case pacemaker, corosync, keepalived, haproxy
 

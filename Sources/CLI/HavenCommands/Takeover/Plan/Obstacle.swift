@@ -41,7 +41,9 @@ extension Obstacle {
         self.init(kind: kind, line: "\(place): \(kind.rawValue): \(text)")
     }
 
-    /// The changes since a takeover, which the former programs do not know. Server states go back to HAProxy.
+    /// The changes since a takeover, which the former programs do not know.
+    ///
+    /// Server states go back to HAProxy.
     static func changes(from loaded: ClusterConfiguration, to current: ClusterConfiguration) -> [Obstacle] {
         var compared: ClusterConfiguration = current
         compared.listeners = OperatorState.keeping(of: loaded, in: current).listeners

@@ -24,7 +24,9 @@ struct ServingNode {
         return covered.union(bound).subtracting(wildcards).sorted()
     }
 
-    /// The node with most of the destinations. Of equal ones it is that with most virtual IPs.
+    /// The node with most of the destinations.
+    ///
+    /// Of equal ones it is that with most virtual IPs.
     func node(of listener: Listener, addresses: [NodeName: Set<IPAddress>]) -> NodeName? {
         let wanted: [IPAddress] = destinations(of: listener)
         let virtual: Set<IPAddress> = configuration.virtualAddresses

@@ -80,7 +80,9 @@ struct SiteImport {
         }
     }
 
-    /// Adds another node's binds. Haven has one configuration for all nodes, so any other difference is a loss.
+    /// Adds another node's binds.
+    ///
+    /// Haven has one configuration for all nodes, so any other difference is a loss.
     private mutating func merge(_ result: CombinedImport, of node: NodeName, reference: NodeName) {
         let other: ClusterConfiguration = result.configuration
         var differing: [String] = configuration.listeners.filter { other.listener(named: $0.name) == nil }.map(\.name)

@@ -1,7 +1,9 @@
 import ClusterModel
 import Primitives
 
-/// One step of a takeover or its undo. Each can be repeated after an interruption.
+/// One step of a takeover or its undo.
+///
+/// Each can be repeated after an interruption.
 enum TakeoverStep: String, Codable {
     case setUp, releasePacemaker, configure, releaseKeepalived, adopt, handOverPorts, retire
     case returnPorts, releaseHaven, startPacemaker, stopHaven, resumePacemaker, startKeepalived, enable, removeHaven
@@ -40,7 +42,9 @@ enum LateCheck: String, Codable {
     case probes, proxies, servers
 }
 
-/// What a takeover found and how far it has come. It holds no fence device or user list password.
+/// What a takeover found and how far it has come.
+///
+/// It holds no fence device or user list password.
 struct TakeoverJournal: Codable {
     var name: String
     var nodes: [Node]

@@ -111,7 +111,9 @@ struct PortHandover {
         return listener.sticksTogether ? entries.last?.server : nil
     }
 
-    /// A server that is up for HAProxy must be up for Haven. Each element is a node, a listener and a server.
+    /// A server that is up for HAProxy must be up for Haven.
+    ///
+    /// Each element is a node, a listener and a server.
     private func checkHealth(of serving: Set<[String]>) throws {
         let down: [String] = try Polling.remainder(after: TakeoverLimits.reaction) {
             try problems { node, listener in
