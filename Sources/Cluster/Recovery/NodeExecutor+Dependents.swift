@@ -72,7 +72,9 @@ extension NodeExecutor {
         guard let part = parts.first(where: { $0 != cell.resource.name && cells[$0]?.operation != nil }),
             let operation = cells[part]?.operation
         else { return false }
-        if operation.kind.yieldsToStop, !operation.isCancelled, cell.isLeaving || cell.isStopping {
+        // A role that awaits adoption would cancel the instance's monitor for ever, and starve the other roles' probes.
+        let isLeaving: Bool = cell.isLeaving && (cell.phase != .found || cell.isVoid)
+        if operation.kind.yieldsToStop, !operation.isCancelled, isLeaving || cell.isStopping {
             cells[part]?.operation?.isCancelled = true
             effects.append(.cancel(operation: operation.id))
         }

@@ -108,10 +108,13 @@ struct AdoptionTests {
     func `A promotable clone is adopted in its roles, and survives the restart of each agent`(promoted: Int) throws {
         var site = try database(promoted: promoted)
         for node in site.cluster.voters {
+            site.cluster.delayProbes(of: "db", on: node, by: .milliseconds(300))
             site.cluster.killAgent(node)
             site.cluster.startAgent(node)
             try site.run(5)
         }
+        let state = site.cluster.state
+        #expect(state.assignments.filter { $1.incarnation != state.incarnations[$1.node] }.isEmpty)
         let primaries = UnitName.promotions(of: "db", promoted).flatMap(site.cluster.places)
         #expect(primaries.sorted() == site.cluster.voters.suffix(promoted))
         #expect(site.cluster.state.configuration.unitNames(of: "db").filter { site.cluster.stops(of: $0) > 0 } == [])
