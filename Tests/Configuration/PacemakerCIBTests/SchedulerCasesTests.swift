@@ -22,7 +22,7 @@ struct SchedulerCasesTests {
         "anon-instance-pending": .ties, "clone-order-primitive": .ties, "promoted-role": .ties,
         "site-specific-params": .ties, "stop-failure-no-quorum": .noQuorum,
         "group-anticolocation": .lastNode, "clone-anon-failcount": .lastNode, "rec-node-14": .fencing,
-        "systemhealth1": .fencing, "systemhealthn1": .fencing,
+        "systemhealth1": .fencing, "systemhealthn1": .fencing, "stopped-monitor-07": .blocked,
     ]
 
     /// The cases that end differently because something is not carried over, by a part of that finding.
@@ -36,7 +36,7 @@ struct SchedulerCasesTests {
         "guest nodes": ["container-1", "container-2", "container-group-3"],
         "rules can only": ["value-source"], "-INFINITY with Unpromoted": ["anti-colocation-unpromoted"],
         "no-quorum-policy=suicide": ["suicide-needed-inquorate"], "external/ssh": ["stonith-3"],
-        "only one monitor": ["stopped-monitor-07"], "shutdown-lock": ["shutdown-lock"],
+        "shutdown-lock": ["shutdown-lock"],
     ]
 
     /// Its failed resource has been redefined, which clears the failure in Haven too, but the status cannot show that.

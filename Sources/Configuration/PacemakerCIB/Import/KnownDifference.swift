@@ -45,7 +45,7 @@ public enum KnownDifference: String, CaseIterable, Sendable {
                 + "cloned group stops only those after it"
         case .blocked:
             "after a failed stop, on-fail=block or multiple-active=block, the resources that depend on one, and those "
-                + "it depends on, may keep running where Pacemaker stops them, or the reverse"
+                + "it depends on, may keep running where Pacemaker stops them, or the reverse; so may a second instance"
         case .unmanaged:
             "they are not monitored, draw their colocation primaries to their node, and stop if it leaves or on a second "
                 + "node; a node in maintenance is never fenced"
@@ -71,7 +71,9 @@ public enum KnownDifference: String, CaseIterable, Sendable {
         case .severalColocations: !configuration.colocations.isEmpty && colocations.count > 1
         case .colocationOrder: configuration.colocations.contains { $0.score == .infinity }
         case .cloneLimits: configuration.clones != nil
-        case .blocked: !colocations.isEmpty || !configuration.allOrders.isEmpty || configuration.clones != nil
+        case .blocked:
+            !colocations.isEmpty || !configuration.allOrders.isEmpty || configuration.clones != nil
+                || resources.contains { $0.operations.stoppedMonitor != nil }
         case .unmanaged: resources.contains { !$0.managed } || configuration.nodes.contains(where: \.maintenance)
         case .fencing: configuration.properties.stonithEnabled && !configuration.fenceDevices.isEmpty
         }
