@@ -375,4 +375,15 @@ struct ImportTests {
             ]
         )
     }
+
+    @Test(arguments: [false, true])
+    func `A location of the replaced HAProxy is a loss if it places something else`(isColocated: Bool) throws {
+        let cib = ImportText.cib(
+            "<primitive id='lb' class='systemd' type='haproxy'/>" + ImportText.dummy("vip"),
+            "<rsc_location id='l' rsc='lb' node='n1' score='50'/>"
+                + (isColocated ? "<rsc_colocation id='c' rsc='vip' with-rsc='lb' score='INFINITY'/>" : "")
+        )
+        let cluster = try ImportedCluster(cib: Array(cib.utf8), corosync: ImportText.corosync, replacesHAProxy: true)
+        #expect(cluster.lost.contains { "\($0)".contains("it also places") } == isColocated)
+    }
 }

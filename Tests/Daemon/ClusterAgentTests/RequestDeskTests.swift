@@ -258,4 +258,20 @@ struct RequestDeskTests {
         guard case .failed(let failure)? = answer.response.withLock({ $0 }) else { return #expect(Bool(false)) }
         #expect(failure.message.contains("no other node is available"))
     }
+
+    @Test
+    func `A running resource that Pacemaker manages too is not deleted`() throws {
+        var leader = try #require(LoneLeader())
+        var configuration = LoneLeader.configuration
+        configuration.properties.stonithEnabled = false
+        let without = configuration
+        configuration.resources = [Resource(name: "web", kind: .ocf(.init(provider: "heartbeat", type: "Dummy")))]
+        leader.feed(.change(.configure(expected: 0, configuration), .init(id: Self.request, node: NodeID(1), uid: 0)))
+        for _ in 0..<100 { leader.wait() }
+        try #require(leader.core.state.assignments["web"] != nil)
+        #expect(RequestDesk.objection(toDeletionsIn: without, leader.core) == nil)
+        leader.feed(.managers(["web": "Pacemaker"]))
+        leader.wait()
+        #expect(RequestDesk.objection(toDeletionsIn: without, leader.core) != nil)
+    }
 }

@@ -40,6 +40,16 @@ extension IntegrationTests {
             try waitForAdoption()
             try expectUndisturbed("after the adoption")
 
+            try cluster.haven("ctl1", "cluster", "stop", "--all", "--leave-running")
+            for host in ["ctl1", "ctl2"] { try cluster.haven(host, "cluster", "start") }
+            try cluster.wait("the others wait for ctl3") {
+                try cluster.shell("ctl1", "haven status || :").contains("was left running on ctl3")
+            }
+            #expect(try cluster.refused(1, "ctl1", "node", "remove", "ctl3").contains("left running on ctl3"))
+            try cluster.haven("ctl3", "cluster", "start")
+            try waitForAdoption()
+            try expectUndisturbed("after a late start of their node")
+
             for name in ["Job", "VirtualIP"] {
                 try cluster.haven("ctl1", "resource", "unmanage", name)
                 try cluster.haven("ctl1", "resource", "delete", name, "--wait")

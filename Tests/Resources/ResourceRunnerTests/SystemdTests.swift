@@ -181,6 +181,18 @@ struct SystemdTests {
     }
 
     @Test
+    func `A unit that is left running gets its own restart policy back`() async throws {
+        try override("[Service]\nRestart=always")
+        #expect(try await stand.run(.start, unit("web")) == .succeeded)
+        var stop = Recovery.Operation(id: 1000, kind: .stop, resource: unit("web"), timeout: .seconds(20))
+        stop.leavesRunning = true
+        stand.runner.run(stop)
+        #expect(try await stand.end(of: stop.id).outcome == .succeeded)
+        #expect(systemd.run("show", "--property=Restart", "--value", "web") == "always\n")
+        #expect(systemd.run("is-active", "web") == "active\n")
+    }
+
+    @Test
     func `A start outlasts a re-execution of systemd`() async throws {
         try override("[Service]\nExecStartPre=-/bin/sleep 1000")
         let (stand, web) = (stand, unit("web"))

@@ -244,6 +244,9 @@ extension ClusterSimulator {
             leader.reports[place]?.resources.contains(where: { $0.resource == resource.name && $0.state == .running })
                 == true
         else { return "\(resource.name) is not known to run on \(place)" }
+        if resource.managed, state.assignments[resource.name]?.incarnation != state.incarnations[place] {
+            return "\(resource.name) is not adopted on \(place)"
+        }
         // A stop that failed is tried again.
         for other in core.sorted() where other != place {
             let known = leader.reports[other]?.resources.first { $0.resource == resource.name }

@@ -240,4 +240,16 @@ struct PcsResourceTests {
         cluster.script("resource disable a b --safe")
         #expect(cluster["a"]?.enabled == false)
     }
+
+    @Test(arguments: [3, 4] as [UInt8])
+    func `A refused refresh becomes a cleanup only during an upgrade`(level: UInt8) {
+        var status = exampleStatus()
+        status.level = level
+        cluster.answer = { request in
+            if case .refresh = request { return .failed(AdminFailure(.refused, "no")) }
+            return request == .status ? .status(status) : nil
+        }
+        #expect((cluster.run("resource refresh").code == 0) == (level == 3))
+        #expect(cluster.requests.contains(.cleanup(resource: nil, node: nil)) == (level == 3))
+    }
 }
