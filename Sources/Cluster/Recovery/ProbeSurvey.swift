@@ -20,6 +20,10 @@ struct ProbeSurvey: Sendable {
                 unexpected[entry.resource, default: []].append(node.id)
                 if entry.isFoundRunning { found[entry.resource, default: []].insert(node.id, at: 0) }
             }
+            // After a failed probe, the unit may run until its stop succeeds.
+            for entry in view.report?.resources ?? [] where entry.state == .stopping || entry.state == .unknown {
+                if view.holdsLease { unexpected[entry.resource, default: []].append(node.id) }
+            }
             if let deadline: Instant = view.probeDeadline, now >= deadline { continue }
             for resource in Self.unanswered(by: node, view, ledger, state) {
                 obstacles[resource] = .waitsForProbe(node.id)

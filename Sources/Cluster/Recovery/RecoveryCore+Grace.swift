@@ -81,6 +81,25 @@ extension RecoveryCore {
         }
     }
 
+    /// Finds the dependents of virtual IPs that have failed over.
+    ///
+    /// Their stickiness must not draw the address back when their node returns, which would be a second outage.
+    mutating func noteLeftBehind(_ state: ClusterState) {
+        if !leftBehind.isEmpty { leftBehind = leftBehind.filter { state.assignments[$0.key]?.epoch == $0.value } }
+        guard let graph, nodes.values.contains(where: { !$0.holdsLease }) else { return }
+        for unit in graph.namesInOrder where UnitName.resource(ofCopy: unit) == nil {
+            guard let given: Assignment = state.assignments[unit], nodes[given.node]?.holdsLease != true else {
+                continue
+            }
+            let isLeft: Bool = graph.mandatoryPrimaries(of: unit, on: given.node, in: state).contains { primary in
+                leftBehind[primary] != nil
+                    || state.assignments[primary]?.node ?? given.node != given.node
+                        && isAddress(primary, state.configuration)
+            }
+            if isLeft { leftBehind[unit] = given.epoch }
+        }
+    }
+
     private func isInGrace(_ node: NodeID, _ availability: NodeAvailability, _ round: inout Round) -> Bool {
         guard availability == .unavailable(.lost) || availability == .unavailable(.withoutLease),
             let view: NodeView = nodes[node], view.report?.storageFault == nil

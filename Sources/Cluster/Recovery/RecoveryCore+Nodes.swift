@@ -93,6 +93,7 @@ extension RecoveryCore {
     mutating func replan(_ round: inout Round) {
         var available = [NodeID: NodeAvailability](minimumCapacity: round.state.configuration.nodes.count)
         for node in round.state.configuration.nodes { available[node.id] = availability(of: node, &round) }
+        noteLeftBehind(round.state)
         var input = PlacementInput(
             of: round.state,
             nodes: available,
@@ -152,6 +153,7 @@ extension RecoveryCore {
             if let withdrawal = withdrawals[resource], withdrawal.epoch == assignment.epoch, withdrawal.isForGood {
                 continue
             }
+            if leftBehind[resource] == assignment.epoch, !isHandsOff(resource, assignment.node, state) { continue }
             guard let present = present(assignment.node), present.incarnation >= assignment.incarnation else {
                 continue
             }

@@ -54,6 +54,8 @@ public struct RecoveryCore: Sendable {
     /// The situation that `plan` was made for, before obstacles were waived.
     @Indirect var situation: PlacementInput?
     var banRetries: BanRetries = BanRetries()
+    /// The assignments whose virtual IP failed over while their node had no lease.
+    var leftBehind: [ResourceName: Epoch] = [:]
     var drains: DrainLedger = DrainLedger()
     var nodes = NodeMap<NodeView>()
     var proposals = Proposals()

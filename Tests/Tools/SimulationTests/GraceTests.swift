@@ -38,6 +38,18 @@ struct GraceTests {
         #expect(expected.contains(took))
     }
 
+    @Test(arguments: [false, true])
+    func `Stopped dependents do not draw a virtual IP back to a node that returns`(onLeader: Bool) throws {
+        var site = try Site(onLeader: onLeader) { options in
+            for (index, resource) in options.configuration.resources.enumerated() where resource.name == "app" {
+                options.configuration.resources[index].stickiness = Score(500)
+            }
+        }
+        site.isolateHolder()
+        try site.heal(after: 3)
+        #expect(site.cluster.unfinished == nil && site.cluster.places(of: "vip") != [site.holder])
+    }
+
     @Test(arguments: [2, 3], [false, true])
     func `A device's delay spares a node that returns`(nodes: Int, isAgents: Bool) throws {
         var site = try Site(nodes: nodes) { options in

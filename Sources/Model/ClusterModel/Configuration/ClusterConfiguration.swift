@@ -40,6 +40,8 @@ public struct ClusterConfiguration: Hashable, Codable, Sendable {
     public var userLists: [UserList]?
     /// Where events are reported, in the order of creation; nil for none.
     public var alerts: [Alert]?
+    /// The node checks, in the order of creation; nil for none.
+    public var checks: [NodeCheck]?
 
     /// A configuration with default properties and nothing in it but nodes.
     public init(name: String, nodes: [Node]) {
