@@ -1,0 +1,144 @@
+extension Finding {
+    /// The stable name of a problem.
+    ///
+    /// It is a string, so that a node can pass on the codes of newer versions.
+    public struct Code: RawRepresentable, Hashable, Codable, Sendable {
+        /// The name, as in `no-quorum`.
+        public let rawValue: String
+
+        /// Wraps any name.
+        public init(rawValue: String) { self.rawValue = rawValue }
+    }
+}
+
+extension Finding.Code {
+    /// The state could not be read.
+    public static let noStatus: Self = Self(rawValue: "no-status")
+    /// The answering node has no quorum.
+    public static let noQuorum: Self = Self(rawValue: "no-quorum")
+    /// A node is offline, is being fenced, or has not joined.
+    public static let nodeOffline: Self = Self(rawValue: "node-offline")
+    /// A node is missing heartbeats.
+    public static let nodeSuspect: Self = Self(rawValue: "node-suspect")
+    /// A node is heard but has no lease, so it cannot take over.
+    public static let nodeWithoutLease: Self = Self(rawValue: "node-without-lease")
+    /// The cluster is in maintenance mode.
+    public static let maintenanceMode: Self = Self(rawValue: "maintenance-mode")
+    /// A link to an online node is down or flapping.
+    public static let linkDown: Self = Self(rawValue: "link-down")
+    /// A node cannot be fenced.
+    public static let fenceFailing: Self = Self(rawValue: "fence-failing")
+    /// A fence device failed its last check.
+    public static let fenceDeviceFailing: Self = Self(rawValue: "fence-device-failing")
+    /// Resources could not be recovered from a node, because no device can fence it.
+    public static let noFenceDevice: Self = Self(rawValue: "no-fence-device")
+    /// A resource runs, or is promoted, nowhere.
+    public static let resourceDown: Self = Self(rawValue: "resource-down")
+    /// A resource has failed.
+    public static let resourceFailed: Self = Self(rawValue: "resource-failed")
+    /// A resource waits for something.
+    public static let resourceBlocked: Self = Self(rawValue: "resource-blocked")
+    /// A resource is starting or stopping.
+    public static let resourceChanging: Self = Self(rawValue: "resource-changing")
+    /// A listener does not accept its clients.
+    public static let notListening: Self = Self(rawValue: "not-listening")
+    /// A listener binds an address that is neither a virtual IP nor a node's.
+    public static let addressUnassigned: Self = Self(rawValue: "address-unassigned")
+    /// A listener or pool has no servers.
+    public static let noServers: Self = Self(rawValue: "no-servers")
+    /// No server of a listener or pool takes clients.
+    public static let noServerUp: Self = Self(rawValue: "no-server-up")
+    /// Some servers on online nodes, or outside the cluster, are down.
+    public static let serversDown: Self = Self(rawValue: "servers-down")
+    /// A node could not serve listeners that the holder of their virtual IP serves.
+    public static let nodeNotReady: Self = Self(rawValue: "node-not-ready")
+    /// A node check fails.
+    public static let nodeCheckFailing: Self = Self(rawValue: "node-check-failing")
+    /// A node cannot run a resource, for example without a carrier.
+    public static let cannotRun: Self = Self(rawValue: "cannot-run")
+    /// A node's health attributes count against it.
+    public static let nodeUnhealthy: Self = Self(rawValue: "node-unhealthy")
+    /// A node cannot write its log, or its disk has stalled.
+    public static let storageFailing: Self = Self(rawValue: "storage-failing")
+    /// A node's proxy is not running, or has rejected its configuration.
+    public static let proxyDown: Self = Self(rawValue: "proxy-down")
+    /// A node's proxy was restarted within 10 minutes.
+    public static let proxyRestarted: Self = Self(rawValue: "proxy-restarted")
+    /// A new proxy program has not taken over.
+    public static let proxyUpgradePending: Self = Self(rawValue: "proxy-upgrade-pending")
+    /// A node cannot listen on an address.
+    public static let bindFailed: Self = Self(rawValue: "bind-failed")
+    /// A node cannot use a certificate, key or CA file.
+    public static let certificateUnusable: Self = Self(rawValue: "certificate-unusable")
+    /// A certificate expires within 30 days, or has expired.
+    public static let certificateExpiring: Self = Self(rawValue: "certificate-expiring")
+    /// A server's host name does not resolve.
+    public static let nameUnresolved: Self = Self(rawValue: "name-unresolved")
+    /// An access log target loses lines.
+    public static let logFailing: Self = Self(rawValue: "log-failing")
+    /// The kernel, the guard or the watchdog cannot enforce a node's lease.
+    public static let leaseUnenforced: Self = Self(rawValue: "lease-unenforced")
+    /// Another host answers for a virtual IP.
+    public static let addressConflict: Self = Self(rawValue: "address-conflict")
+    /// No arbiter answers a node.
+    public static let arbiterSilent: Self = Self(rawValue: "arbiter-silent")
+    /// Alerts cannot be delivered.
+    public static let alertFailing: Self = Self(rawValue: "alert-failing")
+    /// A stats socket cannot be opened.
+    public static let statsSocketFailing: Self = Self(rawValue: "stats-socket-failing")
+    /// Two nodes have no protocol level in common.
+    public static let versionMismatch: Self = Self(rawValue: "version-mismatch")
+    /// A node with a diverged log is reachable.
+    public static let divergedLog: Self = Self(rawValue: "diverged-log")
+    /// Pacemaker or keepalived manages resources of this cluster.
+    public static let otherManager: Self = Self(rawValue: "other-manager")
+    /// A node does not answer, or an older agent reports a fault without a code.
+    public static let agentFault: Self = Self(rawValue: "agent-fault")
+
+    /// `NAME` in a remedy stands for the subject.
+    typealias Entry = (kind: Finding.Kind, remedy: String)
+
+    static let catalog: [Self: Entry] = [
+        .noStatus: (.agent, "see systemctl status havend"),
+        .noQuorum: (.quorum, "see haven quorum status"),
+        .nodeOffline: (.node, "power it on, or run haven cluster start NAME"),
+        .nodeSuspect: (.node, "see haven link status"),
+        .nodeWithoutLease: (.node, "check its firewall, and run haven link status there"),
+        .maintenanceMode: (.maintenance, "haven property set maintenance-mode=false"),
+        .linkDown: (.link, "see haven link status"),
+        .fenceFailing: (.fencing, "power it off, then run haven stonith confirm NAME"),
+        .fenceDeviceFailing: (.fencing, "see haven stonith status"),
+        .noFenceDevice: (.fencing, "haven stonith create"),
+        .resourceDown: (.resource, "see haven why NAME"),
+        .resourceFailed: (.resource, "remove the cause, then run haven resource cleanup NAME"),
+        .resourceBlocked: (.resource, "see haven why NAME"),
+        .resourceChanging: (.resource, "wait with haven status wait"),
+        .notListening: (.listener, "see haven lb status NAME"),
+        .addressUnassigned: (.listener, "correct the bind of NAME, or create a virtual IP"),
+        .noServers: (.listener, "haven lb server add NAME"),
+        .noServerUp: (.listener, "see haven lb status NAME"),
+        .serversDown: (.listener, "see haven lb status NAME"),
+        .nodeNotReady: (.node, "see haven why NAME"),
+        .nodeCheckFailing: (.node, "repair what NAME checks"),
+        .cannotRun: (.agent, "see haven why NAME"),
+        .nodeUnhealthy: (.agent, "see haven node health"),
+        .storageFailing: (.agent, "check the disk of /var/lib/haven"),
+        .proxyDown: (.agent, "see journalctl -u havend"),
+        .proxyRestarted: (.agent, "see journalctl -u havend"),
+        .proxyUpgradePending: (.agent, "see journalctl -u havend"),
+        .bindFailed: (.agent, "find the port's owner with ss -ltnp"),
+        .certificateUnusable: (.agent, "repair the file, or see haven lb cert load"),
+        .certificateExpiring: (.agent, "renew the certificate"),
+        .nameUnresolved: (.agent, "check getent hosts NAME"),
+        .logFailing: (.agent, "check the log target"),
+        .leaseUnenforced: (.agent, "see journalctl -u havend"),
+        .addressConflict: (.agent, "remove the address from that host"),
+        .arbiterSilent: (.agent, "see haven quorum status"),
+        .alertFailing: (.agent, "see haven alert test"),
+        .statsSocketFailing: (.agent, "check the property stats-socket"),
+        .versionMismatch: (.agent, "install the same version on both"),
+        .divergedLog: (.agent, "see haven quorum status"),
+        .otherManager: (.agent, "see haven takeover --check"),
+        .agentFault: (.agent, "see journalctl -u havend"),
+    ]
+}
