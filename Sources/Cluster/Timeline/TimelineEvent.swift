@@ -58,6 +58,8 @@ public struct TimelineEvent: Hashable, Codable, Sendable {
     public var isVirtualIP: Bool?
     /// The resources concerned that can run on another node; for an operator's change, the names of what it changed.
     public var affected: [ResourceName]?
+    /// The ID of the event that this one is a consequence of, such as the loss, return or standby of a node.
+    public var cause: String?
 
     /// The message, followed by the reason if there is one.
     public var text: String { reason.map { "\(message): \($0)" } ?? message }

@@ -17,6 +17,7 @@ struct TimelineDocument: Encodable {
         let listener: String?
         let server: String?
         let user: String?
+        let cause: String?
     }
 
     struct Failover: Encodable {
@@ -59,7 +60,8 @@ struct TimelineDocument: Encodable {
                 resource: event.resource,
                 listener: event.listener,
                 server: event.server,
-                user: event.user
+                user: event.user,
+                cause: event.cause
             )
         }
         failovers = excerpt.failovers.suffix(Self.mostFailovers).map { failover in

@@ -1,3 +1,4 @@
+import ReplicatedState
 import Synchronization
 import Timeline
 
@@ -14,6 +15,7 @@ final class TimelineFeed: Sendable {
         var excerpt: TimelineExcerpt = TimelineExcerpt()
         var revision: UInt64 = 0
         var subscribers: [Subscriber] = []
+        var findings: [Finding]?
     }
 
     private let shared: Mutex<Shared> = Mutex(Shared())
@@ -43,4 +45,10 @@ final class TimelineFeed: Sendable {
         }
         if !arrivals.isEmpty { for subscriber in subscribers { subscriber(arrivals) } }
     }
+
+    /// Takes the complete, masked findings of a leader with quorum; those that last become events.
+    func report(findings: [Finding]) { shared.withLock { $0.findings = findings } }
+
+    /// The newest findings that were reported since the last call.
+    func takeFindings() -> [Finding]? { shared.withLock { $0.findings.take() } }
 }
