@@ -20,6 +20,8 @@ public enum LocalListener {
 
     /// What a socket's name ends in before it listens and has its rights.
     private static let suffix = ".new"
+    /// `O_PATH`, which glibc declares only with `_GNU_SOURCE`.
+    private static let pathOnly: Int32 = __O_PATH
 
     /// Opens a listening socket, non-blocking, and puts it in the place of one that nobody listens on any more.
     ///
@@ -70,8 +72,16 @@ public enum LocalListener {
         if let group = rights.group {
             try SystemError.check("group", group) { haven_find_group(group, &gid) }
         }
-        try SystemError.check("chown", path) { lchown(path, uid, gid) == 0 ? 0 : -Int(haven_errno()) }
-        try SystemError.check("chmod", path) { chmod(path, rights.mode) == 0 ? 0 : -Int(haven_errno()) }
+        // The directory may belong to another user, who could replace the socket between two calls that take its path.
+        let file: Descriptor = try Descriptor.open(path, pathOnly | O_NOFOLLOW)
+        defer { withExtendedLifetime(file) {} }
+        var facts: stat = stat()
+        guard fstat(file.number, &facts) == 0, facts.st_mode & mode_t(S_IFMT) == mode_t(S_IFSOCK) else {
+            throw SystemError(call: "chmod", subject: path, code: ENOTSOCK)
+        }
+        let pinned: String = "/proc/self/fd/\(file.number)"
+        try SystemError.check("chown", path) { chown(pinned, uid, gid) == 0 ? 0 : -Int(haven_errno()) }
+        try SystemError.check("chmod", path) { chmod(pinned, rights.mode) == 0 ? 0 : -Int(haven_errno()) }
     }
 
     /// Removes a socket's file if nobody listens there any more.
