@@ -14,6 +14,7 @@ static int become(const struct haven_spawn_request *request) {
     for (int i = 0; i < request->count; i++)
         if (dup2(request->descriptors[i], i) < 0) return errno;
     if (syscall(SYS_close_range, (unsigned)request->count, ~0U, 0) < 0) return errno;
+    if (identity->user != 0 && !identity->keeps_limits && haven_lower_limits() < 0) return errno;
     if (syscall(SYS_setgroups, (size_t)identity->group_count, identity->groups) < 0) return errno;
     if (syscall(SYS_setresgid, identity->group, identity->group, identity->group) < 0) return errno;
     if (syscall(SYS_setresuid, identity->user, identity->user, identity->user) < 0) return errno;

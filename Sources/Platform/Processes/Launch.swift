@@ -193,7 +193,8 @@ private func withIdentity<Result>(
             user: identity.user,
             group: identity.group,
             groups: groups.baseAddress,
-            group_count: Int32(groups.count)
+            group_count: Int32(groups.count),
+            keeps_limits: identity.keepsLimits ? 1 : 0
         )
         return withUnsafePointer(to: &raw) { body($0) }
     }

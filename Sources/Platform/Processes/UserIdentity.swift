@@ -9,6 +9,8 @@ public struct UserIdentity: Hashable, Sendable {
     public let group: gid_t
     /// All groups of the user.
     public let groups: [gid_t]
+    /// Whether a user other than root inherits the limits for real-time priority and locked memory.
+    public var keepsLimits: Bool = false
 
     private static let mostGroups = 1024
 

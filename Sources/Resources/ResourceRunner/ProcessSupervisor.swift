@@ -126,6 +126,8 @@ final class ProcessSupervisor {
         invocation.environment = environment
         invocation.directory = specification.directory ?? "/"
         if let user = specification.user { invocation.identity = try UserIdentity(named: user) }
+        // A service may need locked memory, and has no other way to get the limit.
+        invocation.identity?.keepsLimits = true
         // A file and no pipe: the process outlives the agent.
         invocation.output = .append(path: logs.path(resource))
         invocation.errors = .append(path: logs.path(resource))

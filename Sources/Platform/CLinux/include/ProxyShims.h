@@ -100,6 +100,7 @@ static inline void haven_ignore_sigpipe(void) { signal(SIGPIPE, SIG_IGN); }
 static inline long haven_drop_privileges(uid_t uid, gid_t gid) {
     long result = HAVEN_RESULT(setgroups(0, NULL));
     if (result < 0) return result;
+    if ((result = haven_lower_limits()) < 0) return result;
     if ((result = HAVEN_RESULT(setresgid(gid, gid, gid))) < 0) return result;
     if ((result = HAVEN_RESULT(setresuid(uid, uid, uid))) < 0) return result;
     return HAVEN_RESULT(prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0));

@@ -8,7 +8,19 @@ struct haven_identity {
     gid_t group;
     const gid_t *groups;
     int group_count;
+    int keeps_limits; /* 0: haven_lower_limits applies, unless the user is root */
 };
+
+/* Gives up the agent's real-time priority and unlimited locked memory. Both limits survive a change of user and need no
+   capability, so an unprivileged child could starve the agent. 8 MiB is the kernel's default. */
+static inline long haven_lower_limits(void) {
+    const rlim_t most_locked = 8 << 20;
+    struct rlimit none = {0, 0}, locked;
+    if (setrlimit(RLIMIT_RTPRIO, &none) < 0 || getrlimit(RLIMIT_MEMLOCK, &locked) < 0) return -(long)errno;
+    if (locked.rlim_cur > most_locked) locked.rlim_cur = most_locked;
+    if (locked.rlim_max > most_locked) locked.rlim_max = most_locked;
+    return HAVEN_RESULT(setrlimit(RLIMIT_MEMLOCK, &locked));
+}
 
 struct haven_spawn_request {
     const char *path;
