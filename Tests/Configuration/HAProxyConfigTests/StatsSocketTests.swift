@@ -23,7 +23,13 @@ struct StatsSocketTests {
                 "/run/haproxy/admin.sock", "/var/lib/kolla/haproxy/haproxy.sock", "/run/watch.sock",
             ]
         )
-        #expect(imported.lines(.warning) == [3, 4, 5], "\(imported.report)")
+        #expect(Set(imported.lines(.warning)) == [3, 4, 5], "\(imported.report)")
         #expect(imported.lines(.missing) == [6, 7] && imported.lines(.note) == [8], "\(imported.report)")
+    }
+
+    @Test
+    func `A socket without a level gains rights, which is a warning`() {
+        let imported = importFile("global\n    stats socket /run/h.sock mode 600")
+        #expect(imported.lines(.warning) == [2] && imported.report.contains("its default level, operator,"))
     }
 }

@@ -48,10 +48,13 @@ struct StatsSockets {
         let isPublic: Bool = (settings["mode"].flatMap { Int($0, radix: 8) } ?? 0) & 0o002 != 0
         if isPublic || owners.contains(where: { !["root", "0", "haven"].contains($0) }) {
             let reason: String = "its owner and mode are not kept: only root and the group haven may use it"
-            report.add(.warning, directive, reason, "add its users to that group, which may change the whole cluster")
+            let remedy: String = "that group is root on every node; give monitoring a listener with service=metrics"
+            report.add(.warning, directive, reason, remedy)
         }
-        if let level: String = settings["level"], level != "admin" {
-            let reason: String = "its level is not kept: every user of the socket may change servers on all nodes"
+        // HAProxy's default level is operator, which cannot change servers.
+        if settings["level"] != "admin" {
+            let level: String = settings["level"] == nil ? "its default level, operator," : "its level"
+            let reason: String = "\(level) is not kept: every user of the socket may change servers on all nodes"
             report.add(.warning, directive, reason, "give monitoring a listener with service=metrics instead")
         }
     }
