@@ -16,9 +16,9 @@ enum LoadBalancerDocument {
             json.field("listeners", each: snapshot.statistics.listeners) { json, listener in
                 json.field("name", listener.name)
                 guard let state: ServiceSnapshot.ListenerState = snapshot.listeners[listener.name] else { return }
-                writeSettings(state, shown: shown, to: &json)
+                writeSettings(state, shown: shown, showsAddresses: snapshot.showsAddresses, to: &json)
                 writeCounters(listener, to: &json)
-                writeServers(state, rows: listener.servers, time: snapshot.time, to: &json)
+                writeServers(state, rows: listener.servers, of: snapshot, to: &json)
             }
         }
         return writer.bytes
@@ -28,14 +28,14 @@ enum LoadBalancerDocument {
     private static func writeServers(
         _ state: ServiceSnapshot.ListenerState,
         rows: [StatisticsRow],
-        time: Int64,
+        of snapshot: ServiceSnapshot,
         to json: inout JSONWriter
     ) {
         let byName: [String: StatisticsRow] = Dictionary(rows.map { ($0.name, $0) }) { first, _ in first }
         json.field("servers", each: zip(state.configuration.servers, state.servers)) { json, entry in
             let (server, condition): (Server, ServiceSnapshot.ServerState) = entry
             let row: StatisticsRow = byName[server.name] ?? StatisticsRow(.server, name: server.name)
-            write(server, condition, row, time: time, to: &json)
+            write(server, condition, row, of: snapshot, to: &json)
             writeCounters(row, to: &json)
         }
     }
@@ -43,17 +43,21 @@ enum LoadBalancerDocument {
     private static func writeSettings(
         _ state: ServiceSnapshot.ListenerState,
         shown: Set<String>,
+        showsAddresses: Bool,
         to json: inout JSONWriter
     ) {
         let listener: Listener = state.configuration
         json.field("mode", listener.mode.rawValue)
-        json.field("binds", listener.places.map(\.description))
+        json.field("binds", showsAddresses ? listener.places.map(\.description) : [])
         json.field("isPool", listener.isPool)
         json.field("pools", state.pools.filter(shown.contains))
         if let rules: ListenerRules = listener.rules, rules.hasService {
             json.field("service", (rules.service ?? (rules.statsPrefix == nil ? .metrics : .dashboard)).rawValue)
         }
-        json.field("failure", state.unboundPlaces.first.map { "cannot listen on \($0)" })
+        json.field(
+            "failure",
+            state.unboundPlaces.first.map { "cannot listen on \(showsAddresses ? $0 : "an address")" }
+        )
     }
 
     /// A listener counts its clients' requests, and a pool those that were routed to it.
@@ -81,15 +85,15 @@ enum LoadBalancerDocument {
         _ server: Server,
         _ state: ServiceSnapshot.ServerState,
         _ row: StatisticsRow,
-        time: Int64,
+        of snapshot: ServiceSnapshot,
         to json: inout JSONWriter
     ) {
         json.field("name", server.name)
-        json.field("address", server.placeText)
+        json.field("address", snapshot.showsAddresses ? server.placeText : "")
         json.field("health", health(server, state))
         json.field("state", server.state.rawValue)
         json.field("reason", reason(state, row))
-        json.field("since", max(0, time - state.since))
+        json.field("since", max(0, snapshot.time - state.since))
         json.field("weight", Int64(server.weight))
         json.field("isBackup", server.isBackup)
     }

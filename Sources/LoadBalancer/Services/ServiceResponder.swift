@@ -125,7 +125,8 @@ public struct ServiceResponder {
         let key: StatisticsCache.Key = StatisticsCache.Key(
             format: format,
             scope: request.site?.scope,
-            hidesVersion: request.site?.hidesVersion == true
+            hidesVersion: request.site?.hidesVersion == true,
+            hidesAddresses: request.site?.hidesAddresses == true
         )
         let isCached: Bool = cache?.contains(key) == true
         guard let document: [UInt8] = cache?.document(key) else { return .overloaded(request) }

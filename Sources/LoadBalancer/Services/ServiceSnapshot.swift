@@ -39,6 +39,7 @@ public struct ServiceSnapshot: Sendable {
     let listeners: [String: ListenerState]
     /// Milliseconds since 1970.
     let time: Int64
+    private(set) var showsAddresses: Bool = true
 
     /// Assembles a snapshot that was taken at `time`, in milliseconds since 1970.
     public init(_ statistics: ProxyStatistics, listeners: [ListenerState], time: Int64) {
@@ -52,5 +53,17 @@ public struct ServiceSnapshot: Sendable {
         var result: ServiceSnapshot = self
         result.statistics.listeners.removeAll { !isShown($0.name) }
         return result
+    }
+
+    /// Withholds the addresses and cookies, which HAProxy shows only with `stats show-legends`.
+    mutating func hideAddresses() {
+        showsAddresses = false
+        for index in statistics.listeners.indices {
+            statistics.listeners[index].backend?[text: .cookie] = nil
+            for server in statistics.listeners[index].servers.indices {
+                statistics.listeners[index].servers[server][text: .address] = nil
+                statistics.listeners[index].servers[server][text: .cookie] = nil
+            }
+        }
     }
 }

@@ -15,6 +15,7 @@ struct StatisticsCache {
         /// `stats-scope`.
         let scope: Set<String>?
         let hidesVersion: Bool
+        let hidesAddresses: Bool
 
         /// Whether the client has chosen a part of the document.
         var isFiltered: Bool {
@@ -59,7 +60,8 @@ struct StatisticsCache {
     }
 
     private func render(_ key: Key) -> [UInt8] {
-        let shown: ServiceSnapshot = key.scope.map { snapshot.filtered(by: $0.contains) } ?? snapshot
+        var shown: ServiceSnapshot = key.scope.map { snapshot.filtered(by: $0.contains) } ?? snapshot
+        if key.hidesAddresses { shown.hideAddresses() }
         switch key.format {
         case .json: return LoadBalancerDocument.render(shown)
         case .table(let format, let filter, let part):

@@ -56,6 +56,8 @@ public struct ListenerRules: Hashable, Codable, Sendable {
     public var statsRefresh: Milliseconds?
     /// `stats hide-version`.
     public var statsHideVersion: Bool?
+    /// `stats-hide-addresses`, which stands for the absence of `stats show-legends`.
+    public var statsHideAddresses: Bool?
 
     /// No rules.
     public init() {}

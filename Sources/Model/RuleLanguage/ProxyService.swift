@@ -18,7 +18,7 @@ extension ListenerRules {
         guard service == nil else { return nil }
         let isEnabled: Bool =
             statsEnable != nil || statsURI != nil || statsAuth != nil || statsRealm != nil || statsRefresh != nil
-            || statsScope != nil || statsHideVersion != nil || statsRequest != nil
+            || statsScope != nil || statsHideVersion != nil || statsHideAddresses != nil || statsRequest != nil
         return isEnabled ? statsURI ?? Self.defaultStatsURI : nil
     }
 

@@ -32,7 +32,7 @@ struct StatsPageTests {
             imported.options(of: "web").filter { $0.key.hasPrefix("stats") } == [
                 "stats-uri": "/admin?stats", "stats-realm": "Haproxy Statistics", "stats-auth": "web-users",
                 "stats-refresh": "15s", "stats-scope": ".,api-front,api", "stats-hide-version": "true",
-                "stats-http-request": "allow if office",
+                "stats-http-request": "allow if office", "stats-hide-addresses": "true",
             ]
         )
         #expect(imported["web"]?.rules?.httpRequest == ["use-service prometheus-exporter if { path /metrics }"])
@@ -78,5 +78,10 @@ struct StatsPageTests {
         #expect(imported["web"]?.hasService == false)
         #expect(imported.lines(.missing) == [3, 4])
         #expect(imported.userLists.isEmpty)
+    }
+
+    @Test
+    func `A scoped page with show-legends keeps its addresses`() throws {
+        #expect(try importListen("stats scope .\nstats show-legends").options(of: "web")["stats-hide-addresses"] == nil)
     }
 }

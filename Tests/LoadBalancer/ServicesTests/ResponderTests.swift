@@ -55,6 +55,8 @@ struct ResponderTests {
                 entry.backend?[.responses5xx] = 2
                 entry.servers = [StatisticsRow(.server, name: "s1")]
                 entry.servers[0].state = .down
+                entry.servers[0][text: .address] = "s1.test:80"
+                entry.servers[0][text: .cookie] = "crumb"
                 statistics.listeners.append(entry)
                 let server = ServiceSnapshot.ServerState(status: .down, node: .lost, since: 400)
                 return ServiceSnapshot.ListenerState(listener, pools: ["Hidden"], unboundPlaces: [], servers: [server])
@@ -179,5 +181,14 @@ struct ResponderTests {
         rig.now = rig.now + .milliseconds(1)
         _ = rig.get(target)
         #expect(rig.snapshots == 2)
+    }
+
+    @Test(arguments: ["/;csv", "/;json", "/;typed", "/api/v1/load-balancer"])
+    func `Addresses and cookies can be hidden`(target: String) {
+        var rig = Rig()
+        #expect(rig.get(target).contains("s1.test"))
+        rig.rules.statsHideAddresses = true
+        let response = rig.get(target)
+        #expect(response.contains("s1") && !response.contains("s1.test") && !response.contains("crumb"))
     }
 }

@@ -13,7 +13,6 @@ struct StatsConverter {
 
     private static let decorations: [String: String] = [
         "show-node": "the dashboard always names the node", "show-desc": "the dashboard names the cluster instead",
-        "show-legends": "the dashboard always shows addresses and modes",
         "show-modules": "Haven has no statistics modules",
     ]
 
@@ -40,9 +39,10 @@ struct StatsConverter {
             draft.report.add(.note, self["auth"][0], "the accounts are in the user list \(list.name)")
         }
         if page.statsURI == nil { page.statsEnable = true }
+        if page.statsScope != nil, self["show-legends"].isEmpty { page.statsHideAddresses = true }
         draft.listener.rules = page
         guard page.statsScope == nil else { return }
-        let change: String = "the dashboard replaces the page, and also shows the cluster's state"
+        let change: String = "the dashboard replaces the page, and also shows the cluster's state and addresses"
         guard page.statsAuth == nil, page.statsRequest == nil else { return draft.report.add(.note, first, change) }
         draft.report.add(.warning, first, "\(change), without a password; set stats-auth or stats-scope to limit that")
     }
@@ -52,7 +52,7 @@ struct StatsConverter {
     /// - Returns: Why the page cannot be served without this line; nil if it can.
     private func apply(_ line: Directive, to page: inout ListenerRules, _ rules: inout RuleConverter) -> Explanation? {
         switch line.value {
-        case "enable": break
+        case "enable", "show-legends": break
         case "hide-version": page.statsHideVersion = true
         case "uri":
             guard line[2].hasPrefix("/") else { return Explanation("no request begins with it", "begin it with /") }

@@ -15,6 +15,8 @@ public struct ServiceSite: Hashable, Sendable {
     public let refreshSeconds: Int64?
     /// `stats-hide-version`.
     public let hidesVersion: Bool
+    /// `stats-hide-addresses`.
+    public let hidesAddresses: Bool
 
     /// The site of the listener or pool `owner`; nil if it has none.
     public init?(_ rules: ListenerRules, owner: String) {
@@ -26,5 +28,6 @@ public struct ServiceSite: Hashable, Sendable {
         scope = rules.statsScope.map { names in Set(names.map { $0 == "." ? owner : $0 }) }
         refreshSeconds = rules.statsRefresh.map { $0.count / 1000 }
         hidesVersion = rules.statsHideVersion == true
+        hidesAddresses = rules.statsHideAddresses == true
     }
 }

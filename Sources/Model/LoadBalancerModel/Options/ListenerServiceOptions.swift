@@ -118,6 +118,17 @@ enum ListenerServiceOptions {
             level: 3,
             help: "Leave Haven's version out of the dashboard, the JSON API and the metrics."
         ),
+        .optional(
+            "stats-hide-addresses",
+            \.statsHideAddresses,
+            .boolean,
+            default: .omitted(false),
+            level: 4,
+            help: """
+                Leave the addresses and cookies of listeners and servers out of the dashboard, the JSON API and the CSV.
+                Set `stats-scope` too, because the cluster's state has the addresses of the nodes.
+                """
+        ),
     ]
 
     private static let userList: OptionType<String> = OptionType(
