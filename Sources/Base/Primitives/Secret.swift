@@ -21,10 +21,23 @@ public struct Secret: Hashable, Codable, Sendable, CustomStringConvertible, Cust
         return words.contains { name.contains($0) }
     }
 
-    /// Whether a resource's parameter of that name holds a secret. Resource agents use more names than fence agents.
+    /// Whether a resource's parameter, an option or a header of that name holds a secret.
+    ///
+    /// This is wider than `isNamed`, which decides how a value is stored and so cannot grow.
     public static func isNamedInResource(_ parameter: String) -> Bool {
-        isNamed(parameter) || ["cookie", "pwd", "pass", "_key"].contains(where: parameter.lowercased().hasSuffix)
+        let name: String = parameter.lowercased()
+        return isNamed(name) || endings.contains(where: name.hasSuffix)
     }
+
+    /// Whether a named value is a secret, and not a switch or the path of a file that holds one.
+    public static func isValue(_ value: String, named name: String) -> Bool {
+        guard !value.isEmpty, isNamedInResource(name), Bool(word: value) == nil else { return false }
+        return
+            !(value.hasPrefix("/")
+            && ["_key", "-key", "file", "path", "dir"].contains(where: name.lowercased().hasSuffix))
+    }
+
+    private static let endings: [String] = ["cookie", "pwd", "pass", "passphrase", "_key", "-key", "authorization"]
 
     private static let words = ["passw", "secret", "token", "api_key", "apikey", "hexadecimal_kg", "community"]
     private static let sources = ["_file", "_path", "_script"]

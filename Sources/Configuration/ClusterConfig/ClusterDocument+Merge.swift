@@ -109,7 +109,7 @@ extension ClusterDocument {
 
 extension ClusterConfiguration {
     /// What identifies each entry of a section.
-    fileprivate func identifiers(in section: ConfigurationPlace.Section) -> [String] {
+    func identifiers(in section: ConfigurationPlace.Section) -> [String] {
         switch section {
         case .nodes: nodes.map(\.name)
         case .resources: resources.map(\.name)

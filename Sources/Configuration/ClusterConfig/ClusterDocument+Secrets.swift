@@ -1,10 +1,11 @@
 import ClusterModel
+import ConfigurationSchema
 import Primitives
 import RuleLanguage
 
 /// `"****"`, which stands for a secret that the cluster has stored.
 extension ClusterDocument {
-    /// The configuration with the stored parameters of its resources.
+    /// The configuration with the stored values of the secrets that are plain text.
     ///
     /// Other secrets stay masked, because only the agent knows them.
     ///
@@ -23,35 +24,34 @@ extension ClusterDocument {
                 if stored == nil { missing.append((resource.secretOwner, resource.secretOwner, name)) }
             }
         }
-        let stored: [String: [String: Secret]] = current.secretsByOwner
-        let devices: Set<String> = Set(file.fenceDevices.map(\.name))
-        for (owner, secrets) in file.secretsByOwner {
-            for (name, secret) in secrets where secret == .masked && stored[owner]?[name] == nil {
-                missing.append((owner, devices.contains(owner) ? "fence device \(owner)" : owner, name))
-            }
+        let written: SecretInventory = SecretInventory(file)
+        for location in written.missing(in: SecretInventory(current)) where written.secrets[location] == .masked {
+            let label: String = location.section == .userLists ? location.fileOwner : location.owner
+            missing.append((location.fileOwner, label, location.fileName))
         }
-        if missing.isEmpty { return result }
+        let unmatched: [SecretLocation] = EmbeddedSecrets(current).restore(in: &result)
+        if missing.isEmpty, unmatched.isEmpty { return result }
         throw Diagnostics(
-            missing.map { secret in
-                Diagnostic(
-                    secretPositions[secret.owner]?[secret.name] ?? SourcePosition(line: 1, column: 1),
-                    "\(secret.label): \(secret.name) is masked and no such secret is stored",
-                    remedy: "write it to a file with mode 0600, and replace \"****\" with \"@FILE\""
-                )
-            }
+            unmatched.map(diagnostic)
+                + missing.map { secret in
+                    Diagnostic(
+                        secretPositions[secret.owner]?[secret.name] ?? SourcePosition(line: 1, column: 1),
+                        "\(secret.label): \(secret.name) is masked and no such secret is stored",
+                        remedy: "write it to a file with mode 0600, and replace \"****\" with \"@FILE\""
+                    )
+                }
         )
     }
-}
 
-extension ClusterConfiguration {
-    /// The secrets of fence devices, users and alerts, under the keys of `ClusterDocument.secrets`.
-    fileprivate var secretsByOwner: [String: [String: Secret]] {
-        var result: [String: [String: Secret]] = [:]
-        for device in fenceDevices { result[device.name] = device.secretsApart.secrets }
-        for list in userLists ?? [] {
-            for user in list.users { result[list.secretOwner, default: [:]][user.name] = user.password }
-        }
-        for alert in alerts ?? [] { result.merge(alert.secretsByOwner) { first, _ in first } }
-        return result
+    private func diagnostic(forUnmatched location: SecretLocation) -> Diagnostic {
+        // The second word of an owner, or the third of "fence device NAME", is the object's name.
+        let name: Substring? = location.owner.split(separator: " ").dropFirst(location.section == .fenceDevices ? 2 : 1)
+            .first
+        let index: Int? = configuration.identifiers(in: location.section).firstIndex { $0[...] == name }
+        return Diagnostic(
+            places.position(of: ConfigurationPlace(location.section, index: index, field: location.name, label: "")),
+            "\(location.owner): \(location.name) has a masked secret and does not match what is stored",
+            remedy: "replace **** with the secret, or keep the text as haven config export prints it"
+        )
     }
 }

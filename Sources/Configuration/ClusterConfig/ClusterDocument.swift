@@ -33,7 +33,7 @@ public struct ClusterDocument: Sendable {
     /// What the file may not mean as it is read.
     let doubts: [Diagnostic]
     private let secretValues: [String: [String: Secret]]
-    private let places: PlaceIndex
+    let places: PlaceIndex
 
     /// The format that this release writes.
     public static let newestFormat: Int = 2
@@ -119,18 +119,12 @@ public struct ClusterDocument: Sendable {
                 result.fenceDevices[index].secrets[parameter] = try fetch(name, parameter, source)
             }
         }
-        for (index, list) in (configuration.userLists ?? []).enumerated() {
-            for (position, user) in list.users.enumerated() {
-                guard let source: SecretSource = secrets[list.secretOwner]?[user.name] else { continue }
-                result.userLists?[index].users[position].password = try fetch(list.secretOwner, user.name, source)
-            }
+        var values: [SecretLocation: Secret] = [:]
+        for location in SecretInventory(configuration).secrets.keys.sorted() where location.section != .fenceDevices {
+            guard let source: SecretSource = secrets[location.fileOwner]?[location.fileName] else { continue }
+            values[location] = try fetch(location.fileOwner, location.fileName, source)
         }
-        result.alerts = try configuration.alerts?.map { alert throws(Failure) in
-            try alert.mappingSecrets { owner, name, _ throws(Failure) in
-                try fetch(owner, name, secrets[owner]?[name] ?? .stored)
-            }
-        }
-        return result
+        return result.replacingSecrets(values)
     }
 }
 

@@ -1,29 +1,12 @@
-public import ClusterModel
+import ClusterModel
 import ConfigurationSchema
 import Primitives
 
 /// Passwords among the parameters of a resource, which a cluster file can keep out of its text.
 extension Resource {
-    /// Its key among the secrets of a cluster file; no fence device can have this name.
-    var secretOwner: String { "resource \(name)" }
-
     /// The parameters whose names say that they are secrets.
     var secretParameters: Set<String> {
-        let secrets: [Setting] = ResourceWords.parameters(kind).filter { setting in
-            guard Secret.isNamedInResource(setting.name), !setting.value.isEmpty, Bool(word: setting.value) == nil
-            else { return false }
-            // `ssh_key` and `passwdfile` name the place of a secret.
-            let namesPlace: Bool = ["_key", "file", "path", "dir"].contains(where: setting.name.lowercased().hasSuffix)
-            return !(namesPlace && setting.value.hasPrefix("/"))
-        }
-        return Set(secrets.map(\.name))
-    }
-
-    /// The resource with `****` for the values of those parameters.
-    public var maskingSecretParameters: Resource {
-        var masked: Resource = self
-        for name in secretParameters { masked[secret: name] = Secret.masked.exposed }
-        return masked
+        Set(ResourceWords.parameters(kind).filter { Secret.isValue($0.value, named: $0.name) }.map(\.name))
     }
 
     /// A parameter of an OCF agent, or `env.NAME` of a process; other classes have none that can be a secret.

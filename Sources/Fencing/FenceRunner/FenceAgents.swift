@@ -83,7 +83,7 @@ final class FenceAgents {
                 let request = try FenceRequest(action, node: node, device: device, metadata: metadata, time: time)
                 let limit = action == .list ? Self.listSize : Self.outputLimit
                 call.run = self.call(path, request, outputLimit: limit, deadline: deadline) { outcome in
-                    completion(Self.answer(to: action, outcome, time: time, mask: SecretMask(device)))
+                    completion(Self.answer(to: action, outcome, time: time, mask: Redactor(device)))
                 }
             } catch { completion(.failure(error.description, .lasting)) }
         }
@@ -136,7 +136,7 @@ final class FenceAgents {
             do throws(MetadataError) {
                 return .success(try AgentMetadata(parsing: output.bytes))
             } catch {
-                let words = SecretMask([]).summary(errors.bytes)
+                let words = Redactor().summary(errors.bytes)
                 return .failure(FenceFailure("\(path): \(error) (\(exit)\(words.isEmpty ? "" : ": \(words)"))"))
             }
         case .timedOut: return .failure(FenceFailure("\(path) did not return its metadata in time"))
@@ -149,7 +149,7 @@ final class FenceAgents {
         to action: FenceAction,
         _ outcome: ProgramOutcome,
         time: Duration,
-        mask: SecretMask
+        mask: Redactor
     ) -> FenceAnswer {
         switch outcome {
         case .ended(.exited(0), let output, _) where action == .list:

@@ -38,14 +38,14 @@ public struct AgentLogLine: Hashable, Sendable {
     /// - Parameters:
     ///   - errorOutput: Its standard error.
     ///   - isTruncated: Whether the beginning is missing. The first line is then dropped, as it may hold half a secret.
-    ///   - agent: The agent, whose secret parameters are masked.
+    ///   - agent: The agent, whose secrets are masked.
     /// - Returns: The last `mostLines` lines.
     public static func lines(in errorOutput: [UInt8], isTruncated: Bool, of agent: OCFSpecification) -> [AgentLogLine] {
-        let mask: SecretMask = SecretMask(agent.parameters.filter { Secret.isNamedInResource($0.key) }.map(\.value))
+        let redactor: Redactor = Redactor(.ocf(agent))
         let whole: ArraySlice<UInt8> = errorOutput.drop { isTruncated && $0 != UInt8(ascii: "\n") }
         return whole.split(separator: UInt8(ascii: "\n")).suffix(mostLines).compactMap { line in
             guard let (severity, text) = classify(line) else { return nil }
-            let shown: String = escaped(mask.mask(Array(text)))
+            let shown: String = escaped(redactor.redact(Array(text)))
             return shown.isEmpty ? nil : AgentLogLine(severity, shown)
         }
     }

@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 import Testing
 
 @testable import HavenCommands
@@ -20,7 +21,7 @@ struct RedactorTests {
         ("password=", "password="),
     ])
     func `A secret is found by the name in front of it`(text: String, expected: String) {
-        #expect(Redactor(nil).redact("é\n\(text)\nend") == "é\n\(expected)\nend")
+        #expect(NodeReportPart.redactor(for: nil).redact("é\n\(text)\nend") == "é\n\(expected)\nend")
     }
 
     @Test(arguments: [
@@ -28,7 +29,7 @@ struct RedactorTests {
         "http://10.0.0.1:5000/v3 admin@example.org", "haven cluster token ctl2", "set-header X-Forwarded-Proto https",
     ])
     func `Other text stays as it is`(text: String) {
-        #expect(Redactor(nil).redact(text) == text)
+        #expect(NodeReportPart.redactor(for: nil).redact(text) == text)
     }
 
     @Test
@@ -45,6 +46,9 @@ struct RedactorTests {
             Resource(name: "api", kind: .process(process)),
         ]
         let text = #"clustercheck/correct horse is true; ["battery", "stapled"] tr0ub"4dor tr0ub\"4dor"#
-        #expect(Redactor(configuration).redact(text) == #"clustercheck/**** is true; ["****", "****"] **** ****"#)
+        #expect(
+            NodeReportPart.redactor(for: configuration).redact(text)
+                == #"clustercheck/**** is true; ["****", "****"] **** ****"#
+        )
     }
 }

@@ -35,4 +35,14 @@ struct ParameterMaskTests {
         let first = ParameterMask(Self.configuration(["user": "former"]))
         #expect(ParameterMask(Self.configuration(["user": "present"]), after: first)("former present") == "**** ****")
     }
+
+    @Test
+    func `A name that contains a parameter stays whole, also after its resource is deleted`() {
+        var configuration = Self.configuration(["ip": "10.0.0.30"])
+        configuration.resources[0].name = "ip-10.0.0.30"
+        let mask = ParameterMask(configuration)
+        for mask in [mask, ParameterMask(LoneLeader.configuration, after: mask)] {
+            #expect(mask("ip-10.0.0.30 failed: 10.0.0.30 is in use") == "ip-10.0.0.30 failed: **** is in use")
+        }
+    }
 }

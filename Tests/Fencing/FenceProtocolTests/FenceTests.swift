@@ -116,13 +116,13 @@ struct FenceRequestTests {
     func `Secrets are masked before anything is cut, and only the last lines stay`() {
         var device = ipmi
         device.parameters["snmp_priv_passwd"] = "hunter2"
-        let mask = SecretMask(device)
+        let mask = Redactor(device)
         #expect(
             mask.summary(Array("login fence/a b=c failed\u{7}\n\n hunter2!\n".utf8))
                 == "login fence/**** failed ; ****!"
         )
         #expect(mask.summary(Array("1\n2\n3\n4\n".utf8)) == "2; 3; 4")
-        let long = String(repeating: "x", count: SecretMask.longest - 3) + "a b=c"
+        let long = String(repeating: "x", count: Redactor.longestSummary - 3) + "a b=c"
         #expect(!mask.summary(Array(long.utf8)).contains("b=c"))
         #expect(mask.summary([]).isEmpty)
     }

@@ -60,4 +60,18 @@ struct AgentLogTests {
         #expect(start == ["(earlier lines omitted)"] + (41...90).map { "step \($0)" })
         #expect(admit("fine", at: .zero + AgentLogFilter.window) == ["fine"])
     }
+
+    @Test(arguments: [
+        ("ran --db=mysql://nova:Plum7Orchard@db/nova", "ran --db=mysql://nova:****@db/nova"),
+        ("login with Plum7Orchard refused", "login with **** refused"),
+        ("read amqp://a:other@mq and token=abc", "read amqp://a:****@mq and token=****"),
+        ("curl -H 'X-Auth-Token: abc' failed", "curl -H 'X-Auth-Token: ****' failed"),
+        ("cannot get a token: connection refused", "cannot get a token: connection refused"),
+        ("Basic authentication failed; ssh_key=/a", "Basic authentication failed; ssh_key=/a"),
+    ])
+    func `A reason loses embedded and unknown secrets, and keeps its cause`(text: String, expected: String) {
+        let parameters = ["cmdline_options": "--db=mysql://nova:Plum7Orchard@db/nova"]
+        let agent = OCFSpecification(provider: "test", type: "T", parameters: parameters)
+        #expect(AgentLogLine.lines(in: Array(text.utf8), isTruncated: false, of: agent).map(\.text) == [expected])
+    }
 }

@@ -1,5 +1,6 @@
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import Primitives
 import RuleLanguage
 
@@ -10,39 +11,24 @@ struct PasswordFiles {
     /// By fence device and parameter, or by user list and user.
     private(set) var paths: [String: [String: String]] = [:]
     private var contents: [String: Secret] = [:]
-    private var deviceCount: Int = 0
-    private var userCount: Int = 0
-    private var alertCount: Int = 0
+    private var counts: [ConfigurationPlace.Section: Int] = [:]
 
     init(of configuration: ClusterConfiguration, in directory: String?) {
-        let directory: String = directory ?? Self.defaultDirectory
-        // Names come from untrusted input, and must not lead out of the directory.
-        for device in configuration.fenceDevices where NameRule.violation(device.name) == nil {
-            for (parameter, secret) in device.secrets where NameRule.violation(parameter) == nil {
-                add(secret, at: "\(directory)/\(device.name).\(parameter)", device.name, parameter)
-                deviceCount += 1
-            }
-        }
-        for list in configuration.userLists ?? [] {
-            for user in list.users {
-                let name: String = "\(Self.escaped(user.name))@\(Self.escaped(list.name))"
-                add(user.password, at: "\(directory)/\(name).password", list.secretOwner, user.name)
-                userCount += 1
-            }
-        }
-        for (owner, secrets) in (configuration.alerts ?? []).flatMap(\.secretsByOwner) {
-            let stem: String = owner.split(separator: " ").map { Self.escaped(String($0)) }.joined(separator: "+")
-            for (name, secret) in secrets {
-                add(secret, at: "\(directory)/\(stem)+\(Self.escaped(name))", owner, name)
-                alertCount += 1
-            }
+        for (location, secret) in SecretInventory(configuration).secrets {
+            guard let name: String = Self.fileName(for: location) else { continue }
+            let path: String = "\(directory ?? Self.defaultDirectory)/\(name)"
+            paths[location.fileOwner, default: [:]][location.fileName] = path
+            contents[path] = secret
+            counts[location.section, default: 0] += 1
         }
     }
 
     /// Such as `fence device passwords (2)`; nil if there are none.
     var summary: String? {
-        let parts: [String] = [("fence device", deviceCount), ("user list", userCount), ("alert", alertCount)]
-            .filter { $1 > 0 }.map { "\($0) passwords (\($1))" }
+        let nouns: KeyValuePairs<ConfigurationPlace.Section, String> = [
+            .fenceDevices: "fence device", .userLists: "user list", .alerts: "alert",
+        ]
+        let parts: [String] = nouns.compactMap { section, noun in counts[section].map { "\(noun) passwords (\($0))" } }
         return parts.isEmpty ? nil : parts.joined(separator: " and ")
     }
 
@@ -56,9 +42,16 @@ struct PasswordFiles {
         }
     }
 
-    private mutating func add(_ secret: Secret, at path: String, _ owner: String, _ key: String) {
-        paths[owner, default: [:]][key] = path
-        contents[path] = secret
+    /// Names come from untrusted input, and must not lead out of the directory.
+    private static func fileName(for location: SecretLocation) -> String? {
+        let (owner, name): (String, String) = (location.fileOwner, location.fileName)
+        switch location.section {
+        case .fenceDevices:
+            return [owner, name].allSatisfy { NameRule.violation($0) == nil } ? "\(owner).\(name)" : nil
+        case .userLists: return "\(escaped(name))@\(escaped(String(owner.drop { $0 != ":" }.dropFirst()))).password"
+        case .alerts: return (owner.split(separator: " ").map(String.init) + [name]).map(escaped).joined(separator: "+")
+        default: return nil
+        }
     }
 
     /// Percent-encodes what a name cannot contain, so that different users get different files.

@@ -162,12 +162,7 @@ struct Proposal {
 
     /// Whether the configuration gives the value of any secret.
     private var hasSecrets: Bool {
-        let given: [Secret] =
-            configuration.fenceDevices.flatMap(\.secrets.values)
-            + (configuration.userLists ?? []).flatMap { $0.users.map(\.password) }
-            + (configuration.alerts ?? []).flatMap { $0.secretsByOwner.values.flatMap(\.values) }
-        return given.contains { $0 != .masked }
-            || configuration.listeners.contains { $0.cookie?.dynamicKey.map { $0 != .masked } == true }
+        SecretInventory(configuration).secrets.values.contains { $0 != .masked }
     }
 
     private func forecast(assuming events: Supposition, _ session: Session) throws(CommandFailure) -> ChangePlan {

@@ -3,6 +3,8 @@ import BuildVersion
 import ClusterConfig
 import ClusterModel
 import FoundationEssentials
+import LoadBalancerModel
+import Primitives
 import Processes
 import RuleLanguage
 
@@ -15,6 +17,8 @@ struct NodeReportPart: Codable {
 
     /// The most bytes of each file; the end is kept.
     static let fileBytes: Int = 4 << 20
+    /// The most bytes of a log that are searched for the lines between access logs.
+    private static let searchedBytes: Int = 32 << 20
     private static let programTimeout: Duration = .seconds(10)
     private static let logFile: String = "/var/log/haven/havend.log"
 
@@ -40,24 +44,41 @@ struct NodeReportPart: Codable {
         var configuration: ClusterConfiguration?
         do {
             configuration = try session.configuration().0
-            files["config.yaml"] = configuration.map { ClusterYAML.text(Self.withoutRuleFiles($0)) }
+            files["config.yaml"] = configuration.map { ClusterYAML.text(Self.shareable($0)) }
             for (name, lines) in Self.commands {
                 files[name] = Self.transcript(of: lines) { Self.output(of: $0, session) }
             }
         } catch {
             files["status.txt"] = error.message + "\n"
         }
-        files["system.txt"] = "\(BuildVersion.text())\n\n" + Self.transcript(of: Self.systemCommands, run: Self.output)
+        files["system.txt"] =
+            "\(BuildVersion.text())\n\n" + Self.transcript(of: Self.systemCommands) { Self.output(of: $0) }
         files["havend.log"] = Self.log()
-        let journal: String = "journalctl --unit havend --no-pager --quiet --output short-iso-precise --lines 40000"
-        files["journal.log"] = Invocation.find("journalctl").map { _ in Self.output(of: Self.words(journal)) }
-        let redactor: Redactor = Redactor(configuration)
+        files["journal.log"] = Invocation.find("journalctl").map { _ in Self.journal() }
+        let redactor: Redactor = Self.redactor(for: configuration)
         files = files.filter { !$0.value.isEmpty }.mapValues { Self.end(of: redactor.redact($0)) }
     }
 
-    /// Maps and pattern files often hold API keys.
-    private static func withoutRuleFiles(_ configuration: ClusterConfiguration) -> ClusterConfiguration {
-        var result: ClusterConfiguration = configuration
+    /// Short values are found only by the name before them, because they would blank out ordinary words everywhere.
+    static func redactor(for configuration: ClusterConfiguration?) -> Redactor {
+        let values: [String] = (configuration?.secretValues ?? []).filter { $0.utf8.count >= Redactor.uncommonLength }
+        return Redactor(secrets: values, scanner: SecretScanner(isGreedy: true))
+    }
+
+    /// Also leaves out rule files and what checks send, which may hold credentials in any form.
+    private static func shareable(_ configuration: ClusterConfiguration) -> ClusterConfiguration {
+        var result: ClusterConfiguration = configuration.maskingAllSecrets()
+        for (index, listener) in configuration.listeners.enumerated() {
+            if listener.httpCheck?.body != nil { result.listeners[index].httpCheck?.body = Secret.masked.exposed }
+            guard case .script(let steps) = listener.serviceCheck else { continue }
+            let masked: [TCPCheckRule] = steps.map { step in
+                switch step {
+                case .send, .sendBinary: .send(Secret.masked.exposed)
+                case .connect, .expect: step
+                }
+            }
+            result.listeners[index].serviceCheck = .script(masked)
+        }
         result.ruleFiles = configuration.ruleFiles?.map { file in
             RuleFile(path: file.path, content: "(\(file.content.utf8.count) bytes left out)")
         }
@@ -83,10 +104,10 @@ struct NodeReportPart: Codable {
         return text
     }
 
-    private static func output(of command: [String]) -> String {
+    private static func output(of command: [String], limit: Int = fileBytes) -> String {
         guard let program = Invocation.find(command[0]) else { return "\(command[0]) is not installed\n" }
         var invocation: Invocation = Invocation(program, Array(command.dropFirst()))
-        invocation.output = .captureEnd(limit: fileBytes)
+        invocation.output = .captureEnd(limit: limit)
         do {
             let result: RunResult = try ChildProcess.run(invocation, timeout: programTimeout)
             // A line that was cut may hold the rest of a secret without its name.
@@ -100,7 +121,17 @@ struct NodeReportPart: Codable {
     /// The log file with its newest rotated predecessor.
     private static func log() -> String {
         let paths: [String] = ["\(logFile).1", logFile].filter(FileManager.default.fileExists)
-        return paths.isEmpty ? "" : output(of: ["tail", "--quiet", "--bytes", "\(fileBytes + 1)"] + paths)
+        if paths.isEmpty { return "" }
+        let command: [String] = ["tail", "--quiet", "--bytes", "\(searchedBytes + 1)"] + paths
+        return DaemonLog.lines(inFile: output(of: command, limit: searchedBytes))
+    }
+
+    private static func journal() -> String {
+        let command: String = "journalctl --unit havend --no-pager --quiet --output short-iso-precise --lines 40000"
+        return DaemonLog.lines(
+            inJournalOfRoot: output(of: words(command) + ["_UID=0"]),
+            stream: output(of: words(command) + ["_TRANSPORT=stdout"], limit: searchedBytes)
+        )
     }
 
     private static func end(of text: String) -> String {

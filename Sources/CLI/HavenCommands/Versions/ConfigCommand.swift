@@ -38,7 +38,7 @@ struct ConfigCommand: ParsableCommand {
 
         static func show(_ source: ConfigurationSource, json: Bool, _ session: Session) throws(CommandFailure) {
             let loaded: LoadedConfiguration = try source.load(VersionClient(session))
-            let masked: ClusterConfiguration = try loaded.configuration.maskingAllSecrets()
+            let masked: ClusterConfiguration = loaded.configuration.maskingAllSecrets()
             guard json else { return session.print(WholeConfigurationText.text(masked, label: loaded.label)) }
             do throws(Diagnostics) {
                 session.print(try ClusterJSON.text(yaml: ClusterYAML.export(masked, .state)))
@@ -71,8 +71,7 @@ struct ConfigCommand: ParsableCommand {
 
         func run(_ session: Session) throws(CommandFailure) {
             let loaded: LoadedConfiguration = try source.load(VersionClient(session))
-            let masked: ClusterConfiguration = try loaded.configuration.maskingSecrets()
-            var text: String = ClusterYAML.export(masked, withState ? .state : .definition)
+            var text: String = ClusterYAML.export(loaded.configuration, withState ? .state : .definition)
             do throws(Diagnostics) {
                 if json { text = try ClusterJSON.text(yaml: text) }
             } catch {
@@ -80,7 +79,7 @@ struct ConfigCommand: ParsableCommand {
             }
             session.print(text.hasSuffix("\n") ? String(text.dropLast()) : text)
             guard !withState else { return }
-            for line in OperatorState.summary(of: masked) {
+            for line in OperatorState.summary(of: loaded.configuration) {
                 session.printError("note: not in the file without --with-state: \(line)")
             }
         }

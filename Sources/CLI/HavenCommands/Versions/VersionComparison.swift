@@ -23,8 +23,8 @@ struct VersionComparison: Encodable {
         let new: LoadedConfiguration = try to.load(client)
         (self.from, self.to) = (old.label, new.label)
         let visible: [ConfigurationDifference] = ConfigurationDifference.between(
-            try old.configuration.maskingSecrets(),
-            try new.configuration.maskingSecrets()
+            old.configuration.maskingSecrets(),
+            new.configuration.maskingSecrets()
         )
         let secrets: [String] = try Self.changedSecrets(old, new, client)
         differences =
@@ -46,7 +46,7 @@ struct VersionComparison: Encodable {
     ) throws(CommandFailure) -> [String] {
         if SecretInventory(old.configuration).isEmpty || SecretInventory(new.configuration).isEmpty { return [] }
         if let first = old.version, let second = new.version { return try client.changedSecrets(first, second) }
-        return try secrets(of: old, client).changes(to: try secrets(of: new, client))
+        return try secrets(of: old, client).changes(to: try secrets(of: new, client)).map(\.description)
     }
 
     private static func secrets(

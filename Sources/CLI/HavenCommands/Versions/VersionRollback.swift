@@ -42,7 +42,7 @@ struct VersionRollback: ParsableArguments {
         let (current, currentVersion): (ClusterConfiguration, ConfigurationVersion) = try client.base()
         let needed: [String] =
             try client.changedSecrets(version, currentVersion)
-            + SecretInventory(masked).missing(in: SecretInventory(current))
+            + SecretInventory(masked).missing(in: SecretInventory(current)).map(\.description)
         guard needed.isEmpty else {
             let list: String = needed.joined(separator: ", ")
             throw CommandFailure(.failed, "version \(version) has other secrets (\(list)); run the rollback as root")

@@ -1,12 +1,8 @@
+import ClusterModel
 import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
-public import RuleLanguage
-
-extension UserList {
-    /// Its key among the secrets of a cluster file; no fence device can have this name.
-    public var secretOwner: String { "userlist:\(name)" }
-}
+import RuleLanguage
 
 /// The parts of a cluster file that belong to rules.
 extension Lowering {

@@ -21,7 +21,8 @@ extension ClusterYAML {
     /// It has the content of rule files, so it does not depend on the node where it is applied.
     public static func export(_ configuration: ClusterConfiguration, _ scope: ExportScope = .definition) -> String {
         var writer: Writer = Writer(scope: scope)
-        writer.cluster(scope == .definition ? OperatorState.removed(from: configuration) : configuration)
+        let shown: ClusterConfiguration = scope == .backup ? configuration : configuration.maskingAllSecrets()
+        writer.cluster(scope == .definition ? OperatorState.removed(from: shown) : shown)
         return writer.text
     }
 }

@@ -4,21 +4,7 @@ import Primitives
 
 extension ConfigurationDifference {
     static func alerts(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
-        var differences: [ConfigurationDifference] = compare(
-            (old.alerts ?? []).flatMap(facts),
-            (new.alerts ?? []).flatMap(facts)
-        )
-        for alert in new.alerts ?? [] {
-            let earlier: [String: [String: Secret]] = old.alerts?.first { $0.name == alert.name }?.secretsByOwner ?? [:]
-            for (owner, secrets) in alert.secretsByOwner.sorted(by: { $0.key < $1.key }) {
-                for (name, secret) in secrets.sorted(by: { $0.key < $1.key }) where secret != .masked {
-                    guard let before: Secret = earlier[owner]?[name], before != .masked, before != secret
-                    else { continue }
-                    differences.append(.init(kind: .changed, text: "\(owner): secret \(name) differs"))
-                }
-            }
-        }
-        return differences
+        compare((old.alerts ?? []).flatMap(facts), (new.alerts ?? []).flatMap(facts))
     }
 
     private static func facts(_ alert: Alert) -> [Facts] {

@@ -27,20 +27,7 @@ extension ConfigurationDifference {
     }
 
     static func users(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
-        var differences: [ConfigurationDifference] = compare(
-            (old.userLists ?? []).flatMap(facts),
-            (new.userLists ?? []).flatMap(facts)
-        )
-        for list in new.userLists ?? [] {
-            let earlier: [UserList.User] = old.userLists?.first { $0.name == list.name }?.users ?? []
-            for user in list.users where user.password != .masked {
-                guard let before: Secret = earlier.first(where: { $0.name == user.name })?.password,
-                    before != .masked, before != user.password
-                else { continue }
-                differences.append(.init(kind: .changed, text: "user \(list.name)/\(user.name): password differs"))
-            }
-        }
-        return differences
+        compare((old.userLists ?? []).flatMap(facts), (new.userLists ?? []).flatMap(facts))
     }
 
     static func files(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {

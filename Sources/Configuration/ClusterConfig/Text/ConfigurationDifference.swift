@@ -29,13 +29,21 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
     /// `+ resource VirtualIP …`.
     public var description: String { "\(kind.rawValue) \(text)" }
 
-    /// Everything that differs, in the order of a cluster file; empty when nothing does.
+    /// Everything that differs, in the order of a cluster file and then the secrets; empty when nothing does.
     ///
     /// A masked secret, as the agent shows it, may be any.
     public static func between(
         _ old: ClusterConfiguration,
         _ new: ClusterConfiguration
     ) -> [ConfigurationDifference] {
+        let secrets: [SecretLocation] =
+            EmbeddedSecrets(old).changes(to: EmbeddedSecrets(new))
+            + SecretInventory(old).changes(to: SecretInventory(new))
+        return visible(old.maskingAllSecrets(), new.maskingAllSecrets())
+            + secrets.map { ConfigurationDifference(kind: .changed, text: "\($0) differs") }
+    }
+
+    private static func visible(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
         var differences: [ConfigurationDifference] = []
         if old.name != new.name {
             differences.append(.init(kind: .changed, text: "cluster name \(old.name) -> \(new.name)"))
@@ -47,7 +55,6 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
             )
         }
         differences += compare(old.resources.map(Facts.init), new.resources.map(Facts.init))
-        differences += secretParameters(old, new)
         differences += compare((old.groups ?? []).map(Facts.init), (new.groups ?? []).map(Facts.init))
         differences += compare((old.clones ?? []).map(Facts.init), (new.clones ?? []).map(Facts.init))
         differences += compare(old.locations.map(Facts.init), new.locations.map(Facts.init))
@@ -57,7 +64,6 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
         differences += compare((old.orders ?? []).map(Facts.init), (new.orders ?? []).map(Facts.init))
         differences += compare((old.orderSets ?? []).map(Facts.init), (new.orderSets ?? []).map(Facts.init))
         differences += compare(old.fenceDevices.map(Facts.init), new.fenceDevices.map(Facts.init))
-        differences += secrets(old, new)
         differences += compare((old.fencingLevels ?? []).map(Facts.init), (new.fencingLevels ?? []).map(Facts.init))
         differences += compare(old.listeners.map(Facts.init), new.listeners.map(Facts.init))
         differences += rules(old, new)
@@ -84,33 +90,6 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
             }
         }
         return differences
-    }
-
-    private static func secretParameters(
-        _ old: ClusterConfiguration,
-        _ new: ClusterConfiguration
-    ) -> [ConfigurationDifference] {
-        new.resources.flatMap { resource -> [ConfigurationDifference] in
-            resource.secretParameters.sorted().compactMap { name in
-                guard let earlier: Resource = old.resources.first(where: { $0.name == resource.name }),
-                    earlier.secretParameters.contains(name), earlier[secret: name] != resource[secret: name]
-                else { return nil }
-                return .init(kind: .changed, text: "resource \(resource.name): secret \(name) differs")
-            }
-        }
-    }
-
-    private static func secrets(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
-        new.fenceDevices.flatMap { device -> [ConfigurationDifference] in
-            guard let earlier = old.fenceDevices.first(where: { $0.name == device.name }) else { return [] }
-            return device.secrets.keys.sorted().compactMap { parameter in
-                // What the agent shows masked cannot be compared here.
-                guard let secret = device.secrets[parameter], let before = earlier.secrets[parameter],
-                    secret != .masked, before != .masked, secret != before
-                else { return nil }
-                return .init(kind: .changed, text: "fence device \(device.name): secret \(parameter) differs")
-            }
-        }
     }
 
     private static func servers(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
@@ -179,11 +158,7 @@ extension Facts {
         kind = resource.kind.agentName
         let usual = ResourceWords.operations(Resource(name: resource.name, kind: resource.kind)).flatMap(Self.flat)
         let operations = ResourceWords.operations(resource).flatMap(Self.flat).filter { !usual.contains($0) }
-        let secrets: Set<String> = resource.secretParameters
-        let parameters: [Setting] = ResourceWords.parameters(resource.kind).map { parameter in
-            secrets.contains(parameter.name) ? Setting(name: parameter.name, value: Secret.masked.exposed) : parameter
-        }
-        settings = parameters + operations + ResourceWords.meta(resource)
+        settings = ResourceWords.parameters(resource.kind) + operations + ResourceWords.meta(resource)
         settings += Self.utilization(resource.utilization)
     }
 

@@ -1,3 +1,5 @@
+import Primitives
+
 /// Keeps the secrets of a line out of the findings about it.
 struct Redaction {
     /// How many words are shown of lines whose arguments are free text.
@@ -17,9 +19,8 @@ struct Redaction {
         "http-reuse", "log", "maxconn", "mode", "monitor-uri", "nbthread", "retries", "retry-on", "stick-table",
         "timeout", "tune.bufsize", "tune.http.maxhdr", "tune.h2.max-concurrent-streams", "compression", "source",
     ]
-    private static let markers: [String] = [
-        "authoriz", "passw", "secret", "token", "apikey", "-key", "_key", "basic ", "bearer ", "cook",
-    ]
+    /// What announces a credential, beside the names that `Secret` knows.
+    private static let markers: [String] = ["basic ", "bearer ", "cook", "-key", "_key"]
 
     /// The start of the line.
     let label: String
@@ -38,7 +39,8 @@ struct Redaction {
         isSensitive =
             isFreeText
             && (line.hasVariables || line.words.contains("send") || line.words.contains("httpchk")
-                || Self.markers.contains { text.contains($0) })
+                || Redactor().redact(text) != text || Self.markers.contains { text.contains($0) }
+                || text.split { !$0.isLetter }.contains { Secret.isNamedInResource(String($0)) })
     }
 
     /// A message of a parser, without the words that it quotes if they may be secret.

@@ -63,7 +63,7 @@ public struct VersionReader {
             return .revealed(json: json, version: version, hasLeader: hasLeader)
         case .changedSecrets(let first, let second):
             let before: SecretInventory = SecretInventory(try configuration(first))
-            return .changedSecrets(before.changes(to: SecretInventory(try configuration(second))))
+            return .changedSecrets(before.changes(to: SecretInventory(try configuration(second))).map(\.description))
         }
     }
 

@@ -125,7 +125,9 @@ final class AlertCourier {
             let captured: CapturedOutput = errors.bytes.isEmpty ? output : errors
             // A line that was cut may end in a part of a secret, which the mask would miss.
             let end: Int = captured.dropped == 0 ? captured.bytes.count : captured.bytes.lastIndex(of: 0x0A) ?? 0
-            let text: String = SecretMask(route.secrets.values.map(\.exposed)).summary(Array(captured.bytes[..<end]))
+            let text: String = Redactor(secrets: route.secrets.values.map(\.exposed)).summary(
+                Array(captured.bytes[..<end])
+            )
             return .failed("the agent failed as user \(user) (\(exit))\(text.isEmpty ? "" : ": \(text)")")
         }
     }

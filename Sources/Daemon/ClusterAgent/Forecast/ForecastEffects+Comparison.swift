@@ -9,9 +9,7 @@ import RuleLanguage
 extension ForecastEffects {
     /// The secrets that both configurations have with different values.
     static func changedSecrets(from old: ClusterConfiguration, to new: ClusterConfiguration) -> [ChangedSecret] {
-        let known: [ChangedSecret: Secret] = secrets(of: old)
-        return secrets(of: new).filter { name, value in known[name].map { $0 != value } ?? false }.keys
-            .sorted { ($0.owner, $0.name) < ($1.owner, $1.name) }
+        SecretInventory(old).changes(to: SecretInventory(new)).map { ChangedSecret(owner: $0.owner, name: $0.name) }
     }
 
     /// The nodes that can be fenced now and could not afterwards.
@@ -34,26 +32,5 @@ extension ForecastEffects {
             }
             return FencingLoss(node: node.name, reason: "it would have no enabled fence device and no watchdog")
         }
-    }
-
-    private static func secrets(of configuration: ClusterConfiguration) -> [ChangedSecret: Secret] {
-        var result: [ChangedSecret: Secret] = [:]
-        func add(_ secrets: [String: Secret], of owner: String) {
-            for (name, secret) in secrets { result[ChangedSecret(owner: owner, name: name)] = secret }
-        }
-        for device in configuration.fenceDevices {
-            add(device.secrets, of: ChangedSecret.owner(fenceDevice: device.name))
-        }
-        for list in configuration.userLists ?? [] {
-            for user in list.users { add(["password": user.password], of: "user \(list.name)/\(user.name)") }
-        }
-        for alert in configuration.alerts ?? [] {
-            for (owner, secrets) in alert.secretsByOwner { add(secrets, of: owner) }
-        }
-        for listener in configuration.listeners {
-            guard let key: Secret = listener.cookie?.dynamicKey else { continue }
-            add(["dynamic-cookie-key": key], of: "\(listener.kindName) \(listener.name)")
-        }
-        return result
     }
 }
