@@ -6,15 +6,29 @@ public enum NodeCondition: String, Codable, Sendable {
     case available
     /// The cluster lost the node or fenced it: its connections are dead.
     case lost
-    /// The node is in standby: it finishes what it has.
+    /// The node is in standby: the server finishes what it has, and takes new clients only if no other can.
     case standby
     /// The resource that is the server's service is not to run there.
     case stopped
     /// The server is withdrawn before a planned stop: it finishes its requests and gets no others, cookie or not.
     case draining
+    /// The server's host name has no address on this node.
+    case unresolved
 
     /// Whether nothing can serve there.
-    public var isGone: Bool { self == .lost || self == .stopped }
+    public var isGone: Bool { self == .lost || self == .stopped || self == .unresolved }
+
+    /// Why a server in this condition has its status; nil if only its checks decide.
+    public func reason(for status: ServerStatus) -> String? {
+        switch self {
+        case .available: nil
+        case .lost: "node lost"
+        case .standby: status == .up ? "node standby, but no other server is up" : "node standby"
+        case .stopped: "its resource is not running there"
+        case .draining: "withdrawn for a planned stop"
+        case .unresolved: "its host name does not resolve"
+        }
+    }
 }
 
 /// What is seen of a server from outside; HAProxy's words.

@@ -24,15 +24,15 @@ struct Counters {
     // Where each kind starts, with room for more of the one before. These are literals, because anything that is computed
     // would be looked up at every use.
     private static let answersAt = 16
-    private static let picksAt = 64
-    private static let clientCookiesAt = 80
-    private static let serverCookiesAt = 88
-    private static let listenerStride = 96
+    private static let picksAt = 72
+    private static let clientCookiesAt = 88
+    private static let serverCookiesAt = 96
+    private static let listenerStride = 104
     private static let serverPicksAt = 16
     private static let serverAnswersAt = 32
-    private static let serverStride = 80
-    private static let serversAt = ProxyLimits.listenerIDs * 96
-    private static let words = ProxyLimits.listenerIDs * 96 + ProxyLimits.serverIDs * 80
+    private static let serverStride = 88
+    private static let serversAt = ProxyLimits.listenerIDs * 104
+    private static let words = ProxyLimits.listenerIDs * 104 + ProxyLimits.serverIDs * 88
 
     private let base: UnsafeMutablePointer<Atomic<UInt64>>
     /// The counters behind HAProxy's statistics.

@@ -99,6 +99,8 @@ public enum AnswerReason: UInt8, CaseIterable, Codable, Sendable {
     case http2Settings
     /// An HTTP/2 client sent too many PRIORITY frames or empty DATA frames.
     case http2EmptyFrames
+    /// 503: the host names of all servers that are not in maintenance have no address.
+    case serversUnresolved
 
     /// The name in counters, and in the answer's `X-Haven-Reason`.
     public var name: StaticString {
@@ -126,6 +128,7 @@ public enum AnswerReason: UInt8, CaseIterable, Codable, Sendable {
         case .serversDown: "servers-down"
         case .serversInMaintenance: "servers-in-maintenance"
         case .serversLost: "servers-lost"
+        case .serversUnresolved: "servers-unresolved"
         case .serverLeft: "server-left"
         case .tunnelTimeout: "tunnel-timeout"
         case .addressGone: "address-gone"
@@ -167,7 +170,7 @@ public enum AnswerReason: UInt8, CaseIterable, Codable, Sendable {
         case .badResponse, .serverClosed, .serverLeft, .responseHeadTooLong: "502 Bad Gateway"
         case .noServer, .connectRefused, .connectTimeout, .handshakeFailed, .handshakeTimeout, .noDescriptors,
             .queueTimeout, .queueFull, .serversDown, .serversInMaintenance, .serversLost, .noMemory, .noSourcePort,
-            .connectUnreachable, .tlsFilesUnusable:
+            .connectUnreachable, .tlsFilesUnusable, .serversUnresolved:
             "503 Service Unavailable"
         case .serverTimeout: "504 Gateway Timeout"
         case .version: "505 HTTP Version Not Supported"

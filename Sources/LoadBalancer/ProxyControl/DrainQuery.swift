@@ -42,6 +42,8 @@ public struct DrainReport: Hashable, Codable, Sendable {
         public var isStarting: Bool
         /// The work that it does for clients.
         public var load: InFlight
+        /// Whether its weight is 0, so that it cannot replace another server; nil for no.
+        public var hasZeroWeight: Bool?
 
         /// Describes a server.
         public init(status: ServerStatus, isStarting: Bool = false, load: InFlight = InFlight()) {

@@ -32,6 +32,8 @@ public struct PlannedListener: Hashable, Codable, Sendable {
     ///
     /// `nodes` calls them lost, for a proxy that knows no better.
     public var stopped: Set<String>?
+    /// Servers whose host names have no address; nil for none. `nodes` calls them lost too.
+    private var unresolved: Set<String>?
     /// Servers that are withdrawn before a planned stop; nil for none. Set by `withdraw`.
     public private(set) var withdrawn: Set<String>?
     /// The epoch under which each server's resource runs, by server name; nil for none. A higher epoch means a new start.
@@ -72,6 +74,7 @@ public struct PlannedListener: Hashable, Codable, Sendable {
         self.listener = listener
         self.virtualBinds = virtualBinds
         self.nodes = nodes
+        for (server, condition) in nodes where condition == .unresolved { markUnresolved(server) }
         let stopped = nodes.filter { $0.value == .stopped }.keys
         guard !stopped.isEmpty else { return }
         self.stopped = Set(stopped)
@@ -81,7 +84,14 @@ public struct PlannedListener: Hashable, Codable, Sendable {
     /// What the cluster knows of a server's node.
     public func node(of server: String) -> NodeCondition {
         if stopped?.contains(server) == true { return .stopped }
+        if unresolved?.contains(server) == true { return .unresolved }
         return withdrawn?.contains(server) == true ? .draining : nodes[server] ?? .available
+    }
+
+    /// Takes a server out of rotation because its host name has no address.
+    public mutating func markUnresolved(_ server: String) {
+        nodes[server] = .lost
+        unresolved = (unresolved ?? []).union([server])
     }
 
     /// Takes a server out of rotation before a planned stop, unless it is gone already. An older proxy sees a standby.

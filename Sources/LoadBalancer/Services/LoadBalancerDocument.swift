@@ -113,11 +113,7 @@ enum LoadBalancerDocument {
 
     /// Only the result's code is shown: the text of a failed check comes from the server, and may hold anything.
     private static func reason(_ state: ServiceSnapshot.ServerState, _ row: StatisticsRow) -> String? {
-        switch state.node {
-        case .stopped: "its resource is not running there"
-        case .draining: "withdrawn for a planned stop"
-        case .lost, .standby: "node \(state.node.rawValue)"
-        case .available: row.checkResult.map { result in result.rawValue + (row[.checkCode].map { "/\($0)" } ?? "") }
-        }
+        state.node.reason(for: state.status)
+            ?? row.checkResult.map { result in result.rawValue + (row[.checkCode].map { "/\($0)" } ?? "") }
     }
 }

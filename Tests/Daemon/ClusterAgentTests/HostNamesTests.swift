@@ -55,6 +55,7 @@ struct HostNamesTests {
         let completed = table.complete(planned(["a", "b"]))
         #expect(completed.listener.servers.map(\.endpoint.description) == ["10.0.0.1:80", "255.255.255.255:80"])
         #expect(completed.listener.servers.allSatisfy { $0.host == nil } && completed.nodes == ["on-b": .lost])
+        #expect(completed.node(of: "on-b") == .unresolved)
     }
 
     @Test

@@ -136,4 +136,31 @@ struct ServerDrainsTests {
         configuration.resources[1].enabled = false
         #expect(withdrawn("app", nil) == ["app@a", "app@"])
     }
+
+    @Test
+    func `A last server stays, and delays its node's stops only for earlier requests`() {
+        var drains = drains(.init(drain: 7, needsReplacement: true))
+        var idle = DrainReport.Server(status: .up)
+        idle.hasZeroWeight = true
+        drains.take(report(InFlight(requestAge: 50), sibling: idle), now: at(10))
+        #expect(drains.withdrawn.isEmpty && drains.finishedThrough == 6)
+        drains.take(report(InFlight(requestAge: 5), sibling: idle), now: at(20))
+        #expect(drains.withdrawn.isEmpty && drains.finishedThrough == 7)
+    }
+
+    @Test
+    func `A withdrawn server returns when its replacement fails`() {
+        var drains = drains(.init(drain: 7, needsReplacement: true))
+        for time: Int64 in [0, 5] { drains.take(report(), now: at(time)) }
+        #expect(drains.withdrawn == [a] && drains.listeners == ["l"] && !drains.isUrgent)
+        drains.take(report(sibling: .init(status: .down)), now: at(1000))
+        #expect(drains.withdrawn.isEmpty)
+    }
+
+    @Test(arguments: [ServerStatus.up, .drain])
+    func `A server on a standby node counts as serving while it is in rotation`(status: ServerStatus) throws {
+        let server = Server(name: "a", endpoint: try #require(Endpoint("192.0.2.1:80")))
+        let report = ServerReport(name: "a", status: status, node: .standby, since: 0, lastCheck: nil)
+        #expect(ServerView(server, report, now: 0).isServing == (status == .up))
+    }
 }

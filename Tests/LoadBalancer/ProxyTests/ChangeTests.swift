@@ -126,6 +126,19 @@ struct ChangeTests {
     }
 
     @Test
+    func `A server on a standby node serves while no other can`() throws {
+        let origins = try ["s1", "s2"].map { try Origin($0) }
+        let endpoint = try TestNet.freeEndpoint()
+        let proxy = try TestProxy(threads: 1)
+        proxy.origins = origins
+        for other in [NodeCondition.available, .lost, .available, .stopped] {
+            try proxy.apply([PlannedListener(.test(endpoint, origins), nodes: ["s1": .standby, "s2": other])])
+            #expect(try TestClient(endpoint).get("/")["x-server"] == (other.isGone ? "s1" : "s2"))
+            #expect(try proxy.listener().servers[0].status == (other.isGone ? .up : .drain))
+        }
+    }
+
+    @Test
     func `Standby drains, and availability brings back`() throws {
         let origins = try ["s1", "s2"].map { try Origin($0) }
         let endpoint = try TestNet.freeEndpoint()

@@ -106,6 +106,7 @@ struct ReasonTests {
         for (servers, nodes, reason) in [
             ([one, other], ["s": .lost], .serversLost), ([checked, other], [:], .serversDown),
             ([idle, other], [:], .serversInMaintenance), ([], [:], .noServer),
+            ([one, other], ["s": .unresolved], .serversUnresolved),
         ] as [([Server], [String: NodeCondition], AnswerReason)] {
             let (proxy, endpoint) = try start(servers, mode: mode, nodes: nodes)
             if reason == .serversDown {

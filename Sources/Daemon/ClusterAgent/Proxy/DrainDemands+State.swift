@@ -38,7 +38,7 @@ extension DrainDemands {
                 servers[ServerKey(listener: listener.name, server: server.name)] = Demand(
                     drain: causes.compactMap(\.drain?.id).min(),
                     cuts: listener.cutsOnWithdrawal(server),
-                    needsReplacement: causes.isEmpty
+                    needsReplacement: !causes.contains { server.resource.map($0.resources.contains) ?? false }
                 )
             }
         }

@@ -55,7 +55,7 @@ struct NameTable: Equatable {
         faults = faults.filter { names.contains($0.key) }
     }
 
-    /// Puts addresses in the place of names; a server whose name has none is as one on a lost node.
+    /// Puts addresses in the place of names; a server whose name has none leaves rotation.
     func complete(_ planned: PlannedListener) -> PlannedListener {
         var planned = planned
         for index in planned.listener.servers.indices {
@@ -66,7 +66,7 @@ struct NameTable: Equatable {
                 address: addresses[host] ?? Self.nowhere,
                 port: server.endpoint.port
             )
-            if addresses[host] == nil { planned.nodes[server.name] = .lost }
+            if addresses[host] == nil { planned.markUnresolved(server.name) }
         }
         return planned
     }

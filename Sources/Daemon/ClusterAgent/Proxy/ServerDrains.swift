@@ -16,7 +16,7 @@ struct DrainDemands: Equatable, Sendable {
         var drain: UInt64?
         /// See `Listener.cutsOnWithdrawal`.
         var cuts: Bool = false
-        /// Whether it stays for as long as no other server of its listener is up.
+        /// Whether it serves while no other server of its listener can, because its own resource is not being stopped.
         var needsReplacement: Bool = false
     }
 
@@ -65,7 +65,13 @@ struct ServerDrains {
     }
 
     /// The listeners whose reports are needed.
-    var listeners: Set<String> { Set(stages.filter { $0.value != .finished }.map(\.key.listener)) }
+    var listeners: Set<String> {
+        Set(
+            stages.filter { $0.value != .finished || demands.servers[$0.key]?.needsReplacement == true }.map(
+                \.key.listener
+            )
+        )
+    }
 
     /// See `DrainQuery.pausing`.
     var pausing: [String: Set<String>] {
@@ -79,7 +85,8 @@ struct ServerDrains {
 
     /// All of the leader's drains up to this one are finished.
     var finishedThrough: UInt64 {
-        let open: [UInt64] = demands.servers.filter { stages[$0.key] != .finished }.compactMap(\.value.drain)
+        let open: [UInt64] = demands.servers.filter { stages[$0.key] != .finished && stages[$0.key] != .irreplaceable }
+            .compactMap(\.value.drain)
         return open.min().map { max(1, $0) - 1 } ?? demands.newest
     }
 
@@ -111,6 +118,16 @@ struct ServerDrains {
     ) -> Stage {
         let load: InFlight = servers[key.server]?.load ?? InFlight()
         let step: Duration = min(Self.writerStep, demands.timeout / 4)
+        let staying: [DrainReport.Server] = servers.filter { name, _ in
+            demands.servers[ServerKey(listener: key.listener, server: name)] == nil
+        }.map(\.value)
+        let hasReplacement: Bool = staying.contains { $0.status == .up && $0.hasZeroWeight != true }
+        if demand.needsReplacement, !hasReplacement {
+            // One of the stopping resources may be its service after all, so earlier requests get their time.
+            guard case .wanted(let since) = stage, demand.drain != nil else { return .irreplaceable }
+            let hasOlder: Bool = load.oldest ?? -1 >= (now - since).milliseconds
+            if hasOlder, load.requests > 0 || now - since < Self.sessionWait { return stage }
+        }
         switch stage {
         case .finished: return stage
         case .withdrawn(let since):
@@ -122,11 +139,7 @@ struct ServerDrains {
             return hasOlder && now - since < step ? stage : .pausing(since: now)
         case .pausing(let since): return load == InFlight() || now - since >= step ? .withdrawn(since: now) : stage
         case .wanted, .irreplaceable:
-            let staying: [DrainReport.Server] = servers.filter { name, _ in
-                demands.servers[ServerKey(listener: key.listener, server: name)] == nil
-            }.map(\.value)
-            if !staying.contains(where: { $0.status == .up }) {
-                if demand.needsReplacement { return .irreplaceable }
+            if !hasReplacement {
                 let status: ServerStatus? = servers[key.server]?.status
                 let serves: Bool = status == .up || (demand.cuts && status == .drain)
                 if case .wanted(let since) = stage, serves, demand.drain != nil, now - since < demands.timeout / 2,
@@ -134,6 +147,7 @@ struct ServerDrains {
                 {
                     return stage
                 }
+                if demand.needsReplacement { return .irreplaceable }
             }
             guard demand.cuts else { return .withdrawn(since: now) }
             return advance(.switching(since: now), of: key, demand, servers, now: now)

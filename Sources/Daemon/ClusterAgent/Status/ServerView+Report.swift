@@ -25,16 +25,8 @@ extension ServerView {
             reason = "unknown"
             return
         }
-        if report.node == .stopped {
-            reason = "its resource is not running there"
-        } else if report.node == .draining {
-            reason = "withdrawn for a planned stop"
-        } else if report.node != .available {
-            reason = "node \(report.node.rawValue)"
-        } else {
-            reason = Self.reason(server, report)
-        }
-        isWithdrawn = [.standby, .draining, .stopped].contains(report.node) ? true : nil
+        reason = report.node.reason(for: report.status) ?? Self.reason(server, report)
+        isWithdrawn = report.status != .up && [.standby, .draining, .stopped].contains(report.node) ? true : nil
         since = Milliseconds(max(0, now - report.since))
         connections = report.connections
         totalConnections = report.requests

@@ -68,6 +68,7 @@ struct DrainControl {
         for live in reportedListeners(supervisor) {
             for server in live.servers {
                 var entry: DrainReport.Server = .init(status: server.condition.status, isStarting: server.isStarting)
+                if server.condition.weight == 0 { entry.hasZeroWeight = true }
                 for count in counts { entry.load.add(count.servers[server.id] ?? InFlight()) }
                 report.servers[live.planned.listener.name, default: [:]][server.configuration.name] = entry
             }

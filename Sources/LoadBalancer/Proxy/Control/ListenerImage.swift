@@ -103,6 +103,7 @@ struct ListenerImage {
         if servers.isEmpty { return .noServer }
         let down = servers.filter { $0.condition.status == .down }
         if down.isEmpty { return .serversInMaintenance }
+        if down.allSatisfy({ $0.node == .unresolved }) { return .serversUnresolved }
         return down.allSatisfy { $0.node == .lost } ? .serversLost : .serversDown
     }
 

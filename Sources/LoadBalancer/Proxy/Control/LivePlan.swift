@@ -38,6 +38,26 @@ final class LiveListener {
         if history.changed == nil || isUp == history.isDown { history.observe(isDown: !isUp, now: Clock.monotonic()) }
     }
 
+    /// Keeps the servers of standby nodes in rotation while no other is eligible; returns whether that changed.
+    func updateLastResorts() -> Bool {
+        guard !planned.nodes.isEmpty else { return false }
+        let hasOther: Bool = servers.contains { $0.node != .standby && $0.condition.isEligible }
+        var hasChanged: Bool = false
+        for index in servers.indices where servers[index].node == .standby {
+            let isNeeded: Bool = !hasOther && servers[index].conditionWithoutStandby.isEligible
+            guard isNeeded != servers[index].isLastResort else { continue }
+            servers[index].isLastResort = isNeeded
+            hasChanged = true
+            // A single writer must not keep sessions beside its replacement. With `stick on dst` the agent switches it.
+            if hasOther, !planned.listener.sticksTogether,
+                planned.listener.cutsOnWithdrawal(servers[index].configuration)
+            {
+                servers[index].sessions &+= 1
+            }
+        }
+        return hasChanged
+    }
+
     /// Compiles its rules, unless they are those of `known`: large files take a while.
     func compileRules(known: LiveListener?, cache: PatternCache) {
         if let before: PlannedListener = known?.planned, before.listener.rules == planned.listener.rules,

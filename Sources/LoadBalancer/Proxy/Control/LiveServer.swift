@@ -10,6 +10,8 @@ struct LiveServer {
     var configuration: Server
     var node: NodeCondition
     var health: HealthMachine
+    /// Whether it takes new clients despite its node's standby, because no other server of its pool can.
+    var isLastResort: Bool = false
     /// Whether its checks want no new clients for it.
     var isStopping = false
     /// Whether its service was started and its checks have not brought it up yet.
@@ -62,9 +64,16 @@ struct LiveServer {
             admin: admin,
             isHealthy: isHealthy,
             isStopping: isStopping || tracked == .stopping,
-            node: node,
+            node: isLastResort ? .available : node,
             weight: agent.weight(of: configuration.weight)
         )
+    }
+
+    /// Its condition if its node were not in standby.
+    var conditionWithoutStandby: ServerCondition {
+        var result: ServerCondition = condition
+        if node == .standby { result.node = .available }
+        return result
     }
 
     /// Whether a connection that was made for the one could as well have been made for the other.
@@ -126,6 +135,7 @@ struct LiveServer {
             return
         }
         self = known
+        if node != .standby { isLastResort = false }
         // A node that was lost comes back as a machine that has just booted, and a service that was stopped has yet to start.
         if known.node.isGone, !node.isGone { health.distrust() }
         if known.node == .draining, node != .draining { health.requirePass() }

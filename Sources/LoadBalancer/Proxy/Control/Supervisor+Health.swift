@@ -121,6 +121,10 @@ extension Supervisor {
     /// Brings tracking servers in line with those that they track, and notes what changed its state.
     func settle(isLogged: Bool) {
         follow()
+        if updateLastResorts() {
+            follow()
+            updateLastResorts()
+        }
         for listener in listeners.indices {
             giveWay(at: listener)
             var isBack = false
@@ -147,20 +151,26 @@ extension Supervisor {
         noteGrowing()
     }
 
+    @discardableResult
+    private func updateLastResorts() -> Bool { listeners.count { $0.updateLastResorts() } > 0 }
+
     private func follow() {
         guard listeners.contains(where: { $0.servers.contains { $0.configuration.track != nil } }) else { return }
-        var states: [TrackedServer: ServerStatus] = [:]
+        var states: [TrackedServer: (shown: ServerStatus, withoutStandby: ServerStatus)] = [:]
         for listener in listeners {
             for server in listener.servers where server.configuration.track == nil {
                 let name = TrackedServer(listener: listener.planned.listener.name, server: server.configuration.name)
-                states[name] = server.condition.status
+                states[name] = (server.condition.status, server.conditionWithoutStandby.status)
             }
         }
         for listener in listeners.indices {
             for server in listeners[listener].servers.indices {
                 guard let track = listeners[listener].servers[server].configuration.track else { continue }
-                if listeners[listener].servers[server].tracked != states[track] {
-                    listeners[listener].servers[server].tracked = states[track]
+                // Each pool decides for itself whether it can spare a server of a standby node.
+                let isOnStandby: Bool = listeners[listener].servers[server].node == .standby
+                let status: ServerStatus? = isOnStandby ? states[track]?.withoutStandby : states[track]?.shown
+                if listeners[listener].servers[server].tracked != status {
+                    listeners[listener].servers[server].tracked = status
                 }
             }
         }

@@ -76,6 +76,7 @@ extension AnswerReason {
         switch self {
         case .denied, .redirected, .returned, .unauthorized, .monitored: true
         case .badResponse, .serverClosed, .serverLeft, .noServer, .serversDown, .serversInMaintenance, .serversLost,
+            .serversUnresolved,
             .connectRefused, .connectTimeout, .handshakeFailed, .handshakeTimeout, .noDescriptors, .serverTimeout,
             .queueTimeout, .queueFull, .noMemory, .noSourcePort, .connectUnreachable, .responseHeadTooLong,
             .tlsFilesUnusable:

@@ -55,7 +55,8 @@ extension UnsafeMutablePointer<Stream> {
         case .requestTimeout: return Termination(cause: .clientTimeout, phase: .request)
         case .clientTimeout, .tunnelTimeout: return Termination(cause: .clientTimeout, phase: .data)
         case .clientClosed: return Termination(cause: .clientAbort, phase: .data)
-        case .noServer, .serversDown, .serversInMaintenance, .serversLost, .connectRefused, .connectUnreachable,
+        case .noServer, .serversDown, .serversInMaintenance, .serversLost, .serversUnresolved, .connectRefused,
+            .connectUnreachable,
             .handshakeFailed, .tlsFilesUnusable:
             return Termination(cause: .serverAbort, phase: .connect)
         case .connectTimeout, .handshakeTimeout: return Termination(cause: .serverTimeout, phase: .connect)
