@@ -64,4 +64,18 @@ struct PlannedWorkTests {
         #expect(cluster.run("property set drain-timeout=5m").code == 1)
         #expect(cluster.configuration.properties.drainTimeout == 0)
     }
+
+    @Test
+    func `A standby warns of an emptied pool before it changes anything`() {
+        let cluster = CommandLineHarness()
+        var forecast = Forecast(moves: [])
+        forecast.effects = ForecastEffects()
+        forecast.effects?.pools = [.init(.emptied, listener: "images", servers: ["a"], reason: "App is stopped")]
+        var session = cluster.session
+        var warnings: [String] = []
+        session.sendWithin = { _, _ throws(AdminClientError) in .forecast(forecast) }
+        session.printError = { if !cluster.configuration.nodes[0].standby { warnings.append($0) } }
+        #expect(Haven.run(["node", "standby", "controller1"], session) == 0 && cluster.configuration.nodes[0].standby)
+        #expect(warnings == ["warning: pool images would lose its last healthy server (a): App is stopped"])
+    }
 }

@@ -130,6 +130,7 @@ struct NodeCommand: ParsableCommand {
 
         func run(_ session: Session) throws(CommandFailure) {
             let names: [NodeName] = try nodes.named(session)
+            PoolWarnings.announce(Supposition(standby: names), session)
             drain.apply(to: .nodes(names), session)
             try session.edit(.setStandby(nodes: names, standby: true))
         }

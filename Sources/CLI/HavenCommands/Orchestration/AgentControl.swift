@@ -37,6 +37,11 @@ struct AgentControl {
     /// Carries an action out and waits for it; throws if it failed on any node.
     mutating func run(_ action: AgentAction) throws(CommandFailure) {
         if action == .stop {
+            if let targets: Targets = try? findTargets(), !targets.isWholeCluster {
+                // For the servers, a stopped agent is like a standby: only the node's resources stop.
+                let nodes: [NodeName] = targets.others.map(\.name) + (targets.includesOwn ? [targets.own] : [])
+                PoolWarnings.announce(Supposition(standby: nodes), session)
+            }
             try stop()
         } else {
             runOverShell(action, try findTargets())

@@ -44,7 +44,7 @@ struct ChangePlan {
     /// Whether the change takes anything away, even briefly.
     var removesOrStops: Bool {
         differences.contains { $0.kind == .removed } || moves.contains { $0.from != nil } || !effects.restarts.isEmpty
-            || !effects.connections.isEmpty || !effects.unfenced.isEmpty
+            || !effects.connections.isEmpty || !effects.unfenced.isEmpty || effects.pools != nil
             // An older leader does not forecast restarts.
             || !isComplete && differences.contains { $0.kind == .changed }
     }

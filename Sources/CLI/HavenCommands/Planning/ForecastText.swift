@@ -19,6 +19,7 @@ enum ForecastText {
         }
         if lines.isEmpty { lines = ["nothing would start, stop or move"] }
         lines += effects.connections.map(line)
+        lines += (effects.pools ?? []).map(PoolWarnings.line)
         lines += effects.unfenced.map { "\($0.node) could no longer be fenced: \($0.reason)" }
         return lines + (plan.forecast?.notes ?? [])
     }

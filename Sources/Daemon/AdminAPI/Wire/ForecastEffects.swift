@@ -20,6 +20,8 @@ public struct ForecastEffects: Hashable, Codable, Sendable {
     public var secrets: [ChangedSecret] = []
     /// Nodes that can be fenced now and could not afterwards.
     public var unfenced: [FencingLoss] = []
+    /// Pools whose last healthy servers a standby or a lost node would affect; nil for none.
+    public var pools: [Pool]?
 
     /// No effects.
     public init() {}
@@ -99,6 +101,36 @@ public struct ForecastEffects: Hashable, Codable, Sendable {
             self.server = server
             self.address = address
             self.node = node
+            self.reason = reason
+        }
+    }
+
+    /// A listener or pool that would have no healthy server on a node in service.
+    public struct Pool: Hashable, Codable, Sendable {
+        /// What clients would see.
+        public enum Outcome: String, Codable, Sendable {
+            /// The servers stay in rotation despite the standby.
+            case kept
+            /// No server is up until a resource has started again.
+            case interrupted
+            /// No healthy server is left.
+            case emptied
+        }
+
+        /// What clients would see.
+        public var outcome: Outcome
+        /// The listener or pool.
+        public var listener: String
+        /// Its last healthy servers.
+        public var servers: [String]
+        /// The cause.
+        public var reason: String
+
+        /// Creates an entry.
+        public init(_ outcome: Outcome, listener: String, servers: [String], reason: String) {
+            self.outcome = outcome
+            self.listener = listener
+            self.servers = servers
             self.reason = reason
         }
     }

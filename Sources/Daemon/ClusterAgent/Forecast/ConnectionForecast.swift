@@ -11,6 +11,8 @@ import ReplicatedState
 struct ConnectionForecast {
     private typealias Entry = ForecastEffects.Connections
 
+    static let standbyReason: String = "its node enters standby"
+
     private let before: ClusterState
     private let after: ClusterState
     private let resources: ResourceForecast
@@ -115,7 +117,7 @@ struct ConnectionForecast {
             if next.admin != former.admin {
                 "its state becomes \(next.admin.rawValue)"
             } else {
-                next.node != former.node ? "its node enters standby" : "its weight becomes 0"
+                next.node != former.node ? Self.standbyReason : "its weight becomes 0"
             }
         return (ends ? .end : .finish, reason)
     }

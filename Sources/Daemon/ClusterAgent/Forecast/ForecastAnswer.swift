@@ -4,6 +4,7 @@ import Consensus
 import NodeCore
 import Placement
 import Primitives
+import ProxyControl
 import Recovery
 import ReplicatedState
 
@@ -16,6 +17,8 @@ struct ForecastAnswer {
     private static let mostRounds: Int = 4
 
     let core: NodeCore
+    /// What this node's proxy reports of its servers.
+    var health: [ListenerStatus] = []
 
     private var state: ClusterState { core.state }
 
@@ -50,13 +53,28 @@ struct ForecastAnswer {
             lost: lost,
             reloadable: reloadable
         )
-        let resources: ResourceForecast = ResourceForecast(state, transition, rounds: rounds, lost: lost)
+        let quorum: QuorumOutlook = QuorumOutlook(core, supposed.fencingConfiguration, lost: lost)
+        var resources: ResourceForecast = ResourceForecast(state, transition, rounds: rounds, lost: lost)
+        if !lost.isEmpty { resources.restrict(to: quorum, lost: lost) }
         var result: Forecast = Forecast(moves: resources.moves, notes: resources.notes)
         if supposition.configuration != nil { result.notes += resources.stillStopped }
-        result.notes += quorumNotes(supposed.fencingConfiguration, lost: lost)
+        if let note: String = quorum.note { result.notes.append(note) }
         var effects: ForecastEffects = resources.effects
         let connections: ConnectionForecast = ConnectionForecast(from: state, to: supposed, resources, lost: lost)
         (effects.addresses, effects.connections) = (connections.addressChanges, connections.entries)
+        let pools: [ForecastEffects.Pool] = PoolForecast(
+            before: state,
+            after: supposed,
+            resources: resources,
+            lost: lost
+        ).entries(health: health)
+        effects.pools = pools.isEmpty ? nil : pools
+        for pool in pools where pool.outcome == .kept {
+            effects.connections.removeAll {
+                $0.listener == pool.listener && $0.server.map(pool.servers.contains) == true
+                    && $0.reason == ConnectionForecast.standbyReason
+            }
+        }
         effects.secrets = ForecastEffects.changedSecrets(from: state.configuration, to: supposed.configuration)
         effects.unfenced = ForecastEffects.fencingLosses(from: state, to: supposed)
         result.effects = effects
@@ -98,17 +116,6 @@ struct ForecastAnswer {
             throw .unknown(.node, name, known: state.configuration.nodes.map(\.name))
         }
         return node.id
-    }
-
-    /// Says so if the remaining nodes would lack quorum.
-    private func quorumNotes(_ wanted: ClusterConfiguration, lost: Set<NodeID>) -> [String] {
-        let voters: [Node] = wanted.voters
-        let gone: [Node] = voters.filter { lost.contains($0.id) || !core.isHeard($0.id) }
-        if gone.count * 2 < voters.count { return [] }
-        if gone.count * 2 == voters.count, gone.allSatisfy({ !wanted.fencingPlan(for: $0.name).isEmpty }) {
-            return ["half of the voters would remain: they regain quorum once the other nodes are fenced"]
-        }
-        return ["quorum would be lost: nothing is started or moved until more nodes are back"]
     }
 
     /// Schedules repeatedly until nothing moves any more; never empty.

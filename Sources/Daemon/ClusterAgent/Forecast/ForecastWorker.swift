@@ -1,6 +1,7 @@
 import AdminAPI
 import NodeCore
 import Primitives
+import ProxyControl
 import Supervision
 import Synchronization
 
@@ -21,13 +22,19 @@ final class ForecastWorker {
     private lazy var worker: Worker<Job>? = try? Worker<Job>(name: "forecast", limit: Self.capacity) { _ in { $0() } }
 
     /// Replies with the forecast; `id` identifies a request that may be repeated.
-    func answer(_ supposition: Supposition, core: NodeCore, id: Random128? = nil, reply: @escaping AdminReply) {
+    func answer(
+        _ supposition: Supposition,
+        core: NodeCore,
+        health: [ListenerStatus] = [],
+        id: Random128? = nil,
+        reply: @escaping AdminReply
+    ) {
         if let id, !active.requests.withLock({ $0.insert(id).inserted }) { return }
         let finish: AdminReply = { [active] response in
             if let id { active.requests.withLock { _ = $0.remove(id) } }
             reply(response)
         }
-        if worker?.post({ finish(ForecastAnswer(core: core).answer(supposition)) }) != true {
+        if worker?.post({ finish(ForecastAnswer(core: core, health: health).answer(supposition)) }) != true {
             finish(.failed(AdminFailure(.refused, "too many requests are in progress; try again")))
         }
     }

@@ -18,6 +18,7 @@ struct ResourceForecast {
     private let names: [ResourceName]
     /// The units that cannot be recovered because their lost node cannot be fenced.
     private var blocked: [ResourceName: NodeID] = [:]
+    private var lacksQuorum: Bool = false
 
     private var wanted: ClusterConfiguration { plan.input.configuration }
 
@@ -38,6 +39,29 @@ struct ResourceForecast {
         {
             (blocked[name], places[name]) = (assignment.node, nil)
         }
+    }
+
+    /// Discards the scheduler's placement if no leader could carry it out.
+    mutating func restrict(to quorum: QuorumOutlook, lost: Set<NodeID>) {
+        guard quorum == .frozen || quorum == .lost else { return }
+        lacksQuorum = true
+        let configuration: ClusterConfiguration = state.fencingConfiguration
+        let requirements: [ResourceName: Requirement] = configuration.requirements()
+        var remaining: [ResourceName: NodeID] = [:]
+        let graph: ColocationGraph = ColocationGraph(configuration)
+        for name in graph.namesInOrder {
+            guard let node: NodeID = state.assignments[name]?.node, !lost.contains(node),
+                let unit: Resource = configuration.resource(named: name),
+                quorum.spares(unit, requiring: requirements[name], on: node, configuration)
+            else { continue }
+            let primaries: [ResourceName] = graph.mandatoryPrimaries(of: name, on: node) {
+                state.assignments[$0]?.node == node
+            }
+            if quorum == .frozen || requirements[name] == .nothing || primaries.allSatisfy({ remaining[$0] != nil }) {
+                remaining[name] = node
+            }
+        }
+        places = remaining
     }
 
     /// What would start, stop or move, and the new resources that would run nowhere.
@@ -61,7 +85,7 @@ struct ResourceForecast {
         var effects: ForecastEffects = ForecastEffects()
         for unit in names {
             let (from, to): (NodeID?, NodeID?) = (state.assignments[unit]?.node, places[unit])
-            let cause: String? = transition.restarts[unit].map { text(of: $0, unit) }
+            let cause: String? = lacksQuorum ? nil : transition.restarts[unit].map { text(of: $0, unit) }
             guard UnitName.isPromotion(unit) else {
                 if let to, let cause { effects.restarts.append(.init(resource: unit, node: name(to), reason: cause)) }
                 if let to, transition.reloads.contains(unit) {
@@ -100,7 +124,7 @@ struct ResourceForecast {
         }.map { "\($0) would restart or reload if its parameters were changed while it was unmanaged" }
         let abandoned: [String] = names.filter { places[$0] != nil && state.abandons($0, for: wanted) }
             .map { "\($0) is unmanaged, so it would keep running outside the cluster's control" }
-        return heldBack + postponed + resumed + abandoned
+        return (lacksQuorum ? [] : heldBack) + postponed + resumed + abandoned
     }
 
     /// Which stops would wait for a start that never comes; a resource on a lost node waits for nothing.
@@ -137,6 +161,8 @@ struct ResourceForecast {
         var move: Forecast.Move = .init(resource: unit, from: from.map(name), to: to.map(name), reason: "")
         if let node: NodeID = blocked[unit] {
             move.reason = "\(name(node)) could not be fenced: it has no fence device"
+        } else if lacksQuorum {
+            move.reason = "there would be no quorum"
         } else if plan.decision(for: unit) == nil {
             move.reason = reasonForRemoval(of: unit)
         } else if let verdict, wanted.isManaged(unit, on: nil) {

@@ -243,9 +243,9 @@ extension AgentLoop {
                     .status(builder.status(digest: builder.core.consensus.configurationDigest))
                 }
             case .read(.forecast(let supposition), .here(let reply), _):
-                forecasts.answer(supposition, core: core, reply: reply)
+                forecasts.answer(supposition, core: core, health: proxy.reportedListeners, reply: reply)
             case .read(.forecast(let supposition), .peer(let peer), let id):
-                forecasts.answer(supposition, core: core, id: id) { [inbox] in
+                forecasts.answer(supposition, core: core, health: proxy.reportedListeners, id: id) { [inbox] in
                     inbox.put(.peerResponse($0, id: id, to: peer))
                 }
             case .read(let query, .here(let reply), _): reply(answerAsLeader(query))
