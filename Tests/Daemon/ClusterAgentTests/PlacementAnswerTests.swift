@@ -11,7 +11,10 @@ import Testing
 @Suite
 struct PlacementAnswerTests {
     /// What a leader says of a resource of its own node, after a change of the configuration.
-    private func answer(_ change: (inout ClusterConfiguration) -> Void) throws -> PlacementView {
+    private func answer(
+        for name: String = "app",
+        _ change: (inout ClusterConfiguration) -> Void
+    ) throws -> PlacementView {
         var leader = try #require(LoneLeader())
         var wanted = leader.core.state.configuration
         wanted.resources = [Resource(name: "app", kind: .process(ProcessSpecification(command: ["/bin/app"])))]
@@ -21,7 +24,7 @@ struct PlacementAnswerTests {
         for _ in 0..<20 { leader.wait() }
         #expect(leader.core.state.version > 0 && leader.core.state.assignments.isEmpty)
         var view: PlacementView?
-        if case .placement(let answer) = PlacementAnswer(core: leader.core).answer("app") { view = answer }
+        if case .placement(let answer) = PlacementAnswer(core: leader.core).answer(name) { view = answer }
         return try #require(view)
     }
 
@@ -36,5 +39,15 @@ struct PlacementAnswerTests {
         #expect(
             node.node == nil && node.candidates.map(\.terms) == [["is in maintenance and accepts no new resources"]]
         )
+    }
+
+    @Test
+    func `A group is explained member by member`() throws {
+        let view = try answer(for: "shop") {
+            $0.resources.append(Resource(name: "web", kind: $0.resources[0].kind))
+            $0.groups = [ResourceGroup(name: "shop", resources: ["app", "web"])]
+            $0.properties.maintenanceMode = true
+        }
+        #expect(view.resource == "app" && view.copies?.map(\.resource) == ["web"])
     }
 }

@@ -12,7 +12,7 @@ struct PlacementCommand: AgentCommand {
             """
     )
 
-    @Argument(help: "The resource.")
+    @Argument(help: "The resource, group or clone.")
     var resource: String
 
     @Argument(help: ArgumentHelp("on NODE: show only that node.", valueName: "argument"))

@@ -13,7 +13,7 @@ public struct PlacementView: Hashable, Codable, Sendable {
     public var obstacle = ""
     /// How each node was weighed.
     public var candidates: [Candidate]
-    /// The same for the other copies, where it is about a cloned resource; nil otherwise.
+    /// The same for the other instances of a clone or members of a group; nil otherwise.
     public var copies: [PlacementView]?
 
     /// How a node was weighed.

@@ -12,9 +12,11 @@ struct PlacementAnswer {
 
     func answer(_ name: ResourceName) -> AdminResponse {
         let configuration = core.state.configuration
-        let copied = configuration.members(of: name).filter { configuration.clone(of: $0) != nil }
-        let copies = copied.flatMap(configuration.unitNames)
+        let copies: [ResourceName] = configuration.members(of: name).flatMap {
+            configuration.clone(of: $0) == nil ? [$0] : configuration.unitNames(of: $0)
+        }
         guard let first = copies.first else { return answer(unit: name) }
+        if copies == [name] { return answer(unit: name) }
         guard case .placement(var view) = answer(unit: first) else { return answer(unit: first) }
         view.copies = copies.dropFirst().compactMap { copy in
             if case .placement(let other) = answer(unit: copy) { other } else { nil }
@@ -28,7 +30,9 @@ struct PlacementAnswer {
             return .failed(AdminFailure(.noQuorum, "the cluster has no leader, so no placement is computed"))
         }
         guard var view = PlacementView(of: resource, in: plan) else {
-            let names = configuration.resources.map(\.name)
+            let names: [ResourceName] =
+                configuration.resources.map(\.name) + (configuration.groups ?? []).map(\.name)
+                + (configuration.clones ?? []).map(\.name)
             return .failed(AdminFailure(.refused, "\(EditError.unknown(.resource, resource, known: names))"))
         }
         for case .blocked(resource, let reason) in core.notices {
