@@ -137,6 +137,7 @@ public struct NodeCore: Sendable {
         self.contacts = ContactDiscovery(own: id, contacts: contacts, now: now)
         powerOns = PowerOnWatch(own: id)
         deviceAudit = FenceDeviceAudit(own: id)
+        quorumFencing.restoreConfirmations(from: durable)
     }
 
     /// Begins: the executor learns what to look for.

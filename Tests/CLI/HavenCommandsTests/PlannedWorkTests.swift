@@ -78,4 +78,18 @@ struct PlannedWorkTests {
         #expect(Haven.run(["node", "standby", "controller1"], session) == 0 && cluster.configuration.nodes[0].standby)
         #expect(warnings == ["warning: pool images would lose its last healthy server (a): App is stopped"])
     }
+
+    @Test
+    func `A node that stopped early names the node that the cluster waits for`() {
+        let voters = ["a", "b", "c"].map {
+            QuorumView.Voter(node: $0, incarnation: 1, isHeard: $0 != "c", lastHeard: nil)
+        }
+        var view = QuorumView(isQuorate: false, leader: nil, term: 1, needed: 2, voters: voters)
+        view.newerLogOn = "b"
+        let text = QuorumText.text(view)
+        #expect(
+            !text.contains("Enough voters") && text.contains("Start: c")
+                && text.hasSuffix("on b: haven quorum unblock c")
+        )
+    }
 }

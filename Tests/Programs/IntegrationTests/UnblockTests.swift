@@ -30,6 +30,9 @@ extension IntegrationTests {
                 $0.quorum.isQuorate && $0.quorum.voters.map(\.node) == ["ctl1"] && $0.place(of: "VirtualIP") == "ctl1"
             }
             try cluster.haven("ctl1", "property", "set", "stonith-timeout=77s")
+            let history = try cluster.haven("ctl1", "history")
+            #expect(history.contains("root on ctl1 forced quorum without ctl2, ctl3"), "\(history)")
+            #expect(!history.contains("was fenced"), "\(history)")
             for host in ["ctl2", "ctl3"] { try cluster.lab.power(.on, host) }
             try expectAll(cluster, "stonith-timeout", "77s")
             #expect(try cluster.shell("ctl2", "ls /var/lib/haven/histories/*/state.db").contains("state.db"))

@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Primitives
 
 /// Votes and leader as text.
 enum QuorumText {
@@ -79,7 +80,7 @@ enum QuorumText {
                 lines.append("If they are permanently lost: haven quorum unblock NODE …")
             }
         } else {
-            lines.append("Enough voters are reachable; they have not elected a leader yet.")
+            lines += withoutLeader(view)
         }
         if let arbiter = view.arbiter, arbiter.isVetoing { lines.append(veto(arbiter)) }
         if heard * 2 == view.voters.count {
@@ -102,6 +103,23 @@ enum QuorumText {
             )
         }
         return lines
+    }
+
+    /// A majority of this node's voter set is reachable, but the set may have shrunk while the node was down.
+    private static func withoutLeader(_ view: QuorumView) -> [String] {
+        let absent: [NodeName] =
+            view.voters.filter { !$0.isHeard }.map(\.node)
+            + (view.nonVoters ?? []).filter { $0.state != .online && $0.role?.votes != false }.map(\.name)
+        let electing: String = "Enough voters are reachable; they have not elected a leader yet."
+        guard !absent.isEmpty else { return [electing] }
+        let cause: String? = view.newerLogOn.map {
+            "\($0) has a newer log, so this list of voters may be outdated; see haven quorum status on \($0)."
+        }
+        return [
+            cause ?? electing,
+            "If this lasts, the cluster needs the node that stopped last. Start: \(absent.joined(separator: ", "))",
+            "If they are permanently lost\(view.newerLogOn.map { ", on \($0)" } ?? ""): haven quorum unblock \(absent.joined(separator: " "))",
+        ]
     }
 
     /// Each address of the arbiter, and why it has no say where it has none.

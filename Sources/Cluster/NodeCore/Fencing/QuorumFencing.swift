@@ -37,7 +37,7 @@ struct QuorumFencing: Sendable {
     private var graceDeadline: Instant?
     private var checkCount: UInt64 = 0
     /// Operators' confirmations that replaced a fence, kept until they can be logged.
-    private var confirmations: [NodeID: (incarnation: Incarnation, origin: RequestOrigin)] = [:]
+    private var confirmations: [NodeID: (incarnation: Incarnation, origin: RequestOrigin?)] = [:]
 
     /// When to retry; nil during an attempt, even if one of its fences has failed.
     var deadline: Instant? { phase == .idle ? retryAt ?? graceDeadline : nil }
@@ -165,10 +165,19 @@ struct QuorumFencing: Sendable {
         confirmations[node] = (incarnation, origin)
     }
 
+    /// Restores the confirmations of `haven quorum unblock`, which restarts the agent before they can be logged.
+    mutating func restoreConfirmations(from durable: DurableState) {
+        let lastIndex: LogIndex = max(durable.log.last?.index ?? 0, durable.snapshot?.lastIndex ?? 0)
+        guard durable.branch?.voters?.index == lastIndex else { return }
+        for fact in durable.deaths.list where fact.proof == .poweredOff {
+            confirmations[fact.node] = (fact.incarnation, nil)
+        }
+    }
+
     /// Turns the request for a fence into the operator's confirmation that has made it unnecessary, if there is one.
     func substitutingConfirmation(in command: Command) -> Command {
         guard case .fenceOrdered(let node, let incarnation, _) = command.change,
-            let confirmed: (incarnation: Incarnation, origin: RequestOrigin) = confirmations[node],
+            let confirmed: (incarnation: Incarnation, origin: RequestOrigin?) = confirmations[node],
             confirmed.incarnation >= incarnation
         else { return command }
         let change: Change = .fenceConfirmed(node: node, incarnation: incarnation)

@@ -89,6 +89,8 @@ public struct QuorumView: Hashable, Codable, Sendable {
     public var arbiter: ArbiterView?
     /// The configured nodes that have no vote now, such as a fenced one; nil from an older agent.
     public var nonVoters: [NodeView]?
+    /// Without quorum: a reachable voter with a newer log, whose voter set is the one that counts; nil for none.
+    public var newerLogOn: NodeName?
 
     /// One that votes.
     public struct Voter: Hashable, Codable, Sendable {

@@ -79,17 +79,18 @@ extension AgentLoop {
         case .stopNode(let name):
             guard let node = core.otherNode(named: name) else { return reply(.failed(.noOtherNode(name, core))) }
             peerRequests.stop([node], uid: uid, core: core, reply: reply)
-        case .unblock(let dead): reply(unblock(dead))
+        case .unblock(let dead): reply(unblock(dead, uid: uid))
         default: reply(.failed(.noHandler))
         }
     }
 
-    private func unblock(_ names: [NodeName]) -> AdminResponse {
+    private func unblock(_ names: [NodeName], uid: UInt32) -> AdminResponse {
         switch QuorumOverride.unblock(dead: names, core: core) {
         case .refused(let failure): return .failed(failure)
         case .allowed(let dead):
             guard let branch = try? SystemRandom.random128() else { return .failed(.noRandomness) }
             log.warning("an operator declares \(names.joined(separator: ", ")) dead: this node continues alone")
+            timeline.quorumForced(without: names, uid: uid, core: core)
             feed(.actAlone(dead, branchID: branch.low))
             let note: String = "this node continues alone; the others rejoin it when they are reachable"
             return .done(version: core.state.version, notes: [note])

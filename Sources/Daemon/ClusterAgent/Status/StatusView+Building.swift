@@ -83,6 +83,10 @@ struct StatusBuilder {
         view.isListed = set.incarnation(of: core.id) == core.incarnation
         view.wantedDead = core.wantedDead.map { name(of: $0.node) }
         view.fencingFailure = core.quorumFencingFailure
+        let silent: NodeSet = NodeSet(zip(set.voters, voters).filter { !$1.isHeard }.map(\.0.node))
+        if case .knowsMore(let node)? = consensus.objectionToActingAlone(confirmed: silent) {
+            view.newerLogOn = name(of: node)
+        }
         view.meetsOtherHistory = core.consensus.isMeeting ? true : nil
         view.arbiter = ArbiterView(configuration, arbiterWatch, isVetoed: consensus.isVetoed, now: now)
         return view

@@ -90,7 +90,8 @@ struct EntryEvents {
             event = events(node, incarnation).succeeded(devices: means?.devices ?? [])
         case .fenceEnded(let node, let incarnation, let failure?, _):
             event = events(node, incarnation).failed(attempt: "\(entry.index)", reason: failure)
-        case .fenceConfirmed(let node, let incarnation): event = events(node, incarnation).confirmed(by: actor)
+        case .fenceConfirmed(let node, let incarnation):
+            event = events(node, incarnation).confirmed(by: user == nil ? "an operator" : actor)
         default: return nil
         }
         event.user = user

@@ -50,6 +50,7 @@ struct LocalEvents {
             )
         case .elected(let term):
             event = own("leader", .leaderElected, .info, "\(name) became the leader (term \(term))", time)
+        case .quorumForced(let dead, let uid): event = forcedQuorum(without: dead, uid: uid, time)
         case .storage(let fault): event = storage(fault, context)
         case .quorumFenceBegan(let node, let target):
             event = fence(node, target).started(reason: "\(name) has quorum only once it is off")
@@ -80,6 +81,16 @@ struct LocalEvents {
             else { return "uid \(uid)" }
             return String(cString: entry.pw_name)
         }
+    }
+
+    private func forcedQuorum(without dead: [NodeName], uid: UInt32, _ time: Int64) -> TimelineEvent {
+        let user: String = Self.userName(uid, isLocal: true)
+        let without: String = dead.isEmpty ? "" : " without \(dead.joined(separator: ", "))"
+        let message: String = "\(user) on \(name) forced quorum\(without) (haven quorum unblock)"
+        var event: TimelineEvent = own("unblock", .operatorAction, .warning, message, time)
+        event.user = user
+        event.affected = dead.isEmpty ? nil : dead
+        return event
     }
 
     private func storage(_ fault: String?, _ context: TimelineContext) -> TimelineEvent {

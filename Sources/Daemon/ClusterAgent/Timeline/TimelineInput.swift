@@ -26,6 +26,8 @@ enum Happening: Sendable {
     case members([MemberState])
     case quorum(QuorumWatch.Transition, unreachable: [NodeName])
     case elected(Term)
+    /// An operator ran `haven quorum unblock` on this node.
+    case quorumForced(dead: [NodeName], uid: UInt32)
     /// Why this node cannot write its log; nil when it can again.
     case storage(fault: String?)
     /// This node begins to fence another one in order to regain quorum.

@@ -86,6 +86,10 @@ final class TimelineRecorder {
         record(.fenceVerified(node, incarnation, devices: devices), core: core)
     }
 
+    func quorumForced(without dead: [NodeName], uid: UInt32, core: NodeCore) {
+        record(.quorumForced(dead: dead, uid: uid), core: core)
+    }
+
     /// Takes a change of the state or of a peer.
     func follow(_ core: NodeCore) {
         if members.update(core, now: Clock.monotonic(), wallClock: Clock.wallMilliseconds()) {
