@@ -166,4 +166,29 @@ struct FailoverTestTests {
         #expect(progress.pendingReturn(status(address: "b", instance: .starting)) == ["db:a"])
         #expect(progress.displaced(status(address: "b", instance: .started)) == ["VIP"])
     }
+
+    @Test(arguments: [0, 1, 41])
+    func `The summary of 41 listeners is short and names the worst first`(failing: Int) throws {
+        var report = FailoverReport(node: "a", fault: .standby, moves: [], stops: [])
+        report.away = try (1...41).map { number in
+            let endpoint = try #require(Endpoint("192.0.2.1:\(number)"))
+            let end = Instant.zero + .milliseconds(number)
+            var tally = RequestTally(start: .zero)
+            if number <= failing { tally.noteFailure("status 503", now: .zero) }
+            tally.noteAnswer(took: .zero, now: end)
+            return .init(
+                ProbeTarget(listener: "l\(number)", socket: .network(endpoint), request: .greeting),
+                tally,
+                now: end
+            )
+        }
+        report.back = report.away
+        let lines = report.summary
+        #expect(lines.count <= 15 && lines[1].hasSuffix("longest gap 41 ms (l41), median 21 ms"))
+        #expect(lines[0].hasSuffix(failing == 0 ? "no errors on 41 addresses" : "errors on \(failing) of 41 addresses"))
+        #expect(
+            failing == 0
+                || lines[2] == "    l\(failing) at 192.0.2.1:\(failing): 1 error (status 503), gap \(failing) ms"
+        )
+    }
 }

@@ -54,6 +54,8 @@ struct FailoverReport: Encodable {
     var moves: [FailoverView.Move]
     /// Resources that by configuration have no other node, and stop until the node is back.
     var stops: [ResourceName]
+    /// The pools that were forecast to depend on the node.
+    var pools: [ForecastEffects.Pool] = []
     var unmeasured: [Unmeasured] = []
     /// Nil if the phase was not reached.
     var away: [Measurement]?

@@ -57,10 +57,15 @@ struct FailoverTest {
             try test.perform(configuration.fencingPlan(for: view.node))
         } catch {
             test.report.error = error.message
-            if options.json { try session.printJSON(test.report) }
+            try test.printResult()
             throw error
         }
-        if options.json { try session.printJSON(test.report) }
+        try test.printResult()
+    }
+
+    private func printResult() throws(CommandFailure) {
+        for line in report.summary { print(line) }
+        if options.json { try session.printJSON(report) }
     }
 
     private init(
@@ -102,6 +107,8 @@ struct FailoverTest {
         for resource in report.stops {
             print("\(resource): cannot run on another node, and stops until \(node) is back")
         }
+        let fault: Supposition = options.fault == .fence ? Supposition(lost: [node]) : Supposition(standby: [node])
+        report.pools = PoolWarnings.announce(fault, session)
         probe.begin()
         defer { probe.end() }
         try measureBaseline()
@@ -193,7 +200,7 @@ struct FailoverTest {
 
     /// Waits until requests succeed again, then prints and returns the figures of the phase.
     ///
-    /// A listener whose only server is on the node does not recover; its gap counts up to the end of the wait.
+    /// A listener whose only server has stopped does not recover; its gap counts up to the end of the wait.
     private func conclude(_ phase: String) throws(CommandFailure) -> [FailoverReport.Measurement] {
         let start: Instant = Clock.monotonic()
         let window: Duration = Self.steadyTime + probe.interval
