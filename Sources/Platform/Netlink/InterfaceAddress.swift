@@ -24,6 +24,9 @@ public struct InterfaceAddress: Hashable, Sendable, CustomStringConvertible {
     /// The text form.
     public var description: String { "\(address)/\(prefix)" }
 
+    /// Whether it is on `lo`, which has index 1 in every network namespace (`LOOPBACK_IFINDEX`).
+    public var isOnLoopback: Bool { link == 1 }
+
     /// An IPv4 address that was added after another one of its subnet, and so is no source address.
     public var isSecondary: Bool { address.family == .v4 && flags & UInt8(IFA_F_SECONDARY) != 0 }
     /// An IPv6 privacy address (RFC 8981).

@@ -162,7 +162,8 @@ public struct NodeGuard: ~Copyable {
         do throws(SystemError) {
             let held = try route.addresses().filter { addresses.contains($0.address) }
             let retained: Set<IPAddress> = held.isEmpty ? [] : retainedAddresses(now: now)
-            for address in held where !retained.contains(address.address) {
+            // A routing daemon would keep announcing a silenced address on `lo`.
+            for address in held where address.isOnLoopback || !retained.contains(address.address) {
                 // The agent may have a lease again since the list was made.
                 guard leaseEnd(after: Clock.monotonic()) == nil else { return true }
                 if try route.remove(address) == .made { say(.warning, "removed \(address) from this node") }

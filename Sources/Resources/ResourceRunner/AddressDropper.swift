@@ -33,10 +33,11 @@ public struct AddressDropper: ~Copyable {
     public func cancelStarts() { gate.close() }
 
     /// Removes addresses that no start under way has; returns the failures.
-    public mutating func remove(_ addresses: Set<IPAddress>) -> [SystemError] {
+    public mutating func remove(_ addresses: Set<IPAddress>, onlyFromLoopback: Bool = false) -> [SystemError] {
         var failures: [SystemError] = []
         do throws(SystemError) {
-            for held in try route.addresses() where addresses.contains(held.address) {
+            for held in try route.addresses()
+            where addresses.contains(held.address) && (held.isOnLoopback || !onlyFromLoopback) {
                 do throws(SystemError) { try route.remove(held) } catch { failures.append(error) }
             }
         } catch { failures.append(error) }

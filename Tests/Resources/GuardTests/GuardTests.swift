@@ -146,6 +146,8 @@ struct GuardTests {
     ])
     func `A retained address stays only while the kernel silences it`(damage: String?) async throws {
         try await Node.run { node in
+            try #require(system("ip link add one type veth peer name two && ip addr del 10.7.7.7/32 dev lo") == 0)
+            try #require(system("ip addr add 10.7.7.7/32 dev one") == 0)
             node.list.addresses = [try #require(IPAddress("10.7.7.7"))]
             node.list.leased = [node.name + "-leased"]
             try node.list.write(node.path)
@@ -160,6 +162,21 @@ struct GuardTests {
             #expect(Self.isGone(leased))
             if let damage { try #require(system("/usr/sbin/nft '\(damage)'") == 0) }
             _ = nodeGuard.pass(now: damage == nil ? now + .seconds(1) + NodeGuard.delay : now)
+            #expect(!node.hasAddress())
+        }
+    }
+
+    @Test
+    func `An address on lo is not retained`() async throws {
+        try await Node.run { node in
+            node.list.addresses = [try #require(IPAddress("10.7.7.7"))]
+            try node.list.write(node.path)
+            var tables = try AddressLease()
+            try tables.write(virtual: node.list.addresses, held: [], until: nil)
+            var nodeGuard = try node.makeGuard()
+            let now = Clock.monotonic()
+            node.word.retention = now + .seconds(100)
+            _ = nodeGuard.pass(now: now)
             #expect(!node.hasAddress())
         }
     }

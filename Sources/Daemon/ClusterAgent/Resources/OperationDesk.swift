@@ -151,11 +151,12 @@ final class OperationDesk {
     /// Repeats that until told otherwise, and looks for others who answer for them.
     func keepAnnouncing(_ keeps: Bool) { runner.keepAnnouncing(keeps) }
 
-    /// Silences every virtual IP and leaves it configured.
+    /// Silences every virtual IP and leaves it configured, except on `lo`, where it would keep attracting routed traffic.
     func suspendVirtualIPs() {
         // In this order: a start that has passed the gate is released, and a later one is refused.
         dropper.cancelStarts()
         keeper?.releaseAll()
+        if !ordered.isEmpty { report(dropper.remove(ordered, onlyFromLoopback: true)) }
     }
 
     /// Takes every virtual IP from this node's interfaces, now.
