@@ -105,6 +105,8 @@ targets += group(
         .systemLibrary(name: "CNGHTTP2", pkgConfig: "libnghttp2", providers: [.apt(["libnghttp2-dev"])]),
         shell("LinuxIO", ["CLinux", "Primitives"]),
         shell("Cryptography", ["COpenSSL"]),
+        // Reads and checks X.509 certificates and their keys.
+        shell("Certificates", ["Bytes", "CTLS", "Primitives"]),
         shell("Store", ["Bytes", "CLinux", "LinuxIO", grdb]),
         shell("Netlink", ["CLinux", "LinuxIO", "Primitives"]),
         shell("Processes", ["CLinux", "LinuxIO", "Primitives"]),
@@ -172,7 +174,7 @@ targets += group(
             ]
         ),
         // The commands of HAProxy's stats socket.
-        pure("RuntimeAPI", ["LoadBalancerModel", "Statistics"]),
+        pure("RuntimeAPI", ["LoadBalancerModel", "Primitives", "Statistics"]),
         // The protocol between the agent and the proxy.
         shell(
             "ProxyControl",
@@ -184,12 +186,15 @@ targets += group(
         shell(
             "Proxy",
             [
-                "Balancing", "BuildVersion", "Bytes", "CLinux", "CNGHTTP2", "CTLS", "HTTP1", "HTTP2", "HTTP2Checks",
-                "LinuxIO", "LoadBalancerModel", "Primitives", "ProgramLog", "ProxyControl", "ProxyProtocol",
-                "RuleLanguage", "Rules", "Services", "Statistics",
+                "Balancing", "BuildVersion", "Bytes", "CLinux", "CNGHTTP2", "CTLS", "Certificates", "HTTP1", "HTTP2",
+                "HTTP2Checks", "LinuxIO", "LoadBalancerModel", "Primitives", "ProgramLog", "ProxyControl",
+                "ProxyProtocol", "RuleLanguage", "Rules", "Services", "Statistics",
             ]
         ),
-        tests("StatisticsTests", ["Balancing", "Bytes", "LoadBalancerModel", "RuntimeAPI", "Statistics"]),
+        tests(
+            "StatisticsTests",
+            ["Balancing", "Bytes", "LoadBalancerModel", "Primitives", "RuntimeAPI", "Statistics"]
+        ),
         tests("HTTP1Tests", ["HTTP1"]),
         tests("HTTP2Tests", ["HTTP1", "HTTP2"]),
         tests("RulesTests", ["HTTP1", "LoadBalancerModel", "Primitives", "RuleLanguage", "Rules"]),
@@ -205,9 +210,9 @@ targets += group(
         tests(
             "ProxyTests",
             [
-                "Balancing", "CLinux", "CNGHTTP2", "CTLS", "ClusterModel", "ConfigurationSchema", "HAProxyConfig",
-                "HTTP1", "LinuxIO", "LoadBalancerModel", "Primitives", "Processes", "Proxy", "ProxyControl",
-                "RuleLanguage", "Services", "Statistics", "TestSupport",
+                "Balancing", "CLinux", "CNGHTTP2", "CTLS", "Certificates", "ClusterModel", "ConfigurationSchema",
+                "HAProxyConfig", "HTTP1", "LinuxIO", "LoadBalancerModel", "Primitives", "Processes", "Proxy",
+                "ProxyControl", "RuleLanguage", "Services", "Statistics", "TestSupport",
             ],
             exclude: ["Measured"]
         ),
@@ -426,10 +431,10 @@ targets += group(
         shell(
             "ClusterAgent",
             [
-                "AdminAPI", "Alerting", "Arbiter", "Balancing", "BuildVersion", "Bytes", "CLinux", "ClusterModel",
-                "ClusterSetup", "ConfigurationSchema", "Consensus", "Cryptography", "FenceProtocol", "FenceRunner",
-                "Guard", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF", "Placement",
-                "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
+                "AdminAPI", "Alerting", "Arbiter", "Balancing", "BuildVersion", "Bytes", "CLinux", "Certificates",
+                "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Consensus", "Cryptography", "FenceProtocol",
+                "FenceRunner", "Guard", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF",
+                "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
                 "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
                 "TransportCore", "XML", logging,
             ]
@@ -444,8 +449,8 @@ targets += group(
                 "AdminAPI", "Arbiter", "Balancing", "Bytes", "CLinux", "ClusterAgent", "ClusterModel", "ClusterSetup",
                 "Consensus", "Cryptography", "FenceProtocol", "Guard", "LinuxIO", "LoadBalancerModel", "NodeCore",
                 "OCF", "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState",
-                "ResourceRunner", "RuleLanguage", "Statistics", "Store", "TestSupport", "Timeline", "TransportCore",
-                "Alerting", logging,
+                "ResourceRunner", "RuleLanguage", "RuntimeAPI", "Statistics", "Store", "TestSupport", "Timeline",
+                "TransportCore", "Alerting", logging,
             ]
         ),
     ]
@@ -458,10 +463,11 @@ targets += group(
         shell(
             "HavenCommands",
             [
-                "AdminAPI", "Balancing", "BuildVersion", "ByteRegex", "Bytes", "CLinux", "CTLS", "ClusterConfig",
-                "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Cryptography", "FenceRunner", "HAProxyConfig",
-                "HTTP2Checks", "ImportReport", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "PacemakerCIB",
-                "Placement", "Primitives", "Processes", "ReplicatedState", "RuleLanguage", "Rules", "Timeline", "XML",
+                "AdminAPI", "Balancing", "BuildVersion", "ByteRegex", "Bytes", "CLinux", "CTLS", "Certificates",
+                "ClusterConfig", "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Cryptography", "FenceRunner",
+                "HAProxyConfig", "HTTP2Checks", "ImportReport", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel",
+                "PacemakerCIB", "Placement", "Primitives", "Processes", "ReplicatedState", "RuleLanguage", "Rules",
+                "Timeline", "XML",
                 argumentParser,
             ]
         ),

@@ -85,6 +85,8 @@ public struct PlannedFile: Hashable, Codable, Sendable {
     public var content: Secret
     /// Why it could not be read; nil where it could.
     public var fault: String?
+    /// Whether the content is a certificate that the cluster stores; nil: no.
+    public var isStored: Bool?
     /// Whether it stands for the last file of its path in the same message, see `RepeatedFiles`; nil: no.
     var isRepeated: Bool?
 

@@ -1,4 +1,5 @@
 public import LoadBalancerModel
+public import Primitives
 public import Statistics
 
 /// A command of HAProxy's runtime API that Haven supports.
@@ -11,6 +12,8 @@ public enum RuntimeCommand: Hashable, Sendable {
     case setWeight(ServerReference, WeightChange)
     /// `shutdown sessions server`.
     case shutDownSessions(ServerReference)
+    /// `show`, `set`, `commit` and `abort ssl cert`.
+    case certificate(SSLCertCommand)
     /// `set timeout cli`, in seconds.
     case setTimeout(Int)
     /// Switches between one line per connection and interactive use.
@@ -42,17 +45,21 @@ public struct RuntimeError: Error, Hashable, Sendable {
 
 extension RuntimeCommand {
     private static let help: String = """
+          abort ssl cert <file>                   : discard a certificate's transaction
+          commit ssl cert <file>                  : store and use the new certificate, on all nodes
           disable server <bk>/<srv>               : put a server into maintenance, on all nodes
           enable server <bk>/<srv>                : end a server's maintenance or drain, on all nodes
           get weight <bk>/<srv>                   : show a server's current and initial weight
           set server <bk>/<srv> state <state>     : set a server to ready, drain or maint, on all nodes
           set server <bk>/<srv> weight <n>[%]     : set a server's weight, on all nodes
+          set ssl cert <file> <payload>           : put a new certificate or key into a transaction
           set timeout cli <seconds>               : set the idle timeout of this connection
           set weight <bk>/<srv> <n>[%]            : the same as set server ... weight
           show backend                            : list the backends
           show cli level                          : show the level of this connection
           show info [typed|json]                  : describe this node's proxy process
           show servers state [<bk>]               : show the state of servers
+          show ssl cert [[*]<file>]               : list the certificates, or describe one
           show stat [<proxy> <type> <sid>] [opts] : show this node's counters; opts: typed, json, up, no-maint
           show version                            : show the version
           shutdown sessions server <bk>/<srv>     : end this node's sessions on a server
@@ -61,14 +68,17 @@ extension RuntimeCommand {
           quit                                    : close the connection
         """
 
+    private static let unknown: RuntimeCommand = .reply(
+        "Unknown command. Please enter one of the following commands only:\n\(help)"
+    )
     private static let longestTimeout: Int = 86_400
 
     /// Reads the words of a command; one that is invalid becomes a `reply`.
-    public init(words: [String]) {
-        do throws(RuntimeError) { self = try Self.parse(Words(words)) } catch { self = .reply(error.message) }
+    public init(words: [String], payload: Secret? = nil) {
+        do throws(RuntimeError) { self = try Self.parse(Words(words), payload) } catch { self = .reply(error.message) }
     }
 
-    private static func parse(_ words: Words) throws(RuntimeError) -> RuntimeCommand {
+    private static func parse(_ words: Words, _ payload: Secret?) throws(RuntimeError) -> RuntimeCommand {
         switch (words[0], words[1], words[2]) {
         case ("show", "info", _): .show(.info(words.format))
         case ("show", "stat", _): .show(try statistics(words))
@@ -83,10 +93,12 @@ extension RuntimeCommand {
         case ("disable", "server", let server): .setState(try ServerReference(server), .maint)
         case ("shutdown", "sessions", "server"): .shutDownSessions(try ServerReference(words[3]))
         case ("set", "timeout", "cli"): .setTimeout(try timeout(words[3]))
+        case (let verb, "ssl", "cert"):
+            try SSLCertCommand(verb: verb, path: words[3], payload: payload).map(certificate) ?? unknown
         case ("prompt", _, _): .prompt
         case ("quit", _, _): .quit
         case ("help", _, _): .reply("The following commands are valid at this level:\n\(help)")
-        default: .reply("Unknown command. Please enter one of the following commands only:\n\(help)")
+        default: unknown
         }
     }
 

@@ -60,3 +60,18 @@ public struct ClusterKeys: Hashable, Codable, Sendable {
         return nil
     }
 }
+
+extension ClusterState {
+    mutating func changeKeys(_ change: Change) -> RequestAnswer? {
+        var keys = keys ?? ClusterKeys()
+        defer { self.keys = keys }
+        switch change {
+        case .installKey(let generation, let secret, let leavesAbsentBehind):
+            return keys.install(generation, secret, leavesAbsentBehind: leavesAbsentBehind)
+        case .useKey(let generation): keys.use(generation)
+        case .retireKeys: return keys.retire()
+        default: break
+        }
+        return nil
+    }
+}

@@ -98,22 +98,11 @@ extension ClusterState {
         case .restart(let resource, let node): return requestRestart(of: resource, on: node)
         case .adopt(let node, let incarnation, let decided, let units): adopt(units, by: node, incarnation, at: decided)
         case .fenceHosts(let device, let decided, let hosts): setFenceHosts(hosts, of: device, at: decided)
+        case .storeCertificate(let certificate): return store(certificate)
+        case .removeCertificate(let path, let force): return removeCertificate(path, force: force)
         case .installKey, .useKey, .retireKeys: return changeKeys(command.change) ?? .applied(version)
         }
         return .applied(version)
-    }
-
-    private mutating func changeKeys(_ change: Change) -> RequestAnswer? {
-        var keys = keys ?? ClusterKeys()
-        defer { self.keys = keys }
-        switch change {
-        case .installKey(let generation, let secret, let leavesAbsentBehind):
-            return keys.install(generation, secret, leavesAbsentBehind: leavesAbsentBehind)
-        case .useKey(let generation): keys.use(generation)
-        case .retireKeys: return keys.retire()
-        default: break
-        }
-        return nil
     }
 
     private mutating func configure(

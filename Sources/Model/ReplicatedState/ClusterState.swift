@@ -72,6 +72,8 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var lastDrain: UInt64?
     /// The recent versions of `configuration`; nil before the first change at protocol level 3.
     public var keptVersions: KeptVersions?
+    /// The stored certificates, sorted by path; nil for none.
+    public var certificates: [StoredCertificate]?
     /// The answers of the fence devices that are asked for their nodes, by device name; nil for none.
     public var fenceHosts: [String: FenceHosts]?
     /// Replaced settings that a node with resources may still be using; nil for none.

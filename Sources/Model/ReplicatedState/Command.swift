@@ -102,6 +102,10 @@ public enum Change: Hashable, Codable, Sendable {
     case useKey(generation: UInt32)
     /// Ends every generation before the one in use.
     case retireKeys
+    /// Adds or replaces a certificate, which the sender has verified.
+    indirect case storeCertificate(StoredCertificate)
+    /// Removes a stored certificate; without `force`, only if no `crt` covers its path.
+    case removeCertificate(path: String, force: Bool)
     /// Records a node's own addresses.
     case addresses(node: NodeID, [IPAddress])
     /// Begins the drain before a planned stop, or (nil) cancels it.
@@ -150,6 +154,7 @@ extension Change {
         case .addresses, .drain, .restart, .adopt, .fenceHosts: 3
         case .historyGaveWay, .amend, .watchdog, .attributes: 2
         case .configure(_, let configuration): configuration.level
+        case .storeCertificate, .removeCertificate: StoredCertificate.protocolLevel
         case .failure(_, _, _, _, _, _, _?), .move(_, _, _?), .ban, .clear: 2
         case .seedAttributes, .limitStandby: 4
         default: ProtocolLevel.first

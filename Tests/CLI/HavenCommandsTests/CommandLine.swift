@@ -105,6 +105,8 @@ final class CommandLineHarness {
         case .testAlerts: return .alertTest(AlertTestReport(deliveries: []))
         case .settlement: return .settlement(SettlementView(version: version, isLeading: true))
         case .nodeProgress: return .nodeProgress(NodeProgress(version: version))
+        case .certificates: return .certificates([])
+        case .storeCertificate, .removeCertificate: return .done(version: version, notes: [])
         case .facts: return .facts(facts)
         case .reportPiece: return .reportPiece(.pending)
         case .history: return .history(HistoryView([exampleDecision().entry]))

@@ -1,8 +1,10 @@
+import ClusterModel
 import Cryptography
 import Foundation
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import ReplicatedState
 import Testing
 
 @testable import ClusterAgent
@@ -201,5 +203,27 @@ struct CertificateFilesTests {
         // What seals today opens tomorrow, and the other way round for clocks that are apart.
         #expect(tomorrow.contains(today[0]) && today.contains(tomorrow[0]))
         #expect(TicketKeys.keys(from: SecretBytes([1]), wallClock: 100 * day) != today)
+    }
+
+    @Test
+    func `Stored certificates lie over the files of a node, whose name a path may contain`() throws {
+        try folder.write("fullchain.pem", "old")
+        try folder.write("privkey.pem", Self.key)
+        try folder.write("ctl1.pem", Self.key)
+        try folder.write("ctl1.list", "fullchain.pem\n/absent/{node}.pem")
+        let node = Node(id: NodeID(1), name: "ctl1", addresses: [])
+        var state = ClusterState(configuration: ClusterConfiguration(name: "c", nodes: [node]))
+        state.certificates = ["\(folder.path)/fullchain.pem", "/absent/ctl1.pem"].map {
+            StoredCertificate(path: $0, chain: "new ", key: Secret("key"))
+        }
+        var files = CertificateFiles()
+        files.use(CertificateSources(state, on: node.id))
+        let found = planned([folder.path, "/absent/", "\(folder.path)/{node}.pem"], &files)
+        #expect(found.map(\.content.exposed) == [Self.key, "new key", "new key", Self.key])
+        var listener = Listener(name: "web", binds: [], mode: .http)
+        listener.tls = ListenerTLS(certificates: [])
+        listener.tls?.lists = ["\(folder.path)/{node}.list"]
+        let listed = files.complete([PlannedListener(listener)], ticketKeys: []).first?.tls?.listed
+        #expect(listed?.map(\.file.isStored) == [true, true])
     }
 }

@@ -1,3 +1,4 @@
+import Certificates
 import FoundationEssentials
 import LinuxIO
 import LoadBalancerModel
@@ -197,6 +198,8 @@ struct CertificateFormTests {
         #expect(try warnings() == ["Test authority", "issuer", "client"])
         files.removeFirst()
         #expect(try warnings() == ["Test authority", "client"])
+        files[0].isStored = true
+        #expect(try serve(files).expiries?.last?.remedy.contains("haven lb cert load") == true)
     }
 
     @Test

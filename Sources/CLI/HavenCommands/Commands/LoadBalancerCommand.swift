@@ -12,6 +12,7 @@ struct LoadBalancerCommand: ParsableCommand {
         abstract: "Manage the load balancer, which runs on every node.",
         subcommands: [
             ListenerCommand.self, PoolCommand.self, ServerCommand.self, RuleCommand.self, RuleFileCommand.self,
+            CertificateCommand.self,
             UserCommand.self, DrainCommand.self, UndrainCommand.self, Status.self,
             WhyCommand.self, AccessLogCommand.self, ExplainCommand.self, StickCommand.self,
         ]

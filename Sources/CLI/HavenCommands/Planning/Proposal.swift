@@ -105,7 +105,7 @@ struct Proposal {
         try self.init(wanted, basedOn: (current, version), source: file, document: document)
         let known: Set<ExternalDependency> = Set(ExternalDependency.tlsFiles(of: current))
         for needed in ExternalDependency.tlsFiles(of: merged) where !known.contains(needed) {
-            guard needed.isMissing(on: session.host) else { continue }
+            guard needed.isMissing(on: session.host, stored: session.storedCertificatePaths()) else { continue }
             session.printError("warning: the TLS file \(needed.name) was not found on this node; every node needs it")
         }
         agentState = document.agentState

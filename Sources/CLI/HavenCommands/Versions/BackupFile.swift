@@ -3,6 +3,7 @@ import ClusterModel
 import Cryptography
 import FoundationEssentials
 import Primitives
+import ReplicatedState
 
 /// The file of `haven config backup`: a header line, one line of JSON and the SHA-256 of both.
 ///
@@ -14,10 +15,12 @@ struct BackupFile: Codable {
 
     /// The configuration with its secrets.
     let configuration: ClusterConfiguration
+    /// The stored certificates with their keys; nil for none.
+    let certificates: [StoredCertificate]?
     let version: ConfigurationVersion
     /// When the backup was made, in milliseconds since 1970.
     let time: Int64
-    /// The protocol level that the configuration needs.
+    /// The protocol level that the content needs.
     private let protocolLevel: UInt8
 
     /// What is read first, because a newer configuration may not decode, or decode without its newer settings.
@@ -25,11 +28,17 @@ struct BackupFile: Codable {
         let protocolLevel: UInt8
     }
 
-    init(_ configuration: ClusterConfiguration, version: ConfigurationVersion, time: Int64) {
+    init(
+        _ configuration: ClusterConfiguration,
+        certificates: [StoredCertificate] = [],
+        version: ConfigurationVersion,
+        time: Int64
+    ) {
         self.configuration = configuration
         self.version = version
         self.time = time
-        protocolLevel = configuration.level
+        self.certificates = certificates.isEmpty ? nil : certificates
+        protocolLevel = max(configuration.level, certificates.isEmpty ? 0 : StoredCertificate.protocolLevel)
     }
 
     /// Checks and reads a file.

@@ -3,6 +3,7 @@ import Bytes
 import ClusterModel
 import ClusterSetup
 import Primitives
+import ReplicatedState
 
 /// `config restore`: proposes the content of a backup, operator state included.
 struct BackupRestoration {
@@ -27,14 +28,16 @@ struct BackupRestoration {
         for note in fitted.notes { session.printError(note) }
         try client.awaitProtocolLevel()
         try client.requireLeader()
+        let certificates: [StoredCertificate] = backup.certificates ?? []
         let missing: [ExternalDependency] = ExternalDependency.all(of: fitted.configuration).filter { dependency in
-            dependency.isMissing(on: session.host)
+            dependency.isMissing(on: session.host, stored: certificates.map(\.path) + session.storedCertificatePaths())
         }
         let title: String = "warning: not in the backup, and missing on this node:"
         for line in ExternalDependency.lines(missing, title: title) { session.printError(line) }
         if try options.carryOut(fitted.configuration, basedOn: base, source: file, session) {
             session.print("restored \(backup.origin)")
         }
+        try session.restore(certificates, dryRun: options.dryRun)
     }
 
     private func read(_ session: Session) throws(CommandFailure) -> BackupFile {

@@ -3,15 +3,16 @@ import ArgumentParser
 import ClusterModel
 import LinuxIO
 import Primitives
+import ReplicatedState
 
 extension ConfigCommand {
     /// `config backup`.
     struct Backup: AgentCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Save the whole configuration with its secrets to a file; needs root.",
+            abstract: "Save the whole configuration with its secrets and stored certificates to a file; needs root.",
             discussion: """
                 The file is not encrypted, and only its owner may read it. Keep it outside the cluster, together with \
-                the certificates and other files that this command lists.
+                the files that this command lists.
                 """
         )
 
@@ -20,6 +21,7 @@ extension ConfigCommand {
             let file: String
             let cluster: String
             let version: ConfigurationVersion
+            let certificates: [String]
             let notIncluded: [ExternalDependency]
         }
 
@@ -41,11 +43,19 @@ extension ConfigCommand {
 
         func run(_ session: Session) throws(CommandFailure) {
             try checkTarget(session)
-            let (content, version): (ClusterConfiguration, ConfigurationVersion) = try VersionClient(session).revealed()
+            let client: VersionClient = VersionClient(session)
+            let (content, version): (ClusterConfiguration, ConfigurationVersion) = try client.revealed()
             guard version > 0 else {
                 throw CommandFailure(.failed, "this node has no configuration to back up yet; see haven status")
             }
-            let text: String = try BackupFile(content, version: version, time: Clock.wallMilliseconds()).text()
+            let stored: [StoredCertificate] = try client.revealedCertificates()
+            let paths: [String] = stored.map(\.path)
+            let text: String = try BackupFile(
+                content,
+                certificates: stored,
+                version: version,
+                time: Clock.wallMilliseconds()
+            ).text()
             if !isStandardOutput {
                 try session.writeFile(file, text + "\n")
             } else if let output: PrivateOutput = session.privateOutput {
@@ -53,14 +63,21 @@ extension ConfigCommand {
             } else {
                 session.print(text)
             }
-            let external: [ExternalDependency] = ExternalDependency.all(of: content)
+            let external: [ExternalDependency] = ExternalDependency.all(of: content).filter { !paths.contains($0.name) }
             if json {
-                let report: Report = Report(file: file, cluster: content.name, version: version, notIncluded: external)
+                let report: Report = Report(
+                    file: file,
+                    cluster: content.name,
+                    version: version,
+                    certificates: paths,
+                    notIncluded: external
+                )
                 return try session.printJSON(report)
             }
             let target: String = isStandardOutput ? "standard output" : file
             let lines: [String] =
                 ["saved version \(version) of the cluster \"\(content.name)\", with its secrets, to \(target)"]
+                + paths.map { "saved the certificate \($0) with its key" }
                 + ExternalDependency.lines(external, title: "not in the backup; keep these separately:")
             for line in lines { (isStandardOutput ? session.printError : session.print)(line) }
         }

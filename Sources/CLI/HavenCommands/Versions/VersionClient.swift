@@ -3,6 +3,7 @@ import ClusterModel
 import FoundationEssentials
 import LinuxIO
 import Primitives
+import ReplicatedState
 
 /// Reads kept versions from the local agent, which is first given time to catch up with the leader.
 final class VersionClient {
@@ -47,6 +48,17 @@ final class VersionClient {
         let answer: VersionAnswer = try ask(.revealed(nil))
         if case .revealed(_, let version, hasLeader: false) = answer { warnOfNoLeader(version) }
         return try decode(answer)
+    }
+
+    /// The stored certificates with their keys; fails unless the caller is root.
+    func revealedCertificates() throws(CommandFailure) -> [StoredCertificate] {
+        let response: AdminResponse = try response(to: .revealedCertificates)
+        // An agent that does not know the query stores none.
+        if case .failed(let failure) = response, failure.kind == .malformed { return [] }
+        guard case .revealed(let json, _, _) = try Self.answer(in: response),
+            let all: [StoredCertificate] = try? JSONDecoder().decode([StoredCertificate].self, from: Data(json.utf8))
+        else { throw Session.unexpected }
+        return all
     }
 
     /// A version with its secrets; nil unless the caller is root.

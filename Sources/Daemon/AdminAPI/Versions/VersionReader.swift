@@ -33,7 +33,7 @@ public struct VersionReader {
 
     /// The response for the Unix user who asks.
     public func answer(_ query: VersionQuery, uid: UInt32) -> AdminResponse {
-        if case .revealed = query.subject, uid != 0 {
+        if query.subject.revealsSecrets, uid != 0 {
             return .failed(AdminFailure(.denied, "only root may read the cluster's secrets"))
         }
         guard state.version >= query.atLeast else { return .versions(.behind(state.version)) }
@@ -57,14 +57,19 @@ public struct VersionReader {
             return .configuration(try configuration(version), version: version, hasLeader: hasLeader)
         case .revealed(let wanted):
             let version: ConfigurationVersion = wanted ?? state.version
-            let encoder: JSONEncoder = JSONEncoder()
-            encoder.userInfo[Secret.reveal] = true
-            let json: String = String(decoding: try encoder.encode(try configuration(version)), as: UTF8.self)
-            return .revealed(json: json, version: version, hasLeader: hasLeader)
+            return try revealing(configuration(version), version: version)
+        case .revealedCertificates: return try revealing(state.certificates ?? [], version: state.version)
         case .changedSecrets(let first, let second):
             let before: SecretInventory = SecretInventory(try configuration(first))
             return .changedSecrets(before.changes(to: SecretInventory(try configuration(second))).map(\.description))
         }
+    }
+
+    private func revealing(_ value: some Encodable, version: ConfigurationVersion) throws -> VersionAnswer {
+        let encoder: JSONEncoder = JSONEncoder()
+        encoder.userInfo[Secret.reveal] = true
+        let json: String = String(decoding: try encoder.encode(value), as: UTF8.self)
+        return .revealed(json: json, version: version, hasLeader: hasLeader)
     }
 
     private func configuration(_ version: ConfigurationVersion) throws -> ClusterConfiguration {

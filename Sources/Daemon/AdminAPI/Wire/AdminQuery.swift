@@ -45,6 +45,11 @@ public struct AdminQuery<Reply>: Sendable {
         .init(.linkStatus) { if case .links(let views) = $0 { views } else { nil } }
     }
 
+    /// The stored certificates, and this node's certificate files.
+    public static var certificates: AdminQuery<[CertificateView]> {
+        .init(.certificates) { if case .certificates(let views) = $0 { views } else { nil } }
+    }
+
     /// The progress of key rotation.
     public static var keyStatus: AdminQuery<KeyView> {
         .init(.keyStatus) { if case .keys(let view) = $0 { view } else { nil } }

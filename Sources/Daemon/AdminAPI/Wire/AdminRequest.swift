@@ -82,6 +82,12 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     /// Which clients of a listener stay with which server, the newest entries up to a number: answered by
     /// `AdminResponse.stickTable`.
     case stickTable(listener: String, last: Int)
+    /// The stored certificates, and this node's certificate files: answered by `AdminResponse.certificates`.
+    case certificates
+    /// Adds or replaces a certificate, which the sender has verified.
+    indirect case storeCertificate(StoredCertificate)
+    /// Removes a stored certificate; without `force`, only if no `crt` covers its path.
+    case removeCertificate(path: String, force: Bool)
     /// About fence devices and agents: answered by `AdminResponse.fencing`.
     case fencing(FencingQuestion)
     /// Delivers a test alert to the named alerts or recipients, or to all: answered by `AdminResponse.alertTest`.

@@ -41,6 +41,8 @@ public enum AdminResponse: Hashable, Codable, Sendable {
     case accessLog(AccessLogView)
     /// See `AdminRequest.stickTable`.
     case stickTable(StickTableView)
+    /// See `AdminRequest.certificates`.
+    case certificates([CertificateView])
     /// See `AdminRequest.fencing`.
     case fencing(FencingAnswer)
     /// See `AdminRequest.testAlerts`.

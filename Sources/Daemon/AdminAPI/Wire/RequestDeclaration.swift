@@ -55,7 +55,7 @@ extension AdminRequest {
         case .quorumStatus, .timing, .linkStatus, .keyStatus, .exchanges, .stickTable, .resourceAgents, .facts,
             .reportPiece, .fencing(.history), .fencing(.agents), .fencing(.agent), .fencing(.validate):
             RequestDeclaration(.local, isChange: false)
-        case .timeline, .versions: RequestDeclaration(.local, isChange: false)
+        case .timeline, .versions, .certificates: RequestDeclaration(.local, isChange: false)
         case .accessLog, .nodeProgress: RequestDeclaration(.local, isChange: false)
         case .token, .stopNode, .unblock, .clearSticks, .note, .debugStart: RequestDeclaration(.local, isChange: true)
 
@@ -68,6 +68,7 @@ extension AdminRequest {
         case .edit(let edit, _): RequestDeclaration(.leader, isChange: true, protocolLevel: edit.leadersLevel)
         case .seedAttributes, .limitStandby, .replaceNode: RequestDeclaration(.leader, isChange: true, protocolLevel: 4)
         case .refresh, .stopLeavingResources: RequestDeclaration(.leader, isChange: true, protocolLevel: 4)
+        case .storeCertificate, .removeCertificate: RequestDeclaration(.leader, isChange: true, protocolLevel: 4)
         case .ban, .clear: RequestDeclaration(.leader, isChange: true, protocolLevel: 2)
         case .restart, .skipDrain, .clearOnNode:
             RequestDeclaration(.leader, isChange: true, protocolLevel: RequestDeclaration.drainLevel)

@@ -13,8 +13,17 @@ public struct VersionQuery: Hashable, Codable, Sendable {
         case configuration(ConfigurationVersion?)
         /// One version, or the current one, with its secrets; for root only. Answered by `VersionAnswer.revealed`.
         case revealed(ConfigurationVersion?)
+        /// The stored certificates with their keys; for root only. Answered by `VersionAnswer.revealed`.
+        case revealedCertificates
         /// The secrets that two versions both have, with different values: answered by `VersionAnswer.changedSecrets`.
         case changedSecrets(ConfigurationVersion, ConfigurationVersion)
+
+        var revealsSecrets: Bool {
+            switch self {
+            case .revealed, .revealedCertificates: true
+            case .log, .configuration, .changedSecrets: false
+            }
+        }
     }
 
     /// What is asked for.
@@ -37,7 +46,7 @@ public enum VersionAnswer: Hashable, Codable, Sendable {
     case log([VersionView], isRecording: Bool)
     /// A configuration. On a node without a leader, the current one may be outdated.
     indirect case configuration(ClusterConfiguration, version: ConfigurationVersion, hasLeader: Bool)
-    /// A configuration as it is stored. It is text because a response masks every `Secret`.
+    /// A configuration or the certificates, as stored. It is text because a response masks every `Secret`.
     case revealed(json: String, version: ConfigurationVersion, hasLeader: Bool)
     /// Where each of the secrets is, such as `fence device ipmi1: secret password`.
     case changedSecrets([String])

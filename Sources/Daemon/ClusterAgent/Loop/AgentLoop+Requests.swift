@@ -59,6 +59,10 @@ extension AgentLoop {
         case .nodeProgress: reply(.nodeProgress(NodeProgress(core: core, proxy: proxy.progress)))
         case .versions(let query):
             statusPreview.answer(from: core, reply: reply) { VersionReader($0).answer(query, uid: uid) }
+        case .certificates:
+            statusPreview.answer(from: core, reply: reply) {
+                .certificates(CertificateView.all(in: $0.state, on: $0.id))
+            }
         case .keyStatus: reply(.keys(KeyView(core)))
         case .linkStatus: reply(.links(links.views(core.state.configuration)))
         case .exchanges(let listener, let last): loadBalancer.exchanges(listener, last: last, reply: reply)

@@ -13,6 +13,9 @@ struct CertificateFiles {
     /// The CA files and directories of this pass; thousands of servers may name the same one.
     private var authorities: [String: PlannedFile] = [:]
 
+    /// Sets what the next pass uses besides the file system.
+    mutating func use(_ sources: CertificateSources) { finder.sources = sources }
+
     /// Fills in the contents of the files.
     mutating func complete(_ listeners: [PlannedListener], ticketKeys: [Secret]) -> [PlannedListener] {
         finder.cache.beginPass()
@@ -63,6 +66,7 @@ struct CertificateFiles {
         listedIn path: String,
         of tls: ListenerTLS
     ) -> [PlannedCertificate] {
+        let path: String = finder.sources.expand(path)
         func unusable(_ fault: String) -> [PlannedCertificate] {
             [PlannedCertificate(PlannedFile(path: path, fault: fault))]
         }

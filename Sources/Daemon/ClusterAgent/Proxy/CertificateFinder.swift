@@ -1,4 +1,6 @@
+import Certificates
 import Foundation
+import LoadBalancerModel
 import Primitives
 import ProxyControl
 
@@ -6,18 +8,19 @@ import ProxyControl
 struct CertificateFinder {
     /// The most files in a directory of CAs.
     static let authorityFiles: Int = 1024
-    private static let bundleSuffixes: [String] = [".ecdsa", ".rsa"]
+
     /// Files that HAProxy keeps next to a certificate.
     private static let companionSuffixes: [String] = [".key", ".issuer", ".ocsp", ".sctl"]
 
     var cache: TLSFileCache = TLSFileCache()
+    var sources: CertificateSources = CertificateSources()
 
     /// The certificates of files, bundles and directories, each with its key.
     mutating func identities(at paths: [String], key: String?) -> [PlannedFile] {
-        let found: [(file: PlannedFile, keyPath: String?)] = paths.flatMap { path in
-            guard let names: [String] = TLSFileCache.names(in: path) else {
-                let bundle: [String] = Self.bundleSuffixes.map { path + $0 }.filter(TLSFileCache.exists)
-                return (bundle.isEmpty || TLSFileCache.exists(path) ? [path] : bundle).map { withKey($0, key) }
+        let found: [(file: PlannedFile, keyPath: String?)] = paths.map(sources.expand).flatMap { path in
+            guard let names: [String] = sources.names(in: path) else {
+                let bundle: [String] = TLSPath.bundleSuffixes.map { path + $0 }.filter(sources.exists)
+                return (bundle.isEmpty || sources.exists(path) ? [path] : bundle).map { withKey($0, key) }
             }
             return identities(among: names, in: path, key: key)
         }
@@ -27,10 +30,11 @@ struct CertificateFinder {
     }
 
     /// The certificate of one file, with its key.
-    mutating func identity(at path: String, key: String?) -> PlannedFile { withKey(path, key).file }
+    mutating func identity(at path: String, key: String?) -> PlannedFile { withKey(sources.expand(path), key).file }
 
     /// A file of CAs or revocation lists, or all such files of a directory as one.
     mutating func authorities(at path: String) -> PlannedFile {
+        let path: String = sources.expand(path)
         guard let names: [String] = TLSFileCache.names(in: path) else { return cache.file(path) }
         let chosen: [String] = names.filter { [".pem", ".crt", ".cer", ".crl"].contains(where: $0.hasSuffix) }
         if chosen.isEmpty { return PlannedFile(path: path, fault: "it contains no .pem, .crt, .cer or .crl file") }
@@ -57,11 +61,13 @@ struct CertificateFinder {
         // certbot's fullchain.pem repeats the other two.
         let isCertbot: Bool = names.contains("fullchain.pem") && names.contains("privkey.pem")
         let names: [String] = names.filter { !isCertbot || ($0 != "cert.pem" && $0 != "chain.pem") }
-        let usual: [String] = names.filter { ([".pem", ".crt"] + Self.bundleSuffixes).contains(where: $0.hasSuffix) }
+        let usual: [String] = names.filter {
+            ([".pem", ".crt"] + TLSPath.bundleSuffixes).contains(where: $0.hasSuffix)
+        }
         // As in HAProxy, any other name may hold a certificate, but copies such as site.pem.old stay unused.
         let others: [String] = names.filter { name in
             ![".pem", ".crt"].contains { name.contains($0) }
-                && !(Self.companionSuffixes + Self.bundleSuffixes + ["~"]).contains(where: name.hasSuffix)
+                && !(Self.companionSuffixes + TLSPath.bundleSuffixes + ["~"]).contains(where: name.hasSuffix)
         }
         guard usual.count <= PlanLimits.certificates else {
             return [
@@ -76,30 +82,23 @@ struct CertificateFinder {
     }
 
     private mutating func withKey(_ path: String, _ named: String?) -> (file: PlannedFile, keyPath: String?) {
+        func findKey() -> String? {
+            named.map(sources.expand) ?? TLSPath.keyPaths(for: path).first(where: TLSFileCache.exists)
+        }
+        // The key file of a superseded certificate must still not count as a certificate.
+        if let stored: PlannedFile = sources.file(path) { return (stored, findKey()) }
         let certificate: PlannedFile = cache.file(path)
         guard certificate.fault == nil, !certificate.holdsKey else { return (certificate, nil) }
-        guard let keyPath: String = named ?? Self.keyPaths(for: path).first(where: TLSFileCache.exists) else {
+        guard let keyPath: String = findKey() else {
             return (PlannedFile(path: path, fault: "it contains no private key, and neither does \(path).key"), nil)
         }
         let key: PlannedFile = cache.file(keyPath)
         guard key.fault == nil else { return (key, nil) }
         return (PlannedFile(path: path, content: certificate.content.exposed + "\n" + key.content.exposed), keyPath)
     }
-
-    /// Where the key of a certificate may be, in the order of preference.
-    private static func keyPaths(for path: String) -> [String] {
-        let name: Substring = path.split(separator: "/").last ?? ""
-        var paths: [String] = [path + ".key"]
-        if [".pem", ".crt", ".cer"].contains(where: name.hasSuffix) { paths.append(path.dropLast(4) + ".key") }
-        // certbot's archive numbers both files alike: fullchain3.pem and privkey3.pem.
-        for prefix in ["fullchain", "cert"] where name.hasPrefix(prefix) {
-            paths.append(path.dropLast(name.count) + "privkey" + name.dropFirst(prefix.count))
-        }
-        return paths
-    }
 }
 
 extension PlannedFile {
-    fileprivate var holdsKey: Bool { content.exposed.contains("PRIVATE KEY-----") }
-    fileprivate var holdsCertificate: Bool { content.exposed.contains("CERTIFICATE-----") }
+    fileprivate var holdsKey: Bool { PEMText.holdsKey(content.exposed) }
+    fileprivate var holdsCertificate: Bool { PEMText.holdsCertificate(content.exposed) }
 }

@@ -290,6 +290,7 @@ final class ProxySupervisor: Sendable {
             if let view, view != seen || isDue {
                 (seenNames, seenWithdrawn) = (names.version, withdrawn)
                 let keys = secret.map { TicketKeys.keys(from: $0, wallClock: Clock.wallMilliseconds()) } ?? []
+                files.use(view.certificates)
                 let listeners = names.complete(files.complete(view.listeners, ticketKeys: keys)).withdrawing(withdrawn)
                 nextLook = Clock.monotonic() + CertificateFiles.lookInterval
                 seen = view

@@ -51,6 +51,7 @@ struct ProxyView: Equatable, Sendable {
     var listeners: [PlannedListener]
     /// The servers to withdraw before planned stops.
     var drains: DrainDemands = DrainDemands()
+    var certificates: CertificateSources = CertificateSources()
 
     /// - Parameter listeners: All there is to know, already put together.
     init(listeners: [PlannedListener]) { self.listeners = listeners }
@@ -106,6 +107,7 @@ struct ProxyView: Equatable, Sendable {
             return planned
         }
         drains = DrainDemands(core.state, listeners, on: core.id)
+        certificates = CertificateSources(core.state, on: core.id)
     }
 
     /// Sets what depends on who holds the virtual IPs, given the virtual binds of each listener that leads to it.

@@ -1,3 +1,4 @@
+import Certificates
 import Foundation
 import LinuxIO
 import ProxyControl
@@ -59,10 +60,7 @@ struct TLSFileCache {
         guard let data: Data = FileManager.default.contents(atPath: path) else {
             return PlannedFile(path: path, fault: "it cannot be read")
         }
-        // DER and PKCS #12 start with a SEQUENCE of more than 255 bytes.
-        if data.starts(with: [0x30, 0x82]) {
-            return PlannedFile(path: path, fault: "it is not in PEM format; convert it with openssl x509 or pkcs12")
-        }
+        if let fault: String = PEMText.formatFault(data) { return PlannedFile(path: path, fault: fault) }
         return PlannedFile(path: path, content: PEMText.decode(Array(data)))
     }
 }

@@ -141,6 +141,9 @@ extension RequestDesk {
         case .limitStandby(let name):
             return node(name, state).map { .changes([.limitStandby(node: $0, isLimited: true)]) }
         case .replaceNode(let name, let addresses): return replaceNode(name, addresses: addresses, core: core)
+        case .storeCertificate(let certificate): return .success(.changes([.storeCertificate(certificate)]))
+        case .removeCertificate(let path, let force):
+            return .success(.changes([.removeCertificate(path: path, force: force)]))
         case .rotateKey(let force): return rotateKey(&request, force: force, core: core)
         case .retireKey(let force): return retireKey(force: force, core: core)
         default: return .success(.answer(.failed(.noHandler)))

@@ -4,6 +4,7 @@ import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import ReplicatedState
 import RuntimeAPI
 import Statistics
 import Supervision
@@ -28,6 +29,7 @@ final class StatsCommandRunner {
     private let responses: Mailbox<Response>
     private let loop: EventLoop
     private var pending: [UInt64: (AdminResponse) -> Void] = [:]
+    private var transactions: CertificateTransactions = CertificateTransactions()
     private var nextNumber: UInt64 = 0
     private var responseWatch: EventLoop.Token?
 
@@ -38,8 +40,8 @@ final class StatsCommandRunner {
         }
     }
 
-    /// Calls `done` exactly once, at once or later.
-    func run(_ command: RuntimeCommand, uid: UInt32, done: @escaping Completion) {
+    /// Calls `done` exactly once, at once or later; `progress` takes output that must not wait for that.
+    func run(_ command: RuntimeCommand, uid: UInt32, progress: @escaping Completion, done: @escaping Completion) {
         func change(_ server: ServerReference) throws(RuntimeError) -> Change {
             let (listener, row): (String, StatisticsRow) = try server.resolve(in: snapshot())
             return Change(listener: listener, server: row.name, uid: uid, done: done)
@@ -49,11 +51,12 @@ final class StatsCommandRunner {
             case .show(let query): done(try query.answer(from: snapshot()))
             case .setState(let server, let state):
                 let target: Change = try change(server)
-                requireQuorum(for: target) { [self] in setState(state, target) }
+                requireQuorum(uid: uid, done: done) { [self] in setState(state, target) }
             case .setWeight(let server, let weight):
                 let target: Change = try change(server)
-                requireQuorum(for: target) { [self] in setWeight(weight, target, attempt: 1) }
+                requireQuorum(uid: uid, done: done) { [self] in setWeight(weight, target, attempt: 1) }
             case .shutDownSessions(let server): try shutDownSessions(change(server))
+            case .certificate(let command): runCertificate(command, uid: uid, progress: progress, done: done)
             case .reply(let text): done(Self.line(text))
             case .setTimeout, .prompt, .quit: done([])
             }
@@ -89,17 +92,61 @@ final class StatsCommandRunner {
         return answer
     }
 
+    // MARK: Certificates
+
+    private func runCertificate(
+        _ command: SSLCertCommand,
+        uid: UInt32,
+        progress: @escaping Completion,
+        done: @escaping Completion
+    ) {
+        submit(.certificates, uid: uid) { [self] response in
+            guard case .certificates(let known) = response else {
+                return done(Self.line("The agent is overloaded. Try again."))
+            }
+            switch transactions.run(command, known: known, now: Clock.wallMilliseconds() / 1000) {
+            case .reply(let text): done(Self.line(text))
+            case .commit(let certificate):
+                requireQuorum(uid: uid, done: done) { [self] in
+                    commit(certificate, uid: uid, progress: progress, done: done)
+                }
+            }
+        }
+    }
+
+    /// Prints dots as HAProxy does, which keeps `socat` waiting for the result.
+    private func commit(
+        _ certificate: StoredCertificate,
+        uid: UInt32,
+        progress: @escaping Completion,
+        done: @escaping Completion
+    ) {
+        var timer: EventLoop.Token?
+        func tick() {
+            progress(Array(".".utf8))
+            timer = loop.schedule(at: Clock.monotonic() + StatsSocketLimits.progressInterval) { tick() }
+        }
+        progress(Array("Committing \(certificate.path)".utf8))
+        tick()
+        submit(.storeCertificate(certificate), uid: uid) { [self] response in
+            loop.remove(timer)
+            if case .failed(let failure) = response { return done(Self.line("\n\(Self.text(of: failure))\nFailed!")) }
+            transactions.finish(certificate)
+            done(Self.line("\nSuccess!"))
+        }
+    }
+
     // MARK: Changes for the cluster
 
     /// Refuses a change at once in a minority; during an election it waits for the leader.
     ///
     /// `socat` gives up after half a second, and to a script no output means success.
-    private func requireQuorum(for change: Change, then proceed: @escaping () -> Void) {
-        submit(.quorumStatus, for: change) { response in
+    private func requireQuorum(uid: UInt32, done: @escaping Completion, then proceed: @escaping () -> Void) {
+        submit(.quorumStatus, uid: uid) { response in
             guard case .quorum(let view) = response, !view.isQuorate, view.leader == nil,
                 view.voters.filter({ $0.isHeard }).count < view.needed
             else { return proceed() }
-            change.done(Self.line("The change failed: this node has no quorum; see haven quorum status."))
+            done(Self.line("The change failed: this node has no quorum; see haven quorum status."))
         }
     }
 
@@ -110,13 +157,13 @@ final class StatsCommandRunner {
             weight: nil,
             state: state
         )
-        submit(.edit(edit, expected: nil), for: change) { [self] in
+        submit(.edit(edit, expected: nil), uid: change.uid) { [self] in
             finish(change, after: $0) { $0.configuredState == state }
         }
     }
 
     private func setWeight(_ weight: WeightChange, _ change: Change, attempt: Int) {
-        submit(.configuration, for: change) { [self] response in
+        submit(.configuration, uid: change.uid) { [self] response in
             guard case .configuration(let configuration, let version) = response else {
                 return finish(change, after: response) { _ in true }
             }
@@ -128,7 +175,7 @@ final class StatsCommandRunner {
             let isShown: (ServerDetails) -> Bool = { Int($0.configuredWeight) == changed.weight }
             if changed == server { return awaitProxy(change, until: isShown) }
             let edit: ConfigurationEdit = .replaceServer(listener: change.listener, changed)
-            submit(.edit(edit, expected: version), for: change) { [self] response in
+            submit(.edit(edit, expected: version), uid: change.uid) { [self] response in
                 switch (response.failureKind, weight) {
                 case (.conflict, _) where attempt < StatsSocketLimits.conflictAttempts:
                     setWeight(weight, change, attempt: attempt + 1)
@@ -140,18 +187,19 @@ final class StatsCommandRunner {
                         weight: value,
                         state: nil
                     )
-                    submit(.edit(plain, expected: nil), for: change) { [self] in finish(change, after: $0, isShown) }
+                    submit(.edit(plain, expected: nil), uid: change.uid) { [self] in finish(change, after: $0, isShown)
+                    }
                 default: finish(change, after: response, isShown)
                 }
             }
         }
     }
 
-    private func submit(_ request: AdminRequest, for change: Change, then handle: @escaping (AdminResponse) -> Void) {
+    private func submit(_ request: AdminRequest, uid: UInt32, then handle: @escaping (AdminResponse) -> Void) {
         nextNumber += 1
         let number: UInt64 = nextNumber
         let reply: AdminReply = { [responses] in _ = responses.post((number, $0)) }
-        guard responseWatch != nil, inbox.put(.request(request, uid: change.uid, reply: reply)) else {
+        guard responseWatch != nil, inbox.put(.request(request, uid: uid, reply: reply)) else {
             return handle(.failed(AdminFailure(.failed, "the agent is overloaded", remedy: "try again")))
         }
         pending[number] = handle
@@ -159,8 +207,11 @@ final class StatsCommandRunner {
 
     private func finish(_ change: Change, after response: AdminResponse, _ isShown: @escaping (ServerDetails) -> Bool) {
         guard case .failed(let failure) = response else { return awaitProxy(change, until: isShown) }
-        let remedy: String = failure.remedy.isEmpty ? "" : "; \(failure.remedy)"
-        change.done(Self.line("The change failed: \(failure.message)\(remedy)."))
+        change.done(Self.line(Self.text(of: failure)))
+    }
+
+    private static func text(of failure: AdminFailure) -> String {
+        "The change failed: \(failure.message)\(failure.remedy.isEmpty ? "" : "; \(failure.remedy)")."
     }
 
     /// Delays the reply until `show stat` has the change, because scripts read it back at once.

@@ -81,8 +81,11 @@ private final class StatsConnection {
     private func run(_ command: RuntimeCommand) {
         if case .setTimeout(let seconds) = command { idleTimeout = .seconds(seconds) }
         isRunningCommand = true
-        runner.run(command, uid: uid) { [self] reply in
-            output = session.reply(reply)[...]
+        runner.run(command, uid: uid) { [self] part in
+            output += part
+            _ = flush()
+        } done: { [self] reply in
+            output += session.reply(reply)
             // Other connections get their turn between two commands.
             loop.schedule(at: Clock.monotonic()) { [self] in
                 isRunningCommand = false

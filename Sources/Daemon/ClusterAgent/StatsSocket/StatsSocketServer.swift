@@ -57,6 +57,8 @@ enum StatsSocketLimits {
     static let proxyTimeout: Duration = .seconds(5)
     /// How long a reply waits for this node's proxy to show a committed change.
     static let visibilityTimeout: Duration = .seconds(5)
+    /// The time between the dots of `commit ssl cert`; well below the half second that `socat` waits.
+    static let progressInterval: Duration = .milliseconds(100)
     /// Attempts of a weight change that other changes of the configuration overtake.
     static let conflictAttempts: Int = 16
     /// How often the configured paths are checked for having been freed, replaced or removed.

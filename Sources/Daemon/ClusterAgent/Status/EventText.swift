@@ -78,6 +78,7 @@ struct EventText {
         case .fenceConfirmed(let node, _): return [(.warning, "an operator confirms that \(name(node)) is off")]
         case .fenceCancelled(let node, _, _): return [(.notice, "\(name(node)) has returned and is not fenced")]
         case .policyAcknowledged, .seedAttributes, .limitStandby: return []
+        case .storeCertificate, .removeCertificate: return []
         case .stopAll: return [(.notice, "an operator is stopping all nodes")]
         case .historyGaveWay: return [(.notice, "a diverged branch of the log was discarded in favor of this one")]
         case .raiseLevel(let level): return [(.notice, "the cluster is now at protocol level \(level)")]

@@ -33,6 +33,8 @@ struct EntryEvents {
             guard user != nil || entry.before.failures[resource] != nil else { return nil }
             return action("cleaned up the failures of \(resource)\(on(node))", resource, node)
         case .restart(let resource, let node): return action("restarted \(resource)\(on(node))", resource, node)
+        case .storeCertificate(let certificate): return certificateChange("loaded", certificate.path)
+        case .removeCertificate(let path, _): return certificateChange("removed", path)
         case .stopAll: return action("stopped all nodes", nil, nil)
         case .stopAllLeavingResources: return action("stopped all nodes and left the resources running", nil, nil)
         case .refresh(let names):
@@ -66,6 +68,11 @@ struct EntryEvents {
 
     private func resource(_ unit: ResourceName) -> ResourceEvents.Unit {
         ResourceEvents.Unit(unit, entry.before.configuration.resource(named: unit))
+    }
+
+    private func certificateChange(_ verb: String, _ path: String) -> TimelineEvent? {
+        entry.before.certificates == entry.after.certificates
+            ? nil : action("\(verb) the certificate \(path)", nil, nil)
     }
 
     private func configurationChange() -> TimelineEvent? {

@@ -1,5 +1,6 @@
 import Bytes
 import CTLS
+import Certificates
 import LoadBalancerModel
 import Primitives
 import ProxyControl
@@ -269,7 +270,7 @@ final class TLSContext {
     }
 
     private func trust(_ file: PlannedFile, isListener: Bool) throws(TLSFault) {
-        let all: [Certificate] = try PEMReader.certificates(in: file)
+        let all: [Certificate] = try file.certificates()
         for certificate in all {
             // A duplicate is no fault.
             _ = X509_STORE_add_cert(SSL_CTX_get_cert_store(pointer), certificate.pointer)
@@ -282,13 +283,13 @@ final class TLSContext {
             !all.contains { X509_subject_name_cmp($0.pointer, old.pointer) == 0 && $0.notAfter > old.notAfter }
         }
         if let first: Certificate = current.min(by: { $0.notAfter < $1.notAfter }) {
-            expiries.insert(first.expiry(in: file.path))
+            expiries.insert(file.expiry(of: first))
         }
     }
 
     /// Believes no certificate that an authority has revoked, and none of an authority without a list.
     private func distrust(_ file: PlannedFile) throws(TLSFault) {
-        let reader: PEMReader = try PEMReader(file)
+        let reader: PEMReader = try file.reader()
         let store = SSL_CTX_get_cert_store(pointer)
         var count = 0
         while let list = reader.nextRevocationList() {

@@ -1,4 +1,5 @@
 import CTLS
+import Certificates
 import Primitives
 import ProxyControl
 
@@ -9,13 +10,15 @@ final class TLSIdentity {
     ///
     /// A context holds one identity of each.
     let keyType: Int32
+    /// The certificate of the file that expires first.
+    let expiry: CertificateExpiry
     private let chain: [Certificate]
     private let key: OpaquePointer
     private let path: String
 
     init(_ file: PlannedFile) throws(TLSFault) {
-        let all: [Certificate] = try PEMReader.certificates(in: file)
-        guard let key: OpaquePointer = try PEMReader(file).nextKey() else {
+        let all: [Certificate] = try file.certificates()
+        guard let key: OpaquePointer = try file.reader().nextKey() else {
             throw TLSFault("it contains no private key that can be read without a passphrase", path: file.path)
         }
         guard let leaf: Certificate = all.first(where: { X509_check_private_key($0.pointer, key) == 1 }) else {
@@ -27,13 +30,11 @@ final class TLSIdentity {
         self.leaf = leaf
         path = file.path
         keyType = EVP_PKEY_get_base_id(key)
-        chain = Self.chain(of: leaf, among: all)
+        chain = leaf.chain(among: all)
+        expiry = file.expiry(of: ([leaf] + chain).min { $0.notAfter < $1.notAfter } ?? leaf)
     }
 
     deinit { EVP_PKEY_free(key) }
-
-    /// The certificate of the file that expires first.
-    var expiry: CertificateExpiry { (([leaf] + chain).min { $0.notAfter < $1.notAfter } ?? leaf).expiry(in: path) }
 
     func install(in context: OpaquePointer) throws(TLSFault) {
         guard SSL_CTX_use_certificate(context, leaf.pointer) == 1, SSL_CTX_use_PrivateKey(context, key) == 1 else {
@@ -42,19 +43,5 @@ final class TLSIdentity {
         for certificate in chain where haven_tls_add_chain(context, certificate.pointer) != 1 {
             throw TLSFault("the chain cannot be used", path: path)
         }
-    }
-
-    /// Each certificate is followed by its issuer, as TLS 1.2 requires (RFC 5246 §7.4.2).
-    ///
-    /// Unrelated ones come last.
-    private static func chain(of leaf: Certificate, among all: [Certificate]) -> [Certificate] {
-        var rest: [Certificate] = all.filter { X509_cmp($0.pointer, leaf.pointer) != 0 }
-        var chain: [Certificate] = []
-        var subject: Certificate = leaf
-        while let next: Int = rest.firstIndex(where: { X509_check_issued($0.pointer, subject.pointer) == X509_V_OK }) {
-            subject = rest.remove(at: next)
-            chain.append(subject)
-        }
-        return chain + rest
     }
 }

@@ -8,6 +8,6 @@ extension Listener {
             if level < 2, server.host != nil || server.path != nil || server.drain != nil { level = 2 }
             level = Server.options.level(of: server, atLeast: level)
         }
-        return level
+        return level < 4 && hasPerNodeTLSPath ? 4 : level
     }
 }

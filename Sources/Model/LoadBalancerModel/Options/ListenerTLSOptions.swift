@@ -36,6 +36,9 @@ package enum ListenerTLSOptions {
                 first certificate is the default. If a name has an ECDSA and an RSA certificate, a client gets the one
                 that it supports, ECDSA first.
 
+                A certificate stored with `haven lb cert load` takes precedence over the file at its path. In all TLS
+                paths, `{node}` stands for the node's name (protocol level 4).
+
                 Each node's agent reads the files and checks them every 2s, so a renewed certificate needs no reload.
                 `haven status` names a file that cannot be used. The other TLS options require `crt` or `crt-list`, and
                 are unset with the last of the two.

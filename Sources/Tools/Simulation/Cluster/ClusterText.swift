@@ -60,6 +60,7 @@ enum ClusterText {
                 + adoptions.map(\.assignment).map { "\($0.resource) on n\($0.node.rawValue)" }.joined(separator: ", ")
         case .watchdog(let node, _, let armed):
             "watchdog of n\(node.rawValue): \(armed.map { "\($0.time) ms" } ?? "none")"
+        case .storeCertificate, .removeCertificate: "certificate change"
         case .seedAttributes(let state, _): "\(state.count) initial attributes"
         case .limitStandby(let node, let isLimited): "standby of \(node) is \(isLimited ? "limited" : "unlimited")"
         case .stopAllEnded: "end of stop all"

@@ -1,5 +1,7 @@
 import AdminAPI
 import Foundation
+import Primitives
+import ReplicatedState
 import TestSupport
 import Testing
 
@@ -12,7 +14,7 @@ struct JSONReferenceTests {
         "stonith describe": "fence_ipmilan",
         "why": "Web", "history show": "\(exampleDecision().entry.number)", "replay": "decision.json",
         "lb rule list": "web", "lb file show": "/etc/office.lst", "lb stick": "web", "lb log": "--local",
-        "lb why": "--local", "lb explain": "http://192.168.0.30/",
+        "lb cert show": "/a.pem", "lb why": "--local", "lb explain": "http://192.168.0.30/",
     ]
 
     /// These need more than the harness has: a failover, or kept versions.
@@ -36,6 +38,13 @@ struct JSONReferenceTests {
             switch request {
             case .accessLog:
                 .accessLog(AccessLogView(node: "controller1", lines: [.init(time: 1, text: "GET /")], cursor: []))
+            case .certificates:
+                .certificates([
+                    CertificateView(
+                        StoredCertificate(path: "/a.pem", chain: SampleCertificates.pem("first.crt"), key: .masked),
+                        usedBy: []
+                    )
+                ])
             case .testAlerts:
                 .alertTest(
                     AlertTestReport(deliveries: [

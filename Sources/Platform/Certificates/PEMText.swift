@@ -27,6 +27,18 @@ public enum PEMText {
         return String(decoding: output, as: UTF8.self)
     }
 
+    /// Why a file cannot be PEM text; nil if it can.
+    public static func formatFault(_ bytes: some Sequence<UInt8>) -> String? {
+        // DER and PKCS #12 start with a SEQUENCE of more than 255 bytes.
+        bytes.starts(with: [0x30, 0x82]) ? "it is not in PEM format; convert it with openssl x509 or pkcs12" : nil
+    }
+
+    /// Whether the text has a private key block.
+    public static func holdsKey(_ text: String) -> Bool { text.contains("PRIVATE KEY-----") }
+
+    /// Whether the text has a certificate block.
+    public static func holdsCertificate(_ text: String) -> Bool { text.contains("CERTIFICATE-----") }
+
     private static let dash: UInt8 = UInt8(ascii: "-")
     private static let joinedBoundaries: ArraySlice<UInt8> = ArraySlice(repeating: dash, count: 10)
 }
