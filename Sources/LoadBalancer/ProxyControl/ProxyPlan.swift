@@ -32,7 +32,7 @@ public struct PlannedListener: Hashable, Codable, Sendable {
     ///
     /// `nodes` calls them lost, for a proxy that knows no better.
     public var stopped: Set<String>?
-    /// Servers whose host names have no address; nil for none. `nodes` calls them lost too.
+    /// Servers whose host names have no address, which `nodes` calls lost too; nil for none.
     private var unresolved: Set<String>?
     /// Servers that are withdrawn before a planned stop; nil for none. Set by `withdraw`.
     public private(set) var withdrawn: Set<String>?
