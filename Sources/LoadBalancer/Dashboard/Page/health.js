@@ -26,10 +26,9 @@ function healthView({ cluster, timeline, statistics, rates, staleness, now }) {
     h('div.verdict', { class: knownLevel(level) },
       h('div.level', null, icon(level), h('strong', null, level.toUpperCase()), staleness && tag('last known')),
       h('div.findings', null,
-        h('p.summary', null, worst?.message ?? summary.replace(/^[A-Z]+: /, '')),
-        further.length > 0 && h('div.problems', null, bounded('problems', further, 4, (problem) =>
-          h('p', { key: `problem ${problem.message}` },
-            icon(problem.level, problem.level), h('span', null, problem.message)))))),
+        h('p.summary', null, prose(worst?.message ?? summary.replace(/^[A-Z]+: /, ''))),
+        worst && explanation(worst),
+        further.length > 0 && h('div.problems', null, bounded('problems', further, 4, problemRow)))),
     h('div.figures', null,
       quorumFigure(cluster.quorum),
       resourceFigure(cluster),
@@ -37,6 +36,18 @@ function healthView({ cluster, timeline, statistics, rates, staleness, now }) {
       trafficFigure(statistics, rates),
       failoverFigure(timeline, now)),
   ];
+}
+
+function problemRow(problem) {
+  return h('div.problem', { key: `problem ${problem.message}` },
+    icon(problem.level, problem.level), h('div', null, h('p', null, prose(problem.message)), explanation(problem)));
+}
+
+/** A problem's cause, unless its message has it already, and its remedy. */
+function explanation({ message, cause, remedy }) {
+  const facts = [cause && !message.includes(cause) && ['Cause', cause], remedy && ['Remedy', remedy]].filter(Boolean);
+  return facts.length > 0 && h('dl.explanation', null, facts.map(([title, text]) =>
+    h('div.fact', { key: title }, h('dt', null, title), h('dd', null, prose(text)))));
 }
 
 function figure(section, title, value, detail, level) {

@@ -17,28 +17,48 @@ function serverState({ health, state }) {
   return health === 'up' ? { level: 'ok', text: 'UP' } : { level: 'unknown', text: health };
 }
 
-function listenerState(listener, byName, reported) {
+/** The state of a listener with its pools, or of one pool. One pool without a server up fails its clients. */
+function listenerState(listener, pools, reported) {
   if (listener.failure) return { level: 'critical', text: 'Not listening' };
-  const pools = (listener.pools ?? []).map((name) => byName.get(name)).filter(Boolean);
-  const servers = listener.servers.length > 0 ? listener.servers : pools.flatMap((pool) => pool.servers);
-  if (servers.length === 0 && listener.service) return { level: 'ok', text: 'Serving' };
-  if (servers.length === 0) return { level: reported.get(listener.name) ?? 'idle', text: 'No servers' };
-  const serving = servers.filter(isServing).length;
+  const parts = [listener, ...pools];
+  const servers = parts.flatMap((part) => part.servers);
+  const finding = worstLevel(parts.map((part) => reported.get(part.name)));
+  if (servers.length === 0 && listener.service && !isProblem(finding)) return { level: 'ok', text: 'Serving' };
+  if (servers.length === 0) return { level: finding, text: listener.service ? capitalized(finding) : 'No servers' };
+  const hasOutage = parts.some((part) => part.servers.length > 0 && !part.servers.some(isServing));
   const hasDown = servers.some((server) => isProblem(serverState(server).level));
-  const level = serving === 0 ? 'critical' : hasDown ? 'warning' : 'ok';
-  return { level, text: `${serving} of ${servers.length} up` };
+  const level = worstLevel([finding, hasOutage ? 'critical' : hasDown ? 'warning' : 'ok']);
+  return { level, text: `${servers.filter(isServing).length} of ${servers.length} up` };
+}
+
+const serverTerms = (server) => [server.name, server.address];
+
+/** One row for each listener, which includes its pools, and one for each pool that no listener routes to. */
+function listenerRows(cluster, statistics) {
+  const reported = reportedLevels(cluster, 'listener');
+  const routes = poolsByListener(statistics);
+  const routed = new Set(statistics.listeners.flatMap((each) => (each.isPool ? [] : routes.get(each.name))));
+  const findings = cluster?.health.problems.filter((problem) => problem.kind === 'listener') ?? [];
+  return statistics.listeners.filter((each) => !(each.isPool && routed.has(each))).map((listener) => {
+    const pools = routes.get(listener.name);
+    const state = listenerState(listener, pools, reported);
+    const matchesItself = matchesFilter(listener.name, listener.binds);
+    const poolRows = pools.map((pool) => {
+      const poolState = listenerState(pool, [], reported);
+      const terms = matchesItself ? [choices.filter] : [pool.name, ...pool.servers.flatMap(serverTerms)];
+      return { pool, state: poolState, level: poolState.level, terms };
+    });
+    const terms = matchesItself
+      ? [choices.filter]
+      : [...listener.servers.flatMap(serverTerms), ...poolRows.flatMap((row) => row.terms)];
+    const problems = findings.filter((problem) => problem.subject === listener.name);
+    return { listener, poolRows, problems, state, level: state.level, terms, matchesItself };
+  });
 }
 
 function listenersView({ cluster, statistics, statisticsAt, statisticsFailure, rates, staleness }) {
   if (!statistics) return statisticsFailure && [heading('Load balancer'), note(`${statisticsFailure}.`)];
-  const byName = new Map(statistics.listeners.map((listener) => [listener.name, listener]));
-  const reported = reportedLevels(cluster, 'listener');
-  const rows = statistics.listeners.map((listener) => {
-    const state = listenerState(listener, byName, reported);
-    const ownTerms = [listener.name, ...listener.binds];
-    const terms = [...ownTerms, ...listener.servers.flatMap((server) => [server.name, server.address])];
-    return { listener, state, level: state.level, terms, matchesItself: matchesFilter(ownTerms) };
-  });
+  const rows = listenerRows(cluster, statistics);
   const shown = selected(rows);
   const age = Date.now() - statisticsAt;
   const opensProblems = rows.filter((row) => isProblem(row.level)).length <= MAX_OPENED_LISTENERS;
@@ -57,7 +77,9 @@ function listenersView({ cluster, statistics, statisticsAt, statisticsFailure, r
   ];
 }
 
-function listenerRow({ listener, state, matchesItself }, rates, opensProblems) {
+function listenerRow(row, rates, opensProblems) {
+  const { listener, poolRows, state, matchesItself } = row;
+  const queued = poolRows.reduce((total, { pool }) => total + pool.queued, listener.queued);
   const kind = listener.isPool ? 'pool' : isServiceOnly(listener) ? listener.service : listener.mode;
   return disclosure(`listener ${listener.name}`, {
     className: 'traffic',
@@ -65,13 +87,12 @@ function listenerRow({ listener, state, matchesItself }, rates, opensProblems) {
     isForcedOpen: !matchesItself,
     row: [
       h('span.subject', null,
-        h('span.name', null, listener.name),
-        kind !== listener.name && tag(kind),
-        h('span.detail', null, listener.binds.join(', '))),
-      h('span.states', null, stateLabel(state), h('span.detail', null, connectionsText(listener))),
+        h('span.name', null, breakable(listener.name)),
+        h('span.detail', null, listener.binds.join(', '), kind !== listener.name && tag(kind))),
+      h('span.states', null, stateLabel(state), h('span.detail', null, connectionsText({ ...listener, queued }))),
       MEASURES.map((measure) => graph(rates, rates.samples(listener), measure)),
     ],
-    panel: () => serversPanel(listener, matchesItself, rates),
+    panel: () => listenerPanel(row, rates),
   });
 }
 
@@ -79,19 +100,34 @@ function connectionsText({ connections, queued }) {
   return plural(connections, 'connection') + (queued > 0 ? `, ${queued} queued` : '');
 }
 
-function serversPanel(listener, matchesItself, rates) {
-  const shown = selected(listener.servers.map((server) => ({
-    server,
-    level: serverState(server).level,
-    terms: matchesItself ? [choices.filter] : [server.name, server.address],
-  })));
-  const hasPools = listener.pools?.length > 0;
+function listenerPanel({ listener, poolRows, problems, matchesItself }, rates) {
+  const pools = selected(poolRows);
   return [
     listener.failure && h('p.note', null, stateLabel({ level: 'critical', text: listener.failure })),
-    hasPools && h('p.note', null, `Routes to ${listener.pools.join(', ')}.`),
-    shown.length === 0 && !hasPools && emptyNote(listener.servers.length, 'servers'),
-    bounded(`servers ${listener.name}`, shown, 10, ({ server }) => serverRow(listener, server, rates)),
+    problems.length > 0 && h('div.problems', null, bounded(`problems ${listener.name}`, problems, 2, problemRow)),
+    (listener.servers.length > 0 || poolRows.length === 0) && serverRows(listener, matchesItself, rates),
+    h('div', { key: 'pools' }, bounded(`pools ${listener.name}`, pools, 5, ({ pool, state }) =>
+      h('div', { key: `pool ${pool.name}` },
+        poolRow(pool, state, rates), serverRows(pool, matchesItself || matchesFilter(pool.name), rates)))),
   ];
+}
+
+function poolRow(pool, state, rates) {
+  return h('div.row.traffic.pool', null,
+    h('span.chevron'),
+    h('span.subject', null, h('span.name', null, breakable(pool.name)), h('span.detail', null, 'pool')),
+    h('span.states', null, stateLabel(state), h('span.detail', null, connectionsText(pool))),
+    MEASURES.map((measure) => graph(rates, rates.samples(pool), measure)));
+}
+
+function serverRows(pool, ignoresFilter, rates) {
+  const shown = selected(pool.servers.map((server) => ({
+    server,
+    level: serverState(server).level,
+    terms: ignoresFilter ? [choices.filter] : serverTerms(server),
+  })));
+  if (shown.length === 0) return emptyNote(pool.servers.length, 'servers');
+  return bounded(`servers ${pool.name}`, shown, 10, ({ server }) => serverRow(pool, server, rates));
 }
 
 function serverRow(listener, server, rates) {
@@ -100,7 +136,7 @@ function serverRow(listener, server, rates) {
   return h('div.row.traffic.server', { key: `server ${server.name}` },
     h('span.chevron'),
     h('span.subject', null,
-      h('span.name', null, server.name),
+      h('span.name', null, breakable(server.name)),
       server.isBackup && tag('backup'),
       server.weight !== 1 && tag(`weight ${server.weight}`),
       h('span.detail', null, server.address)),

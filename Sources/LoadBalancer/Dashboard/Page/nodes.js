@@ -43,13 +43,17 @@ function nodesView({ cluster }) {
     const links = cluster.links.filter((link) => link.node === node.name);
     const devices = cluster.fenceDevices.filter((device) => device.targets.includes(node.name));
     const resources = cluster.resources.filter((each) => each.node === node.name && each.state === 'started');
+    // An online node may still be unable to take over. For any other node, its state is the problem.
+    const problems = cluster.health.problems.filter((each) => each.node === node.name && node.state === 'online');
     const states = [
       nodeState(node),
+      ...problems,
       ...links.map(linkState),
       ...devices.map((device) => lookUpState(FENCE_DEVICE_STATES, device.state)),
     ];
     const terms = [node.name, ...node.addresses, ...[...devices, ...resources].map((each) => each.name)];
-    return { node, links, devices, resources, terms, level: worstLevel(states.map((state) => state.level)) };
+    const level = worstLevel(states.map((state) => state.level));
+    return { node, links, devices, resources, problems, terms, level };
   });
   const shown = selected(cards);
   const online = cluster.nodes.filter((node) => node.state === 'online').length;
@@ -66,7 +70,7 @@ function nodesView({ cluster }) {
 
 const RESOURCES_PER_CARD = 4;
 
-function nodeCard({ node, links, devices, resources, level }, cluster) {
+function nodeCard({ node, links, devices, resources, problems, level }, cluster) {
   const fact = (key, title, value) => h('div.fact', { key }, h('dt', null, title), h('dd', null, value));
   // Resources that run on one node only say more about it than clone instances do.
   const names = [...resources.filter((each) => !each.clone || each.isPromoted), ...resources.filter(isCloneInstance)]
@@ -77,7 +81,7 @@ function nodeCard({ node, links, devices, resources, level }, cluster) {
     (node.state === 'online' && cluster.quorum.isQuorate);
   return h('article.card', { key: `node ${node.name}`, class: level },
     h('div.card-title', null,
-      h('h3.name', { title: node.addresses.join(', ') }, node.name),
+      h('h3.name', { title: node.addresses.join(', ') }, breakable(node.name)),
       cluster.quorum.leader === node.name && tag('leader'),
       !node.isVoter && tag('no vote'),
       node.state !== 'online' && node.standby && tag('standby'),
@@ -95,5 +99,7 @@ function nodeCard({ node, links, devices, resources, level }, cluster) {
       }),
       fact('runs', 'Runs', names.length === 0
         ? h('span.muted', null, isCertain ? 'nothing' : 'unknown')
-        : names.slice(0, RESOURCES_PER_CARD).join(', ') + (others > 0 ? ` and ${others} more` : ''))));
+        : names.slice(0, RESOURCES_PER_CARD).join(', ') + (others > 0 ? ` and ${others} more` : ''))),
+    problems.length > 0 && h('div.problems', null,
+      bounded(`node problems ${node.name}`, problems, 2, ({ level, message }) => problemRow({ level, message }))));
 }

@@ -6,6 +6,25 @@ const LONGEST_GRAPH_SPAN = 300000;
 
 const seriesKey = (listener, server) => JSON.stringify([listener.name, server?.name]);
 
+/** The pools that each listener routes to, by the listener's name. */
+function poolsByListener({ listeners }) {
+  const byName = new Map(listeners.map((listener) => [listener.name, listener]));
+  return new Map(listeners.map(({ name, pools = [] }) =>
+    [name, pools.filter((pool) => pool !== name).map((pool) => byName.get(pool)).filter(Boolean)]));
+}
+
+/** Latency, and the errors of TCP mode, are counted where the servers are, so a listener adds those of its pools. */
+function countersWithPools(listener, pools) {
+  const sum = (key) => pools.reduce((total, pool) => total + pool[key], listener[key]);
+  return {
+    sources: JSON.stringify(pools.map((pool) => pool.name)),
+    requests: listener.requests,
+    errors: listener.mode === 'http' ? listener.errors : sum('errors'),
+    latencySum: sum('latencySum'),
+    latencyCount: sum('latencyCount'),
+  };
+}
+
 class RateHistory {
   constructor() {
     /** By seriesKey: the last counters, and samples of `{ time, requests, errors, latency }`, oldest first. */
@@ -45,8 +64,9 @@ class RateHistory {
       while (samples[0]?.time < time - LONGEST_GRAPH_SPAN) samples.shift();
       series.set(key, { counters, samples });
     };
+    const pools = poolsByListener(statistics);
     for (const listener of statistics.listeners) {
-      record(seriesKey(listener), listener);
+      record(seriesKey(listener), countersWithPools(listener, pools.get(listener.name)));
       for (const server of listener.servers) record(seriesKey(listener, server), server);
     }
     this.series = series;
@@ -59,6 +79,7 @@ class RateHistory {
 /** Empty if the counters have restarted: their difference is then no rate, and the graph has a gap. */
 function ratesBetween(old, current, seconds) {
   if (!(seconds > 0) || current.requests < old.requests || current.errors < old.errors) return {};
+  if (current.sources !== old.sources) return {};
   const responses = current.latencyCount - old.latencyCount;
   return {
     requests: (current.requests - old.requests) / seconds,

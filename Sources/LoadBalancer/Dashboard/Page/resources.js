@@ -74,7 +74,7 @@ function resourceRow({ name, members, state, failures }) {
     className: 'resource',
     row: [
       h('span.subject', null,
-        h('span.name', null, name),
+        h('span.name', null, breakable(name)),
         first.clone && tag('clone'),
         first.group && tag(`group ${first.group}`),
         members.some((each) => !each.managed) && tag('unmanaged'),

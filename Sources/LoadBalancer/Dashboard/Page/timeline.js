@@ -61,27 +61,70 @@ function failoverView(failover, now) {
       h('span.chip', { key: `move ${resource}` }, node ? `${resource} → ${node}` : `${resource}: not started`))));
 }
 
+/**
+ * Groups the events under their first cause, as `{ event, consequences }`, all newest first. An event whose cause is
+ * no longer in the list stands alone.
+ */
+function eventGroups(events) {
+  const eventsById = new Map(events.map((event) => [event.id, event]));
+  const groups = new Map(events.map((event) => [event, []]));
+  for (const event of events) {
+    const chain = new Set();
+    let root = event;
+    while (!chain.has(root) && eventsById.has(root.cause)) {
+      chain.add(root);
+      root = eventsById.get(root.cause);
+    }
+    // A cycle has no first cause.
+    if (root === event || chain.has(root)) continue;
+    groups.get(root).unshift(event);
+    groups.delete(event);
+  }
+  return [...groups].map(([event, consequences]) => ({ event, consequences })).reverse();
+}
+
+function isEventSelected({ severity, message, node, resource, listener, server, user }) {
+  if (choices.problemsOnly && !isProblem(severity)) return false;
+  return matchesFilter(message, node, resource, listener, server, user);
+}
+
 function eventsView({ timeline }) {
   if (!timeline) return null;
-  const shown = timeline.events
-    .filter((event) => !choices.problemsOnly || isProblem(event.severity))
-    .filter((each) => matchesFilter(each.message, each.node, each.resource, each.listener, each.server, each.user))
-    .reverse();
+  const shown = eventGroups(timeline.events)
+    .map(({ event, consequences }) => ({ event, consequences: consequences.filter(isEventSelected) }))
+    .filter(({ event, consequences }) => consequences.length > 0 || isEventSelected(event));
   return [
     heading('Events', 'Newest first'),
     h('div.list', { key: 'list' },
       shown.length === 0 && emptyNote(timeline.events.length, 'events'),
-      bounded('events', shown, 15, (event, index) => {
-        const date = formatDate(event.time);
-        const startsDay = index === 0 || formatDate(shown[index - 1].time) !== date;
-        return [startsDay && h('p.day', { key: `day ${date}` }, date), eventRow(event)];
+      bounded('events', shown, 15, (group, index) => {
+        const date = formatDate(group.event.time);
+        const startsDay = index === 0 || formatDate(shown[index - 1].event.time) !== date;
+        return [startsDay && h('p.day', { key: `day ${date}` }, date), eventGroupView(group)];
       })),
   ];
+}
+
+/** The closed row counts the critical consequences, so that folding hides no outage. */
+function eventGroupView({ event, consequences }) {
+  const critical = consequences.filter((each) => each.severity === 'critical');
+  const ordered = [...critical, ...consequences.filter((each) => each.severity !== 'critical')];
+  return h('div', { key: `event ${event.id}` },
+    eventRow(event),
+    consequences.length > 0 && disclosure(`consequences ${event.id}`, {
+      className: 'consequences',
+      isForcedOpen: !isEventSelected(event),
+      row: [
+        h('span', null, plural(consequences.length, 'related event')),
+        critical.length > 0 && stateLabel({ level: 'critical', text: `${critical.length} critical` }),
+      ],
+      panel: () => bounded(`consequences ${event.id}`, ordered, 10, eventRow),
+    }));
 }
 
 function eventRow({ id, time, severity, message, user }) {
   return h('p.event', { key: `event ${id}` },
     h('time', null, formatClock(time), h('span.fraction', null, `.${padded(time % 1000, 3)}`)),
     icon(severity, severity),
-    h('span', null, message, user && !message.includes(user) && h('span.muted', null, ` by ${user}`)));
+    h('span', null, prose(message), user && !message.includes(user) && h('span.muted', null, ` by ${user}`)));
 }

@@ -38,6 +38,13 @@ function stateLabel({ level, text }) {
   return h('span.state', { class: knownLevel(level) }, icon(level), h('span', null, text));
 }
 
+/** Lets a long name wrap after `_` or at a domain's dots, instead of mid-word. Copying it yields the plain name. */
+const breakable = (name) => name.split(/(?<=_|[a-z]\.)/i).map((part, index) => [index > 0 && h('wbr'), part]);
+
+/** A message in which a name wraps only if it is longer than a line. */
+const prose = (text) => text.split(/(\S{16,})/).map((part, index) =>
+  (index % 2 === 1 ? h('span.word', null, breakable(part)) : part));
+
 const tag = (text) => h('span.tag', { key: text }, text);
 const note = (text) => h('p.note', { key: 'note' }, text);
 

@@ -50,6 +50,7 @@ extension IntegrationTests {
             }
             #expect(try browser.evaluate("document.activeElement === row && row.ariaExpanded") == "true")
             try showsStaleData(cluster, browser)
+            try DashboardViews(browser: browser).check()
             #expect(browser.errors == [])
         }
 
