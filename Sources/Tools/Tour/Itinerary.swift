@@ -34,6 +34,7 @@ struct Itinerary {
         case .switchReboot: try switchReboot()
         case .idleLeaderLoss: try idleLeaderLoss()
         case .serverLoss: try serverLoss()
+        case .proxyLoss: try proxyLoss()
         case .powerOff: try powerOff()
         case .return: try nodeReturns()
         case .linkDown: try linkDown()

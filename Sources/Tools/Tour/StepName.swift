@@ -12,6 +12,10 @@ public enum StepName: String, CaseIterable, Codable, Sendable {
     case idleLeaderLoss = "idle-leader-loss"
     /// A node that has nothing but servers loses its power, while they are in use.
     case serverLoss = "server-loss"
+    /// The active node's proxy is killed and cannot start again.
+    ///
+    /// The next step restarts that node, which clears its warning about proxy restarts and its back-off.
+    case proxyLoss = "proxy-loss"
     /// The active node, which is also the leader, loses its power.
     case powerOff = "power-off"
     /// That node comes back.
@@ -32,6 +36,7 @@ public enum StepName: String, CaseIterable, Codable, Sendable {
         case .switchReboot: "the service switch reboots"
         case .idleLeaderLoss: "power-off of an idle leader"
         case .serverLoss: "power-off of a node that runs only backend servers"
+        case .proxyLoss: "the proxy of the active node is killed and cannot start again"
         case .powerOff: "power-off of the active node, which is also the leader"
         case .return: "return of the node"
         case .linkDown: "the links of the active node are disconnected"

@@ -33,6 +33,7 @@ public enum Target: String, CaseIterable, Sendable {
         case (.standby, .failedRequests), (.idleLeaderLoss, .restarts), (.idleLeaderLoss, .connectionsCut): 0
         case (.standby, .longestDelay): 3000
         case (.carrierLoss, .outage): 300
+        case (.proxyLoss, .outage): 2000
         case (.switchReboot, .answerAfterCarrier), (.powerOff, .resetAfterTakeover): 1000
         case (.idleLeaderLoss, .pause) where profile != .wan: 400
         case (.blip, .fences), (.blip, .restarts): 0

@@ -84,7 +84,7 @@ struct TourReportTests {
     @Test(
         arguments: [
             (StepName.standby, Target.failedRequests, 0.0), (.standby, .longestDelay, 3000),
-            (.carrierLoss, .outage, 300),
+            (.carrierLoss, .outage, 300), (.proxyLoss, .outage, 2000),
             (.switchReboot, .answerAfterCarrier, 1000), (.idleLeaderLoss, .restarts, 0),
             (.idleLeaderLoss, .connectionsCut, 0), (.idleLeaderLoss, .pause, 400),
             (.powerOff, .resetAfterTakeover, 1000),
