@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from dataclasses import replace
 from random import Random
 
 from . import cluster
@@ -36,6 +37,8 @@ class Round:
         # The times of the harness's own power-off commands.
         self.power_cuts: list[Window] = []
         self.signalled: Counter[tuple[str, str]] = Counter()
+        # The hosts on which the proxy was kept from starting.
+        self.broken_proxies: set[str] = set()
         # Faults that had no effect, because their host was off or their command was refused.
         self.missed: list[Fault] = []
         self._undo: list[Callable[[], bool]] = []
@@ -96,6 +99,9 @@ class Round:
                 self._disturb_bmc(fault, is_dead=variant == "dead")
             case "KILL" | "STOP", program:
                 self._signal(fault, kind, program)
+            case "broken-proxy", _:
+                with ThreadPoolExecutor(len(hosts)) as pool:
+                    list(pool.map(self._break_proxy, (replace(fault, target=host) for host in hosts)))
             case "standby", _:
                 self._operate(fault, other, f"node standby {target}")
                 self._restore(lambda: self._succeeds(other, f"node unstandby {target}"))
@@ -151,6 +157,14 @@ class Round:
                 self.missed.append(fault)
         if not silenced:
             self.windows.remove(window)
+
+    def _break_proxy(self, fault: Fault) -> None:
+        """Kills the proxy and hides its executable. The mount is private to the host."""
+        processes = self._lab.processes(fault.target, "haven-proxy")
+        self.signalled[fault.target, "haven-proxy"] += len(processes)
+        self.broken_proxies.add(fault.target)
+        path = '"$(realpath "$(command -v haven-proxy)")"'
+        self._hold(fault, f"mount --bind /bin/false {path} && kill -KILL {' '.join(processes)}", f"umount -l {path}")
 
     def _delay_syncs(self, fault: Fault, effect: Effect, hosts: list[str], milliseconds: int) -> None:
         def apply(delays: dict[str, int]) -> None:

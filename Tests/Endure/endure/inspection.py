@@ -9,10 +9,8 @@ from typing import Any
 
 from .cluster import WRITERS
 from .lab import PROGRAMS, Lab, clock
-from .probes import VIPS
+from .probes import LINGERING, VIPS
 
-# Warnings that outlast their cause by design. Fail counts have a checker of their own.
-LINGERING = re.compile(r"haven-proxy.*restarted|stalled|not scheduled|resource .* has failed on|is flapping")
 EXITS = {"havend": "the agent ended", "haven-proxy": "haven-proxy: .*restarting", "haven-guard": "haven-guard ended"}
 # What a host may use beyond the first measurement.
 ALLOWANCE = {"KiB": 24_000, "descriptors": 30, "threads": 6, "processes": 1, "disk-KiB": 64_000}
@@ -60,12 +58,14 @@ class Inspection:
             if not events or events != timelines["ctl1"]:
                 yield f"{host} and ctl1 differ: {sorted(events ^ timelines['ctl1'])[:2]}"
 
-    def check_crashes(self, signalled: Counter[tuple[str, str]]) -> Iterator[str]:
+    def check_crashes(self, signalled: Counter[tuple[str, str]], broken_proxies: set[str]) -> Iterator[str]:
         while self._lab.crashed_commands:
             yield self._lab.crashed_commands.pop()
         for host in self._lab.hosts:
             lines = self._lab.fetch_log(host)
             yield from (f"{host}: {line}" for line in lines if re.search("Fatal error|Program crashed|MISUSE", line))
+            if host in broken_proxies:
+                lines = [line for line in lines if "haven-proxy: it did not start" not in line]
             for program, pattern in EXITS.items():
                 exits = [line for line in lines if re.search(pattern, line)]
                 if len(exits) > signalled[host, program]:

@@ -36,6 +36,8 @@ KINDS: dict[str, tuple[int, tuple[float, ...]]] = {
     **{
         f"{name}:{program}": (2 if program == "havend" else 1, ANY) for name in ("KILL", "STOP") for program in PROGRAMS
     },
+    "broken-proxy:one": (2, LONG),
+    "broken-proxy:all": (1, LONG),
     "standby": (1, ANY),
     "move": (2, (0,)),
     "stop:one": (2, ANY),

@@ -4,10 +4,13 @@ probes.py host | client | writer NAME
 """
 
 import itertools
+import json
 import os
+import re
 import signal
 import socket
 import socketserver
+import subprocess
 import sys
 import threading
 import time
@@ -18,6 +21,10 @@ from pathlib import Path
 VIPS = ("10.99.0.30", "10.99.0.31")
 ROLE_FILE = Path("/run/role")
 BASE_FILE = Path("/run/resource-agents/Dummy-Base.state")
+# Warnings that outlast their cause by design. Fail counts have a checker of their own.
+LINGERING = re.compile(r"haven-proxy.*restarted|stalled|not scheduled|resource .* has failed on|is flapping")
+# Seconds between two health checks on a host.
+VERDICT_INTERVAL = 2.0
 
 
 def record(name: str, *words: object, at: float = 0) -> None:
@@ -40,8 +47,29 @@ def probe_writer(name: str) -> None:
         time.sleep(0.025)
 
 
+def verdict_level(output: bytes) -> str:
+    """Lingering warnings count as OK. Otherwise one restart of a proxy would hide every false OK for ten minutes."""
+    try:
+        verdict = json.loads(output)
+    except ValueError:
+        return "unknown"
+    if verdict["level"] == "warning" and all(LINGERING.search(each["message"]) for each in verdict["problems"]):
+        return "ok"
+    return str(verdict["level"])
+
+
+def report_verdicts() -> None:
+    while True:
+        time.sleep(VERDICT_INTERVAL)
+        asked, output = time.time(), b""
+        with suppress(subprocess.TimeoutExpired):
+            command = ["haven", "status", "--check", "--json"]
+            output = subprocess.run(command, capture_output=True, timeout=10, check=False).stdout
+        record("verdicts", socket.gethostname(), verdict_level(output), f"{time.time():.4f}", at=asked)
+
+
 def probe_host() -> None:
-    """Starts at boot: records the power and the promoted role, and echoes request lines as the listeners' server."""
+    """Starts at boot: records power, verdicts and the promoted role; echoes request lines as the listeners' server."""
 
     class Echo(socketserver.BaseRequestHandler):
         def handle(self) -> None:
@@ -61,6 +89,7 @@ def probe_host() -> None:
             time.sleep(0.1)
 
     background(report_power)
+    background(report_verdicts)
     socketserver.ThreadingTCPServer.request_queue_size = 128
     background(socketserver.ThreadingTCPServer(("", 8080), Echo).serve_forever)
     while True:

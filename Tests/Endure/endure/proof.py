@@ -3,15 +3,21 @@
 import time
 
 from .cluster import probe
+from .faults import drop_rules
 from .lab import Lab, must
 from .ledger import SERVER
 from .plan import Fault
-from .probes import ROLE_FILE, VIPS
+from .probes import ROLE_FILE, VERDICT_INTERVAL, VIPS
 from .traces import MILD_OUTAGE
 from .trial import Trial
+from .verdicts import CLIENT_LAG, DETECTION
 
 
 def break_invariants(lab: Lab) -> None:
+    # verdict: the cluster cannot see a fault on the client's host.
+    rules = drop_rules("table inet proof", output="tcp dport 80")
+    seconds = DETECTION + CLIENT_LAG + 4 * VERDICT_INTERVAL
+    must(lab.on("client", f"nft '{rules}' && sleep {seconds} && nft delete table inet proof"))
     # twice, order, restart
     lab.on("client", probe(lab, "writer Member"), 2)
     # failure

@@ -1,8 +1,12 @@
-"""Tests the judge of fences without a lab."""
+"""Tests the judges of fences and verdicts without a lab."""
 
+import json
 import unittest
 
 from .fences import Effect, FenceJudge, Window
+from .lab import Sample
+from .probes import verdict_level
+from .verdicts import false_verdicts
 
 HOSTS = ["a", "b", "c"]
 
@@ -49,3 +53,39 @@ class FenceJudgeTests(unittest.TestCase):
     def test_a_fence_is_carried_through_only_if_it_can_have_reached_the_bmc(self) -> None:
         self.assertEqual(fenceable(19, cut(0, 9), Window(Effect.BMC_LOSSY, ["a"], 0, 18)), "a")
         self.assertEqual(fenceable(19, cut(0, 9), Window(Effect.BMC_DEAD, ["a"], 0, 18)), "")
+
+
+def is_false(results: str, asked: float, level: str = "ok", duration: float = 0.1) -> bool:
+    """`results` has one request a second, with x for a failure. A second client is answered all the time."""
+    requests = [Sample(at, ["http", "failed" if result == "x" else "ok"]) for at, result in enumerate(results)]
+    requests += [Sample(at, ["tcp", "ok"]) for at in range(len(results))]
+    return any(false_verdicts(sorted(requests), [Sample(asked, ["a", level, str(asked + duration)])]))
+
+
+class VerdictTests(unittest.TestCase):
+    def test_ok_is_false_between_detection_and_recovery(self) -> None:
+        self.assertEqual([at for at in range(14) if is_false(".xxxxxxxxxxx..", at)], [6, 7, 8])
+
+    def test_an_outage_that_has_not_ended_counts(self) -> None:
+        self.assertTrue(is_false("xxxxxxxxxxxx", 7))
+
+    def test_an_answer_ends_the_outage(self) -> None:
+        self.assertFalse(any(is_false("xxxxxx.xxxxxx", at) for at in range(13)))
+
+    def test_other_levels_pass(self) -> None:
+        self.assertFalse(any(is_false("xxxxxxxxxxxx", 7, level) for level in ("warning", "critical", "unknown")))
+
+    def test_a_slow_command_may_report_the_recovery(self) -> None:
+        self.assertFalse(is_false("xxxxxxxxxxxx..", 7, duration=6))
+
+    def test_lingering_warnings_count_as_ok(self) -> None:
+        def level(reported: str, *messages: str) -> str:
+            verdict = {"level": reported, "problems": [{"message": message} for message in messages]}
+            return verdict_level(json.dumps(verdict).encode())
+
+        restarted = "haven-proxy was restarted once within 10 minutes"
+        self.assertEqual(level("ok"), "ok")
+        self.assertEqual(level("warning", restarted), "ok")
+        self.assertEqual(level("warning", restarted, "node a is OFFLINE"), "warning")
+        self.assertEqual(level("critical", restarted), "critical")
+        self.assertEqual(verdict_level(b""), "unknown")

@@ -10,6 +10,7 @@ from .faults import Round
 from .fences import Effect, FenceJudge, Window
 from .lab import Lab, Sample, clock
 from .plan import MILD
+from .verdicts import false_verdicts
 
 # Seconds. A host whose probe has been silent for so long is off.
 POWER_SILENCE = 3.0
@@ -23,7 +24,7 @@ class Traces:
     def __init__(self, lab: Lab, faults: Round, previous: "Traces | None") -> None:
         self._lab, self._round = lab, faults
         self.end = time.time()
-        names = (*WRITERS, "promoted", "baseless", "arp", "requests", "power")
+        names = (*WRITERS, "promoted", "baseless", "arp", "requests", "power", "verdicts")
         self.samples: dict[str, list[Sample]] = {name: lab.trace(name) for name in names}
         self._begin: float = previous.end if previous else self.end
         # The last sample of each boot of each host.
@@ -79,6 +80,9 @@ class Traces:
             if verdict == "wrong":
                 yield f"{client} got another request's answer at {clock(at)}"
                 return
+
+    def check_verdicts(self) -> Iterator[str]:
+        return false_verdicts(self.samples["requests"], self.samples["verdicts"])
 
     def _is_mild(self) -> bool:
         return len(self._round.faults) == 1 and bool(MILD.match(self._round.faults[0].kind))

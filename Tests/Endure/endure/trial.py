@@ -67,13 +67,14 @@ class Trial:
             yield "timeline", eventually(self.inspection.check_timeline, CONVERGENCE_TIMEOUT)
             if self.checks_growth:
                 yield "growth", eventually(self.inspection.check_growth, CONVERGENCE_TIMEOUT)
-        yield "crash", self.inspection.check_crashes(faults.signalled)
+        yield "crash", self.inspection.check_crashes(faults.signalled, faults.broken_proxies)
         traces = self.traces = Traces(self.lab, faults, self.traces)
         yield "fence", traces.check_fences()
         yield "twice", traces.check_overlap(*cluster.WRITERS)
         yield "promoted", traces.check_overlap("promoted")
         yield "address", traces.check_addresses()
         yield "answer", traces.check_answers()
+        yield "verdict", traces.check_verdicts()
         yield "order", traces.check_order()
         yield "restart", traces.check_restarts()
         yield "outage", traces.check_outage()
@@ -87,6 +88,7 @@ class Trial:
             )
         self._counts.update(faults=len(faults.faults), missed=len(faults.missed), fences=len(traces.fences))
         self._counts.update(f"requests-{verdict}" for _, (_, verdict) in traces.samples["requests"])
+        self._counts.update(f"verdicts-{level}" for _, (_, level, _) in traces.samples["verdicts"])
         fenced = ", ".join(fence.hosts[0] for fence in traces.fences) or "none"
         self.lab.report(
             f"  {label}: longest gaps {traces.longest_gap('http'):.1f} s (http), "
