@@ -450,7 +450,7 @@ targets += group(
                 "Consensus", "Cryptography", "FenceProtocol", "Guard", "LinuxIO", "LoadBalancerModel", "NodeCore",
                 "OCF", "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState",
                 "ResourceRunner", "RuleLanguage", "RuntimeAPI", "Statistics", "Store", "TestSupport", "Timeline",
-                "TransportCore", "Alerting", logging,
+                "TransportCore", "Alerting", "Supervision", logging,
             ]
         ),
     ]

@@ -34,6 +34,7 @@ public struct AgentEnvironment: Sendable {
         let format: String = route.meta.timestampFormat ?? AlertMeta.defaultTimestampFormat
         var secrets: [String: String] = route.secrets.mapValues(\.exposed)
         var keys: [String: String] = details(of: notification)
+        if notification.event.problem != nil || notification.count != nil { keys["desc"] = notification.event.text }
         keys["version"] = Self.pacemakerVersion
         keys["recipient"] = route.value ?? secrets.removeValue(forKey: AlertRecipient.valueKey) ?? ""
         keys["node_sequence"] = String(sequence)
@@ -49,6 +50,9 @@ public struct AgentEnvironment: Sendable {
             "HAVEN_ALERT_RECOVERY": String(notification.resolves != nil),
             "HAVEN_ALERT_TEXT": notification.summary(cluster: configuration.name),
         ]
+        result["HAVEN_ALERT_CODE"] = notification.event.problem?.code
+        result["HAVEN_ALERT_REMEDY"] = notification.event.problem?.remedy
+        result["HAVEN_ALERT_CAUSE"] = notification.event.cause
         // Pacemaker 2 sets each variable under its older name too.
         for (key, value) in keys { (result["CRM_alert_\(key)"], result["CRM_notify_\(key)"]) = (value, value) }
         return result.merging(route.options) { $1 }.merging(secrets) { $1 }
@@ -73,8 +77,10 @@ public struct AgentEnvironment: Sendable {
     /// The variables that depend on the kind, without their prefix.
     private func details(of notification: AlertNotification) -> [String: String] {
         let event: TimelineEvent = notification.event
-        let node: NodeName = event.node ?? event.origin
-        switch notification.kind {
+        // For a server, the node is the one that ran the check.
+        let node: NodeName = event.server == nil ? event.node ?? event.origin : event.origin
+        // An agent would take the kind "fencing" for the result of a fence.
+        switch event.problem != nil && notification.kind == .fencing ? .node : notification.kind {
         case .node, .quorum:
             let id: String = String(configuration.node(named: node)?.id.rawValue ?? 0)
             return ["kind": "node", "node": node, "nodeid": id, "desc": Self.nodeStates[event.kind] ?? "test"]
@@ -109,13 +115,16 @@ public struct AgentEnvironment: Sendable {
     private func operation(_ event: TimelineEvent) -> [String: String] {
         let isFailure: Bool = event.kind == .resourceFailed
         let task: String = event.operation ?? "monitor"
-        var code: Int = event.kind == .serverDown ? 7 : event.resultCode ?? (isFailure ? 1 : 0)
+        var code: Int =
+            [.serverDown, .problemRaised].contains(event.kind) ? 7 : event.resultCode ?? (isFailure ? 1 : 0)
         // Agents recognize a failure by a result that differs from the expected one.
         var expected: Int = event.kind == .resourceFound ? 7 : 0
         if isFailure, code == 0 { if task == "monitor" { expected = 8 } else { code = 1 } }
         let resource: Resource? = event.resource.flatMap(configuration.resource(named:))
         let interval: Milliseconds? = isFailure && task == "monitor" ? resource?.operations.monitorInterval : nil
-        let isTimeout: Bool = isFailure && event.reason?.contains("timed out") == true
+        // The log keeps only the reason of a failure. Its beginning is Haven's, and the rest may be the agent's.
+        let reason: String = event.reason ?? ""
+        let isTimeout: Bool = isFailure && (reason == "timed out" || reason.hasPrefix("\(task) timed out"))
         return [
             "task": task, "interval": String(interval?.count ?? 0), "rc": String(code), "target_rc": String(expected),
             "status": isTimeout ? "2" : "0", "desc": isTimeout ? "Timed Out" : Self.results[code] ?? "unknown",

@@ -27,12 +27,18 @@ public struct AlertCore: Sendable {
     public enum Input: Sendable {
         /// The configuration that has applied since an instant.
         case configuration(ClusterConfiguration, since: Instant)
+        /// The cluster's protocol level.
+        case level(UInt8)
         /// The membership has changed.
         case membership(Membership)
         /// Past events, which are never sent but show which problems are open.
         case history([TimelineEvent])
         /// New events.
         case events([TimelineArrival])
+        /// The events of all problems that last, with this node's own loss of quorum.
+        case problems([TimelineEvent])
+        /// The result of `Effect.publish`.
+        case published(AlertRoute.Key, DeliveryOutcome)
         /// A message from a peer.
         case message(AlertMessage, from: NodeID)
         /// The result of `Effect.deliver`.
@@ -49,6 +55,8 @@ public struct AlertCore: Sendable {
         case send(AlertMessage, to: NodeID)
         /// Make one attempt, and report its end.
         case deliver(AlertNotification, AlertRoute)
+        /// Post to an Alertmanager, and report the end.
+        case publish([AlertmanagerAlert], AlertRoute)
         /// Log a warning.
         case warn(String)
     }
@@ -59,6 +67,7 @@ public struct AlertCore: Sendable {
     private var selector: AlertSelector = AlertSelector()
     private var ledger: AlertLedger = AlertLedger()
     private var replicator: AlertReplicator
+    private var problems: [AlertNotification] = []
     private var membership: Membership = Membership(leader: nil, peers: [:])
     /// When this partition stops waiting for a leader; nil with a leader, and once it has stopped.
     private var leaderlessAt: Instant?
@@ -76,21 +85,28 @@ public struct AlertCore: Sendable {
             leaderlessAt,
             replicator.nextDeadline(revision: ledger.revision),
             ledger.nextExpiry,
-            lanes.compactMap(\.retryAt).min()
+            lanes.compactMap { $0.retryAt ?? $0.publishAt }.min()
         )
     }
 
     /// Takes one input.
     public mutating func receive(_ input: Input, now: Instant, into effects: inout [Effect]) {
         switch input {
-        case .configuration(let configuration, let since): configure(configuration, now: since)
+        case .configuration(let configuration, let since):
+            configure(configuration, now: since)
+            followProblems(now: now)
+        case .level(let level): selector.hasCauses = level >= TimelineEvent.causeLevel
+        case .problems(let events):
+            problems = events.map { AlertNotification($0) }
+            followProblems(now: now)
+        case .published(let route, let outcome): endPublishing(route, outcome, now: now, into: &effects)
         case .membership(let next):
             if next.leader != nil || membership.leader != nil {
                 leaderlessAt = next.leader == nil ? now + AlertLimits.leaderlessWait : nil
             }
             membership = next
         case .history(let events): selector.recall(events)
-        case .events(let arrivals): for arrival in arrivals { raise(arrival, now: now) }
+        case .events(let arrivals): for selection in selector.select(arrivals, now: now) { raise(selection, now: now) }
         case .message(let message, let peer): replicator.receive(message, from: peer, into: &ledger, now: now)
         case .attemptEnded(let route, let id, let outcome): endAttempt(route, id, outcome, now: now, into: &effects)
         case .testPassed(let route):
@@ -111,21 +127,42 @@ public struct AlertCore: Sendable {
         selector.configure(configuration, now: now)
         lanes = selector.routes.map { route in
             var lane: AlertLane = lanes.first { $0.route.key == route.key } ?? AlertLane(route: route)
+            if lane.route != route { lane.firing.resend(now: now) }
             // The operator may have corrected the cause of the failures.
             if lane.route != route { (lane.route, lane.error, lane.retryAt, lane.failures) = (route, nil, nil, 0) }
             return lane
         }
     }
 
-    private mutating func raise(_ arrival: TimelineArrival, now: Instant) {
-        guard let (notification, routes) = selector.select(arrival, now: now) else { return }
+    private mutating func followProblems(now: Instant) {
+        for (index, route) in lanes.map(\.route).enumerated() where route.isAlertmanager {
+            lanes[index].firing.follow(problems.filter(route.selects), now: now) { [selector] in
+                selector.isSilenced($0, since: now)
+            }
+        }
+    }
+
+    private mutating func endPublishing(
+        _ route: AlertRoute.Key,
+        _ outcome: DeliveryOutcome,
+        now: Instant,
+        into effects: inout [Effect]
+    ) {
+        guard let index: Int = lanes.firstIndex(where: { $0.route.key == route && $0.isRunning && $0.current == nil })
+        else { return }
+        lanes[index].endPublishing(outcome, now: now)
+        guard let reason: String = outcome.error, lanes[index].failures == 1 else { return }
+        effects.append(.warn("\(lanes[index].route.label): delivery failed, will retry: \(reason)"))
+    }
+
+    private mutating func raise(_ selection: AlertSelector.Selection, now: Instant) {
         let entry: AlertMessage.Entry = AlertMessage.Entry(
-            id: arrival.event.id,
-            age: arrival.age.milliseconds,
-            notification: notification,
-            waiting: routes.sorted()
+            id: selection.notification.event.id,
+            age: selection.age.milliseconds,
+            notification: selection.notification,
+            waiting: selection.routes.sorted()
         )
-        ledger.merge(entry, isOwn: notification.kind == .quorum, now: now)
+        ledger.merge(entry, isOwn: selection.notification.kind == .quorum, now: now)
     }
 
     private mutating func followSender(now: Instant) {
@@ -172,12 +209,18 @@ public struct AlertCore: Sendable {
 
     private mutating func startAttempts(now: Instant, into effects: inout [Effect]) {
         let queues: [AlertRoute.Key: (head: String, count: Int)] = ledger.queues(includingShared: replicator.maySend)
-        discardUnconfigured(Set(queues.keys).subtracting(lanes.map(\.route.key)))
+        discardUnconfigured(Set(queues.keys).subtracting(lanes.filter { !$0.route.isAlertmanager }.map(\.route.key)))
         for index in lanes.indices {
             var lane: AlertLane = lanes[index]
             defer { lanes[index] = lane }
+            if lane.route.isAlertmanager {
+                if let batch: [AlertmanagerAlert] = lane.beginPublishing(isSender: replicator.maySend, now: now) {
+                    effects.append(.publish(batch, lane.route))
+                }
+                continue
+            }
             let key: AlertRoute.Key = lane.route.key
-            lane.pending = queues[key]?.count ?? 0
+            (lane.pending, lane.publishAt) = (queues[key]?.count ?? 0, nil)
             if lane.isRunning { continue }
             let record: AlertLedger.Record? = lane.current.flatMap { ledger.records[$0] }
             if record?.waiting.contains(key) != true || !(record?.isOwn == true || replicator.maySend) {

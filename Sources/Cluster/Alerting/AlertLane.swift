@@ -39,6 +39,36 @@ public struct AlertLane: Sendable {
     /// The failed attempts of `current`.
     var failures: Int = 0
     var retryAt: Instant?
+    /// The state of an Alertmanager, which gets no events.
+    var firing: FiringAlerts = FiringAlerts()
+    /// When the next of its alerts is due.
+    var publishAt: Instant?
+
+    private var backOff: Duration {
+        min(AlertLimits.firstBackOff * (1 << min(failures - 1, 16)), AlertLimits.longestBackOff)
+    }
+
+    /// Begins a request to Alertmanager, if one is due.
+    mutating func beginPublishing(isSender: Bool, now: Instant) -> [AlertmanagerAlert]? {
+        let times: [Instant] = firing.dueTimes(isSender: isSender)
+        (pending, publishAt) = (times.count { $0 <= now }, nil)
+        guard !isRunning, retryAt ?? now <= now else { return nil }
+        (current, retryAt, isRunning) = (nil, nil, pending > 0)
+        if !isRunning { publishAt = times.min() }
+        return isRunning ? firing.takeBatch(isSender: isSender, now: now) : nil
+    }
+
+    /// Records the end of that request, which is retried for as long as its alerts matter.
+    mutating func endPublishing(_ outcome: DeliveryOutcome, now: Instant) {
+        (isRunning, error) = (false, outcome.error)
+        if outcome == .delivered {
+            (delivered, failures) = (delivered + 1, 0)
+            firing.acknowledge(now: now)
+        } else {
+            (failedAttempts, failures) = (failedAttempts + 1, failures + 1)
+            retryAt = now + backOff
+        }
+    }
 
     /// Records the end of an attempt, and returns whether `current` needs no further one.
     mutating func endAttempt(_ outcome: DeliveryOutcome, now: Instant) -> Bool {
@@ -53,7 +83,7 @@ public struct AlertLane: Sendable {
             dropped += 1
             return true
         }
-        retryAt = now + min(AlertLimits.firstBackOff * (1 << min(failures - 1, 16)), AlertLimits.longestBackOff)
+        retryAt = now + backOff
         return false
     }
 }

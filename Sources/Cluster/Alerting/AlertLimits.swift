@@ -26,6 +26,16 @@ public enum AlertLimits {
     public static let messageBytes: Int = 900
     /// Problems that are remembered until their recovery.
     public static let openProblems: Int = 4096
+    /// The services that a grouped alert lists.
+    public static let groupedServices: Int = 64
+    /// The services that its message names.
+    public static let namedServices: Int = 4
+    /// How often a firing alert is sent to Alertmanager again.
+    public static let refreshInterval: Duration = .seconds(60)
+    /// How long Alertmanager keeps a firing alert that is not sent again.
+    public static let firingValidity: Duration = .seconds(300)
+    /// The estimated bytes of one request to Alertmanager; older versions of curl read lines of at most 100 KiB.
+    public static let batchBytes: Int = 24_000
     /// Ended periods of maintenance that are remembered for events that arrive late.
     public static let pastMaintenance: Int = 16
 }

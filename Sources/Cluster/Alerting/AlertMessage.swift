@@ -17,7 +17,8 @@ public struct AlertMessage: Hashable, Codable, Sendable {
         /// Its approximate size as JSON.
         var estimatedSize: Int {
             let routes: Int = (waiting + finished).reduce(0) { $0 + $1.utf8.count + 3 }
-            return 50 + id.utf8.count + routes + (notification.map { 300 + $0.event.text.utf8.count } ?? 0)
+            return 50 + id.utf8.count + routes
+                + (notification.map { 300 + $0.summary(cluster: "").utf8.count + 32 * ($0.services?.count ?? 0) } ?? 0)
         }
     }
 

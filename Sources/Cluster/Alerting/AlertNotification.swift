@@ -4,10 +4,18 @@ public import Timeline
 
 /// An event that is reported to recipients.
 public struct AlertNotification: Hashable, Codable, Sendable {
+    private static let problemKinds: [String: AlertKind] = [
+        "resource": .resource, "fencing": .fencing, "listener": .server,
+    ]
+
     /// The event; its id is the alert's id on every node.
     public var event: TimelineEvent
     /// The severity of the problem that this event ends; nil if it is no recovery.
     public var resolves: AlertSeverity?
+    /// The number of simultaneous events that it stands for; nil for one.
+    public var count: Int?
+    /// The services of the first of those events.
+    public var services: [String]?
 
     /// Wraps an event.
     public init(_ event: TimelineEvent, resolves: AlertSeverity? = nil) {
@@ -31,13 +39,7 @@ public struct AlertNotification: Hashable, Codable, Sendable {
     }
 
     /// The event's severity.
-    public var severity: AlertSeverity {
-        switch event.severity {
-        case .info: .info
-        case .warning: .warning
-        case .critical: .critical
-        }
-    }
+    public var severity: AlertSeverity { AlertSeverity(event.severity) }
 
     /// The kind that recipients select; nil for an event that is only in the timeline.
     public var kind: AlertKind? {
@@ -49,6 +51,7 @@ public struct AlertNotification: Hashable, Codable, Sendable {
             .resource
         case .serverUp, .serverDown: .server
         case .configurationChanged, .operatorAction: .configuration
+        case .problemRaised, .problemCleared: Self.problemKinds[event.problem?.kind ?? ""] ?? .node
         default: nil
         }
     }
@@ -56,12 +59,23 @@ public struct AlertNotification: Hashable, Codable, Sendable {
     /// What the alert is about: a resource, `LISTENER/SERVER` or a node.
     public var service: String {
         if let server: String = event.server { return "\(event.listener ?? "")/\(server)" }
-        return event.resource ?? event.node ?? event.origin
+        return event.problem?.subject ?? event.resource ?? event.node ?? event.origin
     }
 
     /// One line for people, such as `[CRITICAL] openstack: ctl1 has lost quorum`.
     public func summary(cluster: String) -> String {
         "[\(resolves == nil ? severity.rawValue.uppercased() : "RECOVERED")] \(cluster): \(event.text)"
+            + (event.impact.map { "; this affects \($0)" } ?? "") + (event.problem?.remedy.map { "; \($0)" } ?? "")
+    }
+}
+
+extension AlertSeverity {
+    init(_ severity: TimelineEvent.Severity) {
+        switch severity {
+        case .info: self = .info
+        case .warning: self = .warning
+        case .critical: self = .critical
+        }
     }
 }
 

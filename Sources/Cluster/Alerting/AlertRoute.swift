@@ -1,5 +1,6 @@
 public import ClusterModel
 public import Primitives
+import Timeline
 
 /// One destination of alerts: a recipient with the settings that it inherits, or an alert without recipients.
 public struct AlertRoute: Hashable, Sendable {
@@ -16,6 +17,8 @@ public struct AlertRoute: Hashable, Sendable {
     public private(set) var options: [String: String]
     /// The secret options, and the recipient's value if that is secret.
     public private(set) var secrets: [String: Secret]
+    /// Whether it gets the firing alerts in Alertmanager's format, in place of events.
+    public let isAlertmanager: Bool
     /// The meta attributes.
     public let meta: AlertMeta
     /// The recipient's value, unless it is secret.
@@ -34,6 +37,7 @@ public struct AlertRoute: Hashable, Sendable {
         options = alert.settings.options.filter { own.secrets[$0.key] == nil }.merging(own.options) { $1 }
         secrets = alert.settings.secrets.filter { own.options[$0.key] == nil }.merging(own.secrets) { $1 }
         meta = own.meta.inheriting(alert.settings.meta)
+        isAlertmanager = alert.isAlertmanager
     }
 
     /// See `Key`.
@@ -45,6 +49,13 @@ public struct AlertRoute: Hashable, Sendable {
 
     var retries: Int { meta.retries ?? (path == nil ? AlertMeta.defaultWebhookRetries : AlertMeta.defaultAgentRetries) }
     var isEnabled: Bool { meta.enabled ?? true }
+    var isGrouping: Bool { meta.group ?? true }
+
+    /// Whether the alert about an event's cause stands for the event; an agent gets all that Pacemaker would send.
+    func omits(_ notification: AlertNotification) -> Bool {
+        isGrouping && notification.event.followsMembership && (meta.kinds ?? AlertMeta.defaultKinds).contains(.node)
+            && (path == nil || notification.kind == .server)
+    }
 
     /// Whether its `kinds` and `severity` select a notification.
     func selects(_ notification: AlertNotification) -> Bool {

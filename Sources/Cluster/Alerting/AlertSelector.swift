@@ -14,6 +14,15 @@ struct AlertSelector: Sendable {
         var resources: Set<ResourceName> = []
     }
 
+    /// An alert with its recipients.
+    struct Selection {
+        var notification: AlertNotification
+        var routes: Set<AlertRoute.Key>
+        let age: Duration
+    }
+
+    /// Whether the cluster's protocol level has causes and problems.
+    var hasCauses: Bool = false
     /// The enabled routes.
     private(set) var routes: [AlertRoute] = []
     private var enabledAt: [AlertRoute.Key: Instant] = [:]
@@ -39,20 +48,52 @@ struct AlertSelector: Sendable {
     /// Learns from past events which problems are open.
     mutating func recall(_ events: [TimelineEvent]) {
         problems = OpenProblems()
-        for event in events { _ = problems.observe(event, listeners: listeners) }
+        for event in events { _ = problems.observe(event, listeners: watchedPools) }
     }
 
-    /// The alert for an event with its routes; nil if it has no recipient.
-    mutating func select(_ arrival: TimelineArrival, now: Instant) -> (AlertNotification, Set<AlertRoute.Key>)? {
-        let notification: AlertNotification = problems.observe(arrival.event, listeners: listeners)
+    /// The alerts for events that arrived together.
+    mutating func select(_ arrivals: [TimelineArrival], now: Instant) -> [Selection] {
+        let grouping: Set<AlertRoute.Key> = Set(routes.filter { hasCauses && $0.isGrouping }.map(\.key))
+        var result: [Selection] = []
+        var groups: [AlertGroup: (index: Int, others: [AlertNotification])] = [:]
+        for arrival in arrivals {
+            guard var single: Selection = select(arrival, now: now) else { continue }
+            let shared: Set<AlertRoute.Key> = single.routes.intersection(grouping)
+            if let group: AlertGroup = AlertGroup(single.notification, routes: shared) {
+                single.routes.subtract(shared)
+                if groups[group] == nil {
+                    groups[group] = (result.count, [])
+                    result.append(Selection(notification: single.notification, routes: shared, age: single.age))
+                } else {
+                    groups[group]?.others.append(single.notification)
+                }
+            }
+            result.append(single)
+        }
+        for (index, others) in groups.values {
+            result[index].notification = result[index].notification.joined(by: others)
+        }
+        return result.filter { !$0.routes.isEmpty }
+    }
+
+    /// The pools whose last server is watched here, because the leader may be too old to raise `no-server-up`.
+    private var watchedPools: [Listener] { hasCauses ? [] : listeners }
+
+    private mutating func select(_ arrival: TimelineArrival, now: Instant) -> Selection? {
+        guard arrival.event.problem?.isHidden != true else { return nil }
+        let notification: AlertNotification = problems.observe(arrival.event, listeners: watchedPools)
         let occurred: Instant = now - max(.zero, min(arrival.age, AlertLimits.memory))
         guard isDecidedHere(notification, arrival), !isSilenced(notification, since: occurred) else { return nil }
-        let keys: [AlertRoute.Key] = routes.filter { $0.selects(notification) }.map(\.key)
+        let keys: [AlertRoute.Key] = routes.filter {
+            !$0.isAlertmanager && $0.selects(notification) && !$0.omits(notification)
+        }.map(\.key)
             .filter { enabledAt[$0, default: now] <= occurred }
-        return keys.isEmpty ? nil : (notification, Set(keys))
+        return Selection(notification: notification, routes: Set(keys), age: arrival.age)
     }
 
     private func isDecidedHere(_ notification: AlertNotification, _ arrival: TimelineArrival) -> Bool {
+        // These name the problem that they end, and another node might group them differently.
+        if arrival.event.problem != nil || (hasCauses && notification.kind == .server) { return arrival.isLocal }
         let isFresh: Bool = arrival.age <= AlertLimits.freshness
         switch notification.kind {
         case nil: return false
@@ -64,13 +105,14 @@ struct AlertSelector: Sendable {
         }
     }
 
-    private func isSilenced(_ notification: AlertNotification, since occurred: Instant) -> Bool {
+    /// Whether maintenance has covered an alert at any time since an instant.
+    func isSilenced(_ notification: AlertNotification, since occurred: Instant) -> Bool {
         let event: TimelineEvent = notification.event
         var (node, resource): (NodeName?, ResourceName?) = (event.node, event.resource)
-        if notification.kind == .server {
+        if event.server != nil {
             let pool: Listener? = listeners.first { $0.name == event.listener }
             let server: Server? = pool?.servers.first { $0.name == event.server }
-            (node, resource) = (server?.node ?? event.server, server?.resource)
+            (node, resource) = (event.node ?? server?.node ?? event.server, server?.resource)
         } else if notification.kind == .configuration {
             // Its node is only where the command ran.
             node = nil

@@ -9,9 +9,11 @@ struct OpenProblems: Sendable {
 
     /// Takes the next event, and returns it as an alert.
     ///
-    /// The loss of a pool's last server becomes critical.
+    /// The loss of the last server of one of `listeners` becomes critical.
     mutating func observe(_ event: TimelineEvent, listeners: [Listener]) -> AlertNotification {
-        var alert: AlertNotification = AlertNotification(event, resolves: update(event))
+        let ended: AlertSeverity? = event.ends.map(AlertSeverity.init)
+        if event.problem != nil { return AlertNotification(event, resolves: ended) }
+        var alert: AlertNotification = AlertNotification(event, resolves: update(event) ?? ended)
         // A node may have restarted since it lost quorum.
         if event.kind == .quorumRegained { alert.resolves = .critical }
         guard alert.kind == .server, let pool: Listener = listeners.first(where: { $0.name == event.listener })

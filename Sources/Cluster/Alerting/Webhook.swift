@@ -18,6 +18,12 @@ public struct WebhookPayload: Encodable, Sendable {
     private let server: String?
     private let user: String?
     private let reason: String?
+    private let cause: String?
+    private let impact: String?
+    private let code: String?
+    private let remedy: String?
+    private let count: Int?
+    private let services: [String]?
     private let message: String
     private let sender: NodeName
     private let text: String
@@ -29,7 +35,9 @@ public struct WebhookPayload: Encodable, Sendable {
         (id, kind, event, severity) = (source.id, notification.kind, source.kind.rawValue, notification.severity)
         (recovery, service, message) = (notification.resolves != nil, notification.service, source.message)
         (node, resource, listener, server) = (source.node, source.resource, source.listener, source.server)
-        (user, reason) = (source.user, source.reason)
+        (user, reason, cause, impact) = (source.user, source.reason, source.cause, source.impact)
+        (code, remedy) = (source.problem?.code, source.problem?.remedy)
+        (count, services) = (notification.count, notification.services)
         // Slack would read <!channel> or <URL|text> in an agent's words as markup.
         text = notification.summary(cluster: cluster).replacing("&", with: "&amp;").replacing("<", with: "&lt;")
             .replacing(">", with: "&gt;")
@@ -43,13 +51,13 @@ public enum CurlRequest {
 
     /// The configuration that posts a body.
     ///
-    /// Redirects are not followed, and only the status code is printed.
+    /// Redirects are not followed, and only the status codes of the receiver and of the proxy are printed.
     public static func configuration(posting body: String, to route: AlertRoute) -> String {
         var options: [(name: String, value: String?)] = [
-            ("url", route.secrets[Alert.urlKey]?.exposed), ("proxy", route.secrets[Alert.proxyKey]?.exposed),
+            ("url", url(of: route)), ("proxy", route.secrets[Alert.proxyKey]?.exposed),
             ("cacert", route.options[Alert.caFileKey]), ("proto", "=http,https"), ("user-agent", "haven"),
             ("header", "Content-Type: application/json"), ("header", "Expect:"), ("data-raw", body),
-            ("output", "/dev/null"), ("write-out", "%{http_code}"),
+            ("output", "/dev/null"), ("write-out", "%{http_code} %{http_connect}"),
         ]
         // curl would otherwise go on trusting its built-in directory beside the file.
         if route.options[Alert.caFileKey] != nil { options.append(("capath", "/nonexistent")) }
@@ -64,8 +72,14 @@ public enum CurlRequest {
     /// Interprets curl's exit code and output.
     ///
     /// Its own messages are never used, because they quote the URL.
-    public static func outcome(exitCode: Int32, output: String) -> DeliveryOutcome {
-        let status: Int = Int(output) ?? 0
+    public static func outcome(exitCode: Int32, output: String, hasProxy: Bool = false) -> DeliveryOutcome {
+        let codes: [Int] = output.split(separator: " ").map { Int($0) ?? 0 }
+        let (status, tunnel): (Int, Int) = (codes.first ?? 0, codes.dropFirst().first ?? 0)
+        if tunnel == 407 || status == 407 {
+            return .failed("the proxy requires authentication (HTTP status 407); check USER:PASSWORD in proxy-url")
+        }
+        if tunnel >= 300 { return .failed("the proxy did not connect to the URL's host (HTTP status \(tunnel))") }
+        if hasProxy, exitCode == 7 { return .failed("cannot connect to the proxy") }
         // The status decides even if the body of the response is cut off.
         switch status {
         case 200..<300: return .delivered
@@ -74,6 +88,15 @@ public enum CurlRequest {
         case 400..<500: return .refused("HTTP status \(status)")
         default: return .failed(failures[exitCode] ?? "curl failed with exit code \(exitCode)")
         }
+    }
+
+    /// The base URL of an Alertmanager gets the path of its API.
+    private static func url(of route: AlertRoute) -> String? {
+        guard let url: String = route.secrets[Alert.urlKey]?.exposed else { return nil }
+        guard route.isAlertmanager else { return url }
+        let end: String.Index = url.firstIndex { "?#".contains($0) } ?? url.endIndex
+        let base: String = String(url[..<end].dropLast(url[..<end].hasSuffix("/") ? 1 : 0))
+        return base + (base.hasSuffix("/api/v2/alerts") ? "" : "/api/v2/alerts") + url[end...]
     }
 
     private static let failures: [Int32: String] = [

@@ -55,6 +55,10 @@ public struct EventKind: RawRepresentable, Hashable, Codable, Sendable, CustomSt
     public static let serverUp: EventKind = EventKind(rawValue: "server-up")
     /// A server left rotation because of its health or that of its node.
     public static let serverDown: EventKind = EventKind(rawValue: "server-down")
+    /// A finding of the health check has lasted, or has become more severe.
+    public static let problemRaised: EventKind = EventKind(rawValue: "problem-raised")
+    /// Such a finding has ended.
+    public static let problemCleared: EventKind = EventKind(rawValue: "problem-cleared")
     /// The configuration changed.
     public static let configurationChanged: EventKind = EventKind(rawValue: "configuration-changed")
     /// An operator did something that is not configuration, such as a move, a ban or a cleanup.

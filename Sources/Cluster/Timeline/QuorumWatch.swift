@@ -60,3 +60,10 @@ extension QuorumWatch.Transition {
         return event
     }
 }
+
+extension EventLog {
+    /// A node's loss of quorum, unless it has regained it.
+    public func quorumLoss(of node: NodeID) -> TimelineEvent? {
+        latest(of: EventSubject(.cluster, "quorum/\(node.rawValue)")).flatMap { $0.kind == .quorumLost ? $0 : nil }
+    }
+}

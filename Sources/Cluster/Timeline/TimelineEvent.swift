@@ -16,6 +16,28 @@ public struct TimelineEvent: Hashable, Codable, Sendable {
         }
     }
 
+    /// A finding of the health check.
+    public struct Problem: Hashable, Codable, Sendable {
+        /// Its stable code, as in `no-server-up`.
+        public var code: String
+        /// The kind of its subject, as in `listener`.
+        public var kind: String
+        /// What it is about; nil for the cluster.
+        public var subject: String?
+        /// What the operator can do.
+        public var remedy: String?
+        /// True if other events report it, so that it is recorded only for Alertmanager.
+        public var isHidden: Bool?
+
+        /// Creates a problem.
+        public init(code: String, kind: String, subject: String?, remedy: String?) {
+            (self.code, self.kind, self.subject, self.remedy) = (code, kind, subject, remedy)
+        }
+    }
+
+    /// The protocol level from which causes and problems are recorded.
+    public static let causeLevel: UInt8 = 4
+
     /// Identifies what happened.
     ///
     /// Nodes that observe the same thing choose the same ID.
@@ -60,6 +82,17 @@ public struct TimelineEvent: Hashable, Codable, Sendable {
     public var affected: [ResourceName]?
     /// The ID of the event that this one is a consequence of, such as the loss, return or standby of a node.
     public var cause: String?
+    /// What the loss of a node takes with it, as in `VIP and 38 servers`.
+    public var impact: String?
+    /// The nodes that a change puts into standby (true) or takes out of it (false).
+    public var standby: [NodeName: Bool]?
+    /// The finding of the health check that it raises or clears.
+    public var problem: Problem?
+    /// The severity of the server failure or problem that it ends.
+    public var ends: Severity?
+
+    /// Whether its cause is a change of membership or quorum, which has an alert of its own.
+    public var followsMembership: Bool { cause.map { EventSubject(id: $0).category == .cluster } ?? false }
 
     /// The message, followed by the reason if there is one.
     public var text: String { reason.map { "\(message): \($0)" } ?? message }

@@ -26,6 +26,8 @@ public struct TimelineLimits: Sendable {
 
     /// The most characters of a message or a reason.
     public static let longestText: Int = 1000
+    /// The most problems, or failed resources, that are tracked at once.
+    static let tracked: Int = 1024
 
     /// The limits of every node.
     ///

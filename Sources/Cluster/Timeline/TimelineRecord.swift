@@ -17,6 +17,7 @@ public struct TimelineRecord: Hashable, Codable, Sendable {
         self.event = event
         self.event.message = Self.oneLine(event.message)
         self.event.reason = event.reason.map(Self.oneLine)
+        self.event.problem?.remedy = event.problem?.remedy.map(Self.oneLine)
         self.isFirsthand = isFirsthand
         firstRecorded = time
         lastRecorded = time
@@ -38,7 +39,8 @@ public struct TimelineRecord: Hashable, Codable, Sendable {
     /// An estimate of its size as JSON.
     var size: Int {
         let names: Int = (event.affected ?? []).reduce(0) { $0 + $1.utf8.count + 3 }
-        return 280 + event.id.utf8.count + event.message.utf8.count + (event.reason?.utf8.count ?? 0) + names
+        let problem: Int = event.problem.map { 100 + ($0.remedy?.utf8.count ?? 0) } ?? 0
+        return 280 + problem + event.id.utf8.count + event.message.utf8.count + (event.reason?.utf8.count ?? 0) + names
     }
 
     /// Combines two versions of one event.

@@ -77,4 +77,21 @@ struct AlertPayloadTests {
         #expect(CurlRequest.outcome(exitCode: 0, output: "503") == .failed("HTTP status 503"))
         #expect(CurlRequest.outcome(exitCode: 7, output: "000") == .failed("cannot connect"))
     }
+
+    @Test
+    func `A failure of the proxy names the proxy`() {
+        for (code, output) in [(Int32(56), "000 407"), (0, "407 000"), (56, "000 403"), (7, "000 000")] {
+            #expect(
+                CurlRequest.outcome(exitCode: code, output: output, hasProxy: true).error?.contains("proxy") == true
+            )
+        }
+        #expect(CurlRequest.outcome(exitCode: 0, output: "204 200", hasProxy: true) == .delivered)
+    }
+
+    @Test
+    func `An agent's own words do not make a failure a timeout`() {
+        var failure = event("1", .resourceFailed, resource: "db")
+        (failure.operation, failure.reason) = ("start", "start failed: the connection timed out")
+        #expect(variables(failure)["CRM_alert_status"] == "0")
+    }
 }

@@ -122,7 +122,7 @@ struct AlertSimulation {
                 let (id, fails) = (notification.event.id, failing.contains(route.key))
                 if !fails { deliveries.append(Delivery(id: id, route: route.key, node: node, time: now)) }
                 post(.attemptEnded(route.key, id: id, fails ? .failed("down") : .delivered), to: node, within: 400)
-            case .warn: break
+            case .warn, .publish: break
             }
         }
     }

@@ -15,7 +15,7 @@ extension ClusterFilePage {
                 "path": "The alert agent.",
                 "url": "A webhook's URL: `\"@FILE\"` reads it from a file, and `\"****\"` keeps the stored one.",
                 "description": "Any text.",
-                "options": "An agent's environment variables, or a webhook's `ca-file`.",
+                "options": "An agent's environment variables, or a webhook's `format` and `ca-file`.",
                 "secrets": "The [secret options](../guide/alerts.md#privileges-and-secrets), written like `url`.",
                 "meta": "[Alert meta attributes](alert-options.md).",
                 "recipients": "A list of an agent's [recipients](#recipients).",

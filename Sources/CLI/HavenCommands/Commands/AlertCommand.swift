@@ -23,10 +23,12 @@ struct AlertCommand: ParsableCommand {
             discussion: """
                 haven alert create id=mail path=/usr/share/pacemaker/alerts/alert_smtp.sh.sample
                 haven alert create id=chat url=@/etc/haven/secrets/chat meta severity=warning
+                haven alert create id=prometheus url=@- options format=alertmanager
 
-                An agent gets its options as environment variables. A webhook's options are ca-file=PATH, \
-                auth-header=@FILE and proxy-url=@FILE. URLs, headers and passwords are secrets: @FILE reads the first \
-                line of a file with mode 0600, and @- prompts or reads standard input. The options below follow meta.
+                An agent gets its options as environment variables. A webhook's options are format=alertmanager, \
+                ca-file=PATH, auth-header=@FILE and proxy-url=@FILE. URLs, headers and passwords are secrets: @FILE \
+                reads the first line of a file with mode 0600, and @- prompts or reads standard input. The options \
+                below follow meta.
 
                 \(metaHelp.text)
                 """

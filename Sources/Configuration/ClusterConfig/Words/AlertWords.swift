@@ -23,7 +23,9 @@ public enum AlertWords {
         case main, options, meta
     }
 
-    private static let webhookKeys: [String] = [Alert.urlKey, Alert.headerKey, Alert.proxyKey, Alert.caFileKey]
+    private static let webhookKeys: [String] = [
+        Alert.urlKey, Alert.headerKey, Alert.proxyKey, Alert.caFileKey, Alert.formatKey,
+    ]
 
     /// Reads a new alert; without `id=` it gets the first free one of pcs's names.
     public static func create(_ words: [String], beside existing: [Alert]) throws(WordProblems) -> AlertDraft {

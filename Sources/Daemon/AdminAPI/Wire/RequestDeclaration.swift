@@ -103,7 +103,8 @@ extension ConfigurationEdit {
         switch self {
         case .setProperty(.drainTimeout): RequestDeclaration.drainLevel
         case .setAddresses, .setProperty(.named): 3
-        case .storeAlert, .deleteAlerts: 3
+        case .storeAlert(let alert): alert.level
+        case .deleteAlerts: 3
         case .addOrder(_, _, _, _, _, _, _, _?): 3
         case .createFenceDevice(let device) where device.isAskedForHosts: 3
         case .replaceFenceDevice(let device) where device.isAskedForHosts: 3

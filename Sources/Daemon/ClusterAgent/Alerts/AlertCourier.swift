@@ -38,11 +38,48 @@ final class AlertCourier {
         timeout: Duration,
         completion: @escaping (DeliveryOutcome) -> Void
     ) {
+        if route.isAlertmanager {
+            return publish(
+                [AlertmanagerAlert(notification)],
+                to: route,
+                cluster: configuration.name,
+                timeout: timeout,
+                completion: completion
+            )
+        }
+        run(route, timeout: timeout, completion: completion) {
+            if let path: String = route.path { return agent(path, notification, route, configuration) }
+            let time: String = Self.timestamp(notification.event.time)
+            return try post(
+                WebhookPayload(notification, cluster: configuration.name, sender: node, time: time),
+                to: route
+            )
+        }
+    }
+
+    /// Starts a request to an Alertmanager; `completion` is called as for `deliver`.
+    func publish(
+        _ alerts: [AlertmanagerAlert],
+        to route: AlertRoute,
+        cluster: String,
+        timeout: Duration,
+        completion: @escaping (DeliveryOutcome) -> Void
+    ) {
+        let now: Int64 = Clock.wallMilliseconds()
+        run(route, timeout: timeout, completion: completion) {
+            try post(alerts.map { $0.payload(cluster: cluster, wallClock: now, format: Self.timestamp) }, to: route)
+        }
+    }
+
+    private func run(
+        _ route: AlertRoute,
+        timeout: Duration,
+        completion: @escaping (DeliveryOutcome) -> Void,
+        program: () throws -> Invocation
+    ) {
         var invocation: Invocation
         do {
-            invocation =
-                try route.path.map { agent($0, notification, route, configuration) }
-                ?? webhook(notification, route, cluster: configuration.name, sender: node)
+            invocation = try program()
         } catch {
             loop.schedule(at: Clock.monotonic()) { completion(.failed("\(error)")) }
             return
@@ -82,18 +119,8 @@ final class AlertCourier {
         return invocation
     }
 
-    private func webhook(
-        _ notification: AlertNotification,
-        _ route: AlertRoute,
-        cluster: String,
-        sender: NodeName
-    ) throws -> Invocation {
+    private func post(_ payload: some Encodable, to route: AlertRoute) throws -> Invocation {
         guard let curl: String = Invocation.find("curl") else { throw AgentFailure("curl is not installed") }
-        let milliseconds: Int64 = max(0, notification.event.time)
-        let time: String =
-            Self.format("%Y-%m-%dT%H:%M:%S.", seconds: milliseconds / 1000, inUTC: true)
-            + String(1000 + milliseconds % 1000).dropFirst() + "Z"
-        let payload: WebhookPayload = WebhookPayload(notification, cluster: cluster, sender: sender, time: time)
         let request: String = CurlRequest.configuration(posting: try AdminCodec.line(payload), to: route)
         var invocation: Invocation = Invocation(curl, CurlRequest.arguments)
         (invocation.environment, invocation.input) = ([:], .bytes(Array(request.utf8)))
@@ -119,7 +146,11 @@ final class AlertCourier {
         case .timedOut: return .failed("timed out after \(Milliseconds(timeout.milliseconds))")
         case .cancelled: return .refused("the agent was killed after more than \(floodLimit >> 20) MiB of output")
         case .ended(let exit, let output, _) where route.path == nil:
-            return CurlRequest.outcome(exitCode: exit.shellCode, output: output.text)
+            return CurlRequest.outcome(
+                exitCode: exit.shellCode,
+                output: output.text,
+                hasProxy: route.secrets[Alert.proxyKey] != nil
+            )
         case .ended(let exit, _, _) where exit.isSuccess: return .delivered
         case .ended(let exit, let output, let errors):
             let captured: CapturedOutput = errors.bytes.isEmpty ? output : errors
@@ -130,6 +161,13 @@ final class AlertCourier {
             )
             return .failed("the agent failed as user \(user) (\(exit))\(text.isEmpty ? "" : ": \(text)")")
         }
+    }
+
+    /// RFC 3339 in UTC.
+    private static func timestamp(_ time: Int64) -> String {
+        let milliseconds: Int64 = max(0, time)
+        return format("%Y-%m-%dT%H:%M:%S.", seconds: milliseconds / 1000, inUTC: true)
+            + String(1000 + milliseconds % 1000).dropFirst() + "Z"
     }
 
     private static func format(_ format: String, seconds: Int64, inUTC: Bool) -> String {

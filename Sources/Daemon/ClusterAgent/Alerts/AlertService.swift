@@ -52,6 +52,7 @@ final class AlertService {
     /// What the alert thread has; nil until the log has been replayed.
     private var version: ConfigurationVersion?
     private var hasAlerts: Bool = false
+    private var level: UInt8?
     private var membership: AlertCore.Membership?
     private var waitingTests: [WaitingTest] = []
     private var runningTests: [Random128: (AlertTestReport) -> Void] = [:]
@@ -83,6 +84,9 @@ final class AlertService {
     func follow(_ core: NodeCore) {
         defer { if !waitingTests.isEmpty { beginTests() } }
         guard version == nil || hasAlerts || core.state.configuration.alerts != nil else { return }
+        if level != core.state.protocolLevel, worker.post(.level(core.state.protocolLevel)) {
+            level = core.state.protocolLevel
+        }
         if version != core.state.version, version != nil || (core.hasReplayedLog && !core.awaitsLogReplay),
             worker.post(.configuration(core.state.configuration, since: Clock.monotonic()))
         {

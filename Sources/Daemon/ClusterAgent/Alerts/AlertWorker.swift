@@ -15,6 +15,7 @@ final class AlertWorker {
     /// What other threads post.
     enum Message: Sendable {
         case configuration(ClusterConfiguration, since: Instant)
+        case level(UInt8)
         case membership(AlertCore.Membership)
         case events([TimelineArrival])
         case peer([UInt8], from: NodeID)
@@ -68,9 +69,13 @@ final class AlertWorker {
     func handle(_ message: Message) {
         switch message {
         case .configuration(let next, let since): configure(next, since: since)
+        case .level(let level): feed(.level(level))
         case .membership(let membership): feed(.membership(membership))
         case .events(let arrivals) where startup != nil: hold(arrivals)
-        case .events(let arrivals): if configuration.alerts != nil { feed(.events(arrivals)) }
+        case .events(let arrivals):
+            guard configuration.alerts != nil else { return }
+            feed(.events(arrivals))
+            feed(.problems(context.timeline.openProblems))
         case .peer(let bytes, let peer):
             guard let message: AlertMessage = try? WireJSON.decode(AlertMessage.self, from: bytes) else { return }
             feed(.message(message, from: peer))
@@ -96,6 +101,7 @@ final class AlertWorker {
         let ids: Set<String> = Set(held.map(\.event.id))
         feed(.history(context.timeline.recent().events.filter { !ids.contains($0.id) }))
         feed(.events(held))
+        feed(.problems(context.timeline.openProblems))
     }
 
     private func hold(_ arrivals: [TimelineArrival]) {
@@ -116,6 +122,10 @@ final class AlertWorker {
             case .send(let message, let peer):
                 if let bytes: [UInt8] = try? Array(WireJSON.encode(message)) { context.send(bytes, peer) }
             case .warn(let text): context.log.warning("\(text)")
+            case .publish(let alerts, let route):
+                courier.publish(alerts, to: route, cluster: configuration.name, timeout: route.timeout) { [self] in
+                    feed(.published(route.key, $0))
+                }
             case .deliver(let notification, let route):
                 deliver(notification, to: route, timeout: route.timeout) { [self] outcome in
                     feed(.attemptEnded(route.key, id: notification.event.id, outcome))

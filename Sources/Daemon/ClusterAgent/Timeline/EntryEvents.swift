@@ -82,7 +82,14 @@ struct EntryEvents {
         )
         guard !changes.text.isEmpty else { return nil }
         let message: String = "\(actor) changed the configuration (version \(entry.after.version)): \(changes.text)"
-        return change(.configurationChanged, message, names: changes.names)
+        var event: TimelineEvent = change(.configurationChanged, message, names: changes.names)
+        let switched: [Node] = entry.after.configuration.nodes.filter {
+            entry.before.configuration.node($0.id)?.standby == !$0.standby
+        }
+        if !switched.isEmpty, entry.after.protocolLevel >= TimelineEvent.causeLevel {
+            event.standby = Dictionary(switched.map { ($0.name, $0.standby) }) { first, _ in first }
+        }
+        return event
     }
 
     private func fence() -> TimelineEvent? {

@@ -1,5 +1,6 @@
 import ClusterModel
 import Glibc
+import LoadBalancerModel
 import NodeCore
 import Primitives
 import ReplicatedState
@@ -7,6 +8,9 @@ import Timeline
 
 /// Turns what this node has seen into timeline events.
 struct LocalEvents {
+    /// The most resources that the impact of a loss names.
+    private static let mostNamed: Int = 5
+
     let name: NodeName
     private let incarnation: Incarnation
     private var resources: ResourceJournal
@@ -37,7 +41,9 @@ struct LocalEvents {
             return members.compactMap { member in
                 var member: MemberState = member
                 if member.presence == .lost { member.resources = context.state.movableResources(on: member.node) }
-                return member.event(missingFrom: log, origin: name, wallClock: time)
+                var event: TimelineEvent? = member.event(missingFrom: log, origin: name, wallClock: time)
+                if member.presence == .lost { event?.impact = Self.impact(ofLosing: member, context.state) }
+                return event
             }
         case .quorum(let transition, let unreachable):
             event = transition.event(
@@ -59,6 +65,18 @@ struct LocalEvents {
         case .fenceVerified(let node, let target, let devices): event = fence(node, target).succeeded(devices: devices)
         }
         return event.map { [$0] } ?? []
+    }
+
+    private static func impact(ofLosing member: MemberState, _ state: ClusterState) -> String? {
+        guard state.protocolLevel >= TimelineEvent.causeLevel else { return nil }
+        let servers: Int = state.configuration.listeners.lazy.flatMap(\.servers).count {
+            ProxyView.node(of: $0, in: state)?.id == member.node
+        }
+        var parts: [String] =
+            member.resources.count > mostNamed ? ["\(member.resources.count) resources"] : member.resources
+        if servers > 0 { parts.append(servers == 1 ? "1 server" : "\(servers) servers") }
+        guard let last: String = parts.popLast() else { return nil }
+        return parts.isEmpty ? last : "\(parts.joined(separator: ", ")) and \(last)"
     }
 
     private static func event(for entry: AppliedEntry, _ context: TimelineContext) -> TimelineEvent? {

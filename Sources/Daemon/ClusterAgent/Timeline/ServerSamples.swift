@@ -11,7 +11,12 @@ import Timeline
 ///
 /// That is the holder of the first virtual IP that leads to a listener or pool, and the leader if there is none.
 struct ServerSamples {
+    /// How long, in milliseconds, a server that is down may await its first checks or the event of a loss.
+    private static let settleTime: Int64 = 10_000
+
     private var watch: ServerWatch = ServerWatch()
+    /// When the cluster last kept each server out of rotation, by listener and server.
+    private var withdrawnAt: [[String]: Int64] = [:]
     private var index: RuleIndex = RuleIndex()
     private var version: ConfigurationVersion?
     /// Each listener that has servers, with the virtual IP through which its clients come.
@@ -21,18 +26,30 @@ struct ServerSamples {
         _ status: [ListenerStatus],
         _ context: TimelineContext,
         log: EventLog,
+        causes: CauseTracker,
         origin: NodeName
     ) -> [TimelineEvent] {
         follow(context.state)
         var samples: [ServerWatch.Sample] = []
+        withdrawnAt = withdrawnAt.filter { abs(context.time - $0.value) < Self.settleTime }
         for listener in status {
             guard let known = listeners[listener.name] else { continue }
+            for report in listener.servers where report.node != .available {
+                withdrawnAt[[listener.name, report.name]] = context.time
+            }
             let holder: NodeID? = known.virtualIP.flatMap { context.state.assignments[$0]?.node }
             guard context.isQuorate, (holder ?? context.leader) == context.node else { continue }
             for report in listener.servers {
                 guard let server: Server = known.servers[report.name], let isUp: Bool = Self.isUp(server, report)
                 else { continue }
-                samples.append(.init(listener: listener.name, server: report.name, isUp: isUp, since: report.since))
+                var sample: ServerWatch.Sample = .init(
+                    listener: listener.name,
+                    server: report.name,
+                    isUp: isUp,
+                    since: report.since
+                )
+                let isExplained: Bool = context.state.protocolLevel >= TimelineEvent.causeLevel
+                if !isExplained || explain(&sample, server, report.node, context, causes) { samples.append(sample) }
             }
         }
         return watch.events(for: samples, log: log, origin: origin, wallClock: context.time) { [listeners] sample in
@@ -42,6 +59,35 @@ struct ServerSamples {
             let reason: String = ServerView(server, report, now: context.time).reason
             return reason.isEmpty ? nil : reason
         }
+    }
+
+    /// Sets the node and the cause of a sample; false if it is too early to report it.
+    private func explain(
+        _ sample: inout ServerWatch.Sample,
+        _ server: Server,
+        _ condition: NodeCondition,
+        _ context: TimelineContext,
+        _ causes: CauseTracker
+    ) -> Bool {
+        let node: Node? = ProxyView.node(of: server, in: context.state)
+        sample.node = node?.name
+        // A withdrawn server is not checked.
+        if condition == .draining { return false }
+        if sample.isUp {
+            let move: String? = server.resource == nil ? nil : causes.current(at: context.time)
+            sample.cause = move ?? sample.node.flatMap { causes.comeback(of: $0, at: context.time) }
+            return true
+        }
+        sample.isPlanned = node?.standby == true || condition == .stopped
+        if condition == .lost, let node, !causes.hasLeft(node.name) {
+            sample.cause = causes.loss(of: node.name)
+            return sample.cause != nil || abs(context.time - sample.since) >= Self.settleTime
+        }
+        if sample.isPlanned {
+            sample.cause = sample.node.flatMap(causes.standby(of:)) ?? causes.current(at: context.time)
+            return true
+        }
+        return condition == .lost || withdrawnAt[[sample.listener, sample.server]] == nil
     }
 
     /// Nil while the proxy knows nothing of the server's health, or an operator has taken it out.

@@ -16,12 +16,16 @@ final class TimelineFeed: Sendable {
         var revision: UInt64 = 0
         var subscribers: [Subscriber] = []
         var findings: [Finding]?
+        var problems: [TimelineEvent] = []
     }
 
     private let shared: Mutex<Shared> = Mutex(Shared())
 
     /// Rises whenever `recent` has changed.
     var revision: UInt64 { shared.withLock { $0.revision } }
+
+    /// The events of the problems that last, with this node's own loss of quorum.
+    var openProblems: [TimelineEvent] { shared.withLock { $0.problems } }
 
     /// Calls `subscriber` on the timeline's thread with each event that is new to this node.
     ///
@@ -37,9 +41,9 @@ final class TimelineFeed: Sendable {
     }
 
     /// Replaces what `recent` returns, and then tells the subscribers.
-    func publish(_ excerpt: TimelineExcerpt, arrivals: [TimelineArrival]) {
+    func publish(_ excerpt: TimelineExcerpt, problems: [TimelineEvent] = [], arrivals: [TimelineArrival]) {
         let subscribers: [Subscriber] = shared.withLock { shared in
-            shared.excerpt = excerpt
+            (shared.excerpt, shared.problems) = (excerpt, problems)
             shared.revision += 1
             return shared.subscribers
         }

@@ -43,6 +43,10 @@ enum TimelineInput: Sendable {
     case message([UInt8], from: NodeID)
     /// The peers that can be reached and keep a timeline.
     case peers([NodeID])
+    /// This node's own view of all nodes, which is not recorded.
+    case observed([MemberState])
+    /// The leader's findings.
+    case findings([Finding], TimelineContext)
     /// About once a second.
     case tick(TimelineContext)
 }

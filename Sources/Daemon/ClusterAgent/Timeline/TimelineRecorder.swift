@@ -94,6 +94,7 @@ final class TimelineRecorder {
     func follow(_ core: NodeCore) {
         if members.update(core, now: Clock.monotonic(), wallClock: Clock.wallMilliseconds()) {
             hasUnreportedMembers = true
+            worker.put(.observed(members.states))
         }
         reportMembers(core, now: Clock.monotonic())
         followPeers(core)

@@ -19,6 +19,10 @@ struct TimelineReplica {
     private var exchange: TimelineExchange
     private var source: LocalEvents
     private var servers: ServerSamples = ServerSamples()
+    private let node: NodeID
+    private var causes: CauseTracker = CauseTracker()
+    private var problems: ProblemWatch = ProblemWatch()
+    private var observed: [MemberState] = []
     private var failovers: [FailoverSummary]
     private var cursor: TimelineCursor
     /// The revision at which each event arrived, unless it came from the file.
@@ -28,15 +32,18 @@ struct TimelineReplica {
 
     init(node: NodeID, source: LocalEvents, session: UInt64, stored: [TimelineRecord]) {
         exchange = TimelineExchange(node: node)
-        self.source = source
+        (self.node, self.source) = (node, source)
         cursor = TimelineCursor(session: session, revision: 0)
         for record in stored { log.merge(record) }
         failovers = log.failovers()
+        for record in log.newest() { observe(record.event) }
     }
 
     var recent: TimelineExcerpt {
-        TimelineExcerpt(events: log.newest(TimelineFeed.recentEvents).map(\.event), failovers: failovers)
+        TimelineExcerpt(events: visible(TimelineFeed.recentEvents), failovers: failovers)
     }
+
+    var openProblems: [TimelineEvent] { problems.open + [log.quorumLoss(of: node)].compactMap(\.self) }
 
     /// `listeners` returns what the proxy last reported.
     mutating func take(_ input: TimelineInput, now: Instant, wallClock: Int64, listeners: () -> [ListenerStatus]) {
@@ -45,7 +52,11 @@ struct TimelineReplica {
             // Every node derives the events of the log, so only the node on which a command ran sends its version.
             let isFirsthand: Bool =
                 if case .entry(let entry) = happening { entry.command.request?.node == context.node } else { true }
-            for event in source.events(for: happening, context, log: log) {
+            for var event in source.events(for: happening, context, log: log) {
+                if event.resource != nil, context.state.protocolLevel >= TimelineEvent.causeLevel {
+                    expectMembers(context)
+                    event.cause = causes.cause(of: event)
+                }
                 record(event, isFirsthand: isFirsthand, wallClock: context.time)
             }
         case .message(let bytes, let peer):
@@ -53,8 +64,18 @@ struct TimelineReplica {
             for record in message.records { merge(record, isLocal: false, wallClock: wallClock) }
             exchange.receive(message, from: peer, log: log, now: now, into: &output.outbox)
         case .peers(let peers): exchange.setPeers(peers, log: log, into: &output.outbox)
+        case .observed(let members): observed = members
+        case .findings(let findings, let context):
+            guard context.isQuorate, context.leader == node, context.state.protocolLevel >= TimelineEvent.causeLevel
+            else { return }
+            let samples: [ProblemWatch.Sample] = FindingSamples(context, causes: causes).samples(of: findings)
+            for event in problems.events(for: samples, log: log, origin: source.name, now: now, wallClock: wallClock) {
+                record(event, isFirsthand: true, wallClock: wallClock)
+            }
         case .tick(let context):
-            for event in servers.events(listeners(), context, log: log, origin: source.name) {
+            expectMembers(context)
+            for var event in servers.events(listeners(), context, log: log, causes: causes, origin: source.name) {
+                if context.state.protocolLevel < TimelineEvent.causeLevel { event.ends = nil }
                 record(event, isFirsthand: true, wallClock: context.time)
             }
             exchange.tick(log: log, now: now, into: &output.outbox)
@@ -73,11 +94,26 @@ struct TimelineReplica {
         let (since, until): (Int64, Int64) = (query.since ?? .min, query.until ?? .max)
         let seen: UInt64? = query.after?.session == cursor.session ? query.after?.revision : nil
         guard seen != cursor.revision else { return TimelineView(excerpt: TimelineExcerpt(), cursor: cursor) }
-        let events: [TimelineEvent] = log.newest().map(\.event).filter { event in
+        let events: [TimelineEvent] = visible(.max).filter { event in
             event.time >= since && event.time <= until && seen.map { revisions[event.id] ?? 0 > $0 } ?? true
         }
         let chosen: [FailoverSummary] = failovers.filter { $0.lastPhaseAt >= since && $0.detectedAt <= until }
         return TimelineView(excerpt: TimelineExcerpt(events: events, failovers: chosen), cursor: cursor)
+    }
+
+    private func visible(_ count: Int) -> [TimelineEvent] {
+        log.newest(count).map(\.event).filter { $0.problem?.isHidden != true }
+    }
+
+    private mutating func observe(_ event: TimelineEvent) {
+        causes.observe(event, log: log)
+        problems.observe(event, log: log)
+    }
+
+    /// Without quorum, the leader does not share this node's view.
+    private mutating func expectMembers(_ context: TimelineContext) {
+        causes.expected = observed.filter { context.isQuorate && $0.presence != .left }
+            .compactMap { $0.event(missingFrom: log, origin: source.name, wallClock: $0.since) }
     }
 
     private mutating func record(_ event: TimelineEvent, isFirsthand: Bool, wallClock: Int64) {
@@ -93,6 +129,7 @@ struct TimelineReplica {
         output.changed.append(merged)
         cursor.revision += 1
         if outcome == .added {
+            observe(merged.event)
             revisions[merged.event.id] = cursor.revision
             let age: Duration = .milliseconds(max(0, wallClock - merged.event.time))
             output.arrivals.append(TimelineArrival(event: merged.event, age: age, isLocal: isLocal))

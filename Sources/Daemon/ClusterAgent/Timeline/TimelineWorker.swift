@@ -4,6 +4,7 @@ import Dispatch
 import LinuxIO
 import Primitives
 import ProxyControl
+import ReplicatedState
 import Synchronization
 import Timeline
 
@@ -47,7 +48,7 @@ final class TimelineWorker: Sendable {
                 session: session,
                 stored: ports.store.load()
             )
-            ports.feed.publish(loaded.recent, arrivals: [])
+            ports.feed.publish(loaded.recent, problems: loaded.openProblems, arrivals: [])
             replica.withLock { $0 = loaded }
             run()
         }
@@ -96,14 +97,18 @@ final class TimelineWorker: Sendable {
 
     private func process(_ inputs: [TimelineInput], _ replica: inout TimelineReplica) {
         let (now, wallClock): (Instant, Int64) = (Clock.monotonic(), Clock.wallMilliseconds())
-        for input in inputs { replica.take(input, now: now, wallClock: wallClock, listeners: ports.listeners) }
+        for input in inputs {
+            replica.take(input, now: now, wallClock: wallClock, listeners: ports.listeners)
+            guard case .tick(let context) = input, let findings: [Finding] = ports.feed.takeFindings() else { continue }
+            replica.take(.findings(findings, context), now: now, wallClock: wallClock, listeners: ports.listeners)
+        }
         let output: TimelineReplica.Output = replica.takeOutput()
         for outgoing in output.outbox {
             if let bytes = try? WireJSON.encode(outgoing.message) { ports.send(Array(bytes), outgoing.peers) }
         }
         if !output.changed.isEmpty {
             ports.store.append(output.changed)
-            ports.feed.publish(replica.recent, arrivals: output.arrivals)
+            ports.feed.publish(replica.recent, problems: replica.openProblems, arrivals: output.arrivals)
         }
         if inputs.contains(where: { if case .tick = $0 { true } else { false } }) {
             ports.store.maintain(replica.log, now: now)

@@ -1,3 +1,4 @@
+import ConfigurationSchema
 public import Primitives
 
 /// Where the cluster reports its events: a Pacemaker alert agent with its recipients, or a webhook.
@@ -10,6 +11,10 @@ public struct Alert: Hashable, Codable, Sendable {
     public static let proxyKey: String = "proxy-url"
     /// The option that names the CA certificates for a webhook.
     public static let caFileKey: String = "ca-file"
+    /// The option that selects the body of a webhook's requests.
+    public static let formatKey: String = "format"
+    /// The `format` for Prometheus Alertmanager.
+    public static let alertmanagerFormat: String = "alertmanager"
 
     /// Its unique name, which is Pacemaker's id.
     public var name: String
@@ -24,6 +29,16 @@ public struct Alert: Hashable, Codable, Sendable {
     public init(name: String, path: String?) {
         self.name = name
         self.path = path
+    }
+
+    /// Whether it is a webhook that posts to Alertmanager.
+    public var isAlertmanager: Bool { path == nil && settings.options[Self.formatKey] == Self.alertmanagerFormat }
+
+    /// The lowest protocol level of a cluster that may have it.
+    public var level: UInt8 {
+        ([settings] + recipients.map(\.settings)).reduce(isAlertmanager ? 4 : 3) {
+            AlertMeta.options.level(of: $1.meta, atLeast: $0)
+        }
     }
 
     /// Identifies the secrets of this alert or of a recipient; never the name of a fence device or a user list.
@@ -134,6 +149,8 @@ public struct AlertMeta: Hashable, Codable, Sendable {
     public var severity: AlertSeverity?
     /// `kinds`: the kinds of event that are sent.
     public var kinds: [AlertKind]?
+    /// `group`: whether consequences and simultaneous events are grouped.
+    public var group: Bool?
     /// `timeout`: the limit of one attempt.
     public var timeout: Milliseconds?
     /// `retries`: the attempts after the first.
@@ -152,6 +169,7 @@ public struct AlertMeta: Hashable, Codable, Sendable {
         result.enabled = enabled ?? base.enabled
         result.severity = severity ?? base.severity
         result.kinds = kinds ?? base.kinds
+        result.group = group ?? base.group
         result.timeout = timeout ?? base.timeout
         result.retries = retries ?? base.retries
         result.timestampFormat = timestampFormat ?? base.timestampFormat

@@ -7,7 +7,8 @@ extension ClusterConfiguration {
     /// The lowest level of a cluster that may have this configuration.
     public var level: UInt8 {
         var level: UInt8 = ClusterProperties.options.level(of: properties, atLeast: needsSecondLevel ? 2 : 1)
-        if ruleFiles != nil || userLists != nil || alerts != nil { level = max(level, 3) }
+        if ruleFiles != nil || userLists != nil { level = max(level, 3) }
+        if let alerts { level = alerts.reduce(max(level, 3)) { max($0, $1.level) } }
         if level < 3, fenceDevices.contains(where: \.isAskedForHosts) || hasThirdLevelOrders { level = 3 }
         for resource in resources { level = resource.level(atLeast: level) }
         for clone in clones ?? [] { level = ResourceClone.options.level(of: clone, atLeast: level) }

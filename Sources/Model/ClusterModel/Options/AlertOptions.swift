@@ -31,6 +31,15 @@ extension AlertMeta {
                 help: "The kinds of event that are sent. `configuration` adds changes by operators."
             ),
             .optional(
+                "group",
+                \.group,
+                .boolean,
+                default: .value(true),
+                level: 4,
+                help:
+                    "Whether consequences are grouped under their cause. With `false`, each event is an alert."
+            ),
+            .optional(
                 "timeout",
                 \.timeout,
                 .duration(100...600_000),

@@ -79,11 +79,16 @@ extension Alert {
         if let violation: String = settings.options[Self.caFileKey].flatMap({ OptionType<String>.path.validate?($0) }) {
             findings.add(place.at("options"), "\(Self.caFileKey) \(violation)")
         }
+        if settings.options[Self.formatKey] != nil, !isAlertmanager {
+            let remedy: String = "set format=\(Self.alertmanagerFormat), or leave it out for Haven's own JSON"
+            findings.add(place.at("options"), "its format is unknown", remedy: remedy)
+        }
         let unknown: [String] =
-            settings.options.keys.filter { $0 != Self.caFileKey }
+            settings.options.keys.filter { $0 != Self.caFileKey && $0 != Self.formatKey }
             + settings.secrets.keys.filter { ![Self.urlKey, Self.headerKey, Self.proxyKey].contains($0) }
         for name in unknown.sorted() {
-            let remedy: String = "use \(Self.caFileKey)=PATH, \(Self.headerKey)=@FILE or \(Self.proxyKey)=@FILE"
+            let remedy: String =
+                "use format=alertmanager, \(Self.caFileKey)=PATH, \(Self.headerKey)=@FILE or \(Self.proxyKey)=@FILE"
             findings.add(place.at("options"), "a webhook has no option \"\(name)\"", remedy: remedy)
         }
         if settings.meta.timestampFormat != nil {

@@ -1,0 +1,46 @@
+import ClusterModel
+import Primitives
+import Timeline
+
+/// What simultaneous events must share to become one alert: servers their node, and problems their code.
+struct AlertGroup: Hashable {
+    private let kind: EventKind
+    private let severities: [AlertSeverity?]
+    private let subject: String?
+    private let routes: Set<AlertRoute.Key>
+
+    /// Nil for an event that is always sent by itself.
+    init?(_ alert: AlertNotification, routes: Set<AlertRoute.Key>) {
+        guard alert.event.problem != nil || alert.kind == .server else { return nil }
+        (kind, severities, self.routes) = (alert.event.kind, [alert.severity, alert.resolves], routes)
+        subject = alert.event.problem?.code ?? alert.event.node
+    }
+}
+
+extension AlertNotification {
+    /// The alert that stands for this one and others of its group; its details are this one's.
+    func joined(by others: [AlertNotification]) -> AlertNotification {
+        guard !others.isEmpty else { return self }
+        var (result, all): (AlertNotification, [AlertNotification]) = (self, [self] + others)
+        (result.count, result.services) = (all.count, all.prefix(AlertLimits.groupedServices).map(\.service))
+        result.event.id += "+\(others.count)"
+        if event.problem != nil { all.removeFirst() }
+        let names: [String] = all.prefix(AlertLimits.namedServices).map { alert in
+            guard let node: NodeName = alert.event.node, node != event.node, node != alert.service else {
+                return alert.service
+            }
+            return "\(alert.service) on \(node)"
+        }
+        let list: String =
+            names.joined(separator: ", ") + (all.count > names.count ? " and \(all.count - names.count) more" : "")
+        if event.problem != nil {
+            result.event.message += " (likewise \(list))"
+        } else {
+            let place: String = event.node.map { " on \($0)" } ?? ""
+            result.event.message =
+                "\(all.count) servers\(place) are \(event.kind == .serverUp ? "up" : "down") (\(list))"
+            if others.contains(where: { $0.event.reason != event.reason }) { result.event.reason = nil }
+        }
+        return result
+    }
+}

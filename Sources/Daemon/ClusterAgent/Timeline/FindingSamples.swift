@@ -1,0 +1,58 @@
+import ClusterModel
+import Primitives
+import ReplicatedState
+import Timeline
+
+/// Decides which findings become problems in the timeline, and how long each must last for that.
+struct FindingSamples {
+    /// Transient states, and those that a leader cannot or need not report.
+    private static let ignored: Set<String> = ["node-suspect", "no-quorum", "resource-changing", "maintenance-mode"]
+    /// Other events report these, but Alertmanager needs their state.
+    private static let announced: Set<String> = [
+        "node-offline", "servers-down", "resource-failed", "fence-failing", "alert-failing",
+    ]
+    /// Longer than an ordinary move or failover.
+    private static let urgentDelay: Duration = .seconds(5)
+    /// Longer than a returning node takes to become ready.
+    private static let warningDelay: Duration = .seconds(15)
+
+    private let hasAlertmanager: Bool
+    private let isNodeStarting: Bool
+
+    init(_ context: TimelineContext, causes: CauseTracker) {
+        let configuration: ClusterConfiguration = context.state.configuration
+        hasAlertmanager = configuration.alerts?.contains(where: \.isAlertmanager) == true
+        isNodeStarting = configuration.nodes.contains { causes.comeback(of: $0.name, at: context.time) != nil }
+    }
+
+    func samples(of findings: [Finding]) -> [ProblemWatch.Sample] {
+        findings.compactMap { finding in
+            let code: String = finding.code.rawValue
+            let isAnnounced: Bool = Self.announced.contains(code)
+            guard [.warning, .critical].contains(finding.level), !Self.ignored.contains(code),
+                hasAlertmanager || !isAnnounced
+            else { return nil }
+            var event: TimelineEvent = TimelineEvent(
+                id: finding.id,
+                time: 0,
+                kind: .problemRaised,
+                severity: finding.level == .critical ? .critical : .warning,
+                origin: "",
+                message: finding.message
+            )
+            event.node = finding.node ?? (finding.kind == .node ? finding.subject : nil)
+            event.resource = finding.kind == .resource ? finding.subject : nil
+            event.listener = finding.kind == .listener ? finding.subject : nil
+            event.reason = finding.cause
+            event.problem = TimelineEvent.Problem(
+                code: code,
+                kind: finding.kind.rawValue,
+                subject: finding.subject,
+                remedy: finding.remedy
+            )
+            event.problem?.isHidden = isAnnounced ? true : nil
+            if code == "servers-down", isNodeStarting { return .init(event, delay: .milliseconds(CauseTracker.window)) }
+            return .init(event, delay: finding.level == .critical || isAnnounced ? Self.urgentDelay : Self.warningDelay)
+        }
+    }
+}
