@@ -245,6 +245,7 @@ targets += group(
         // Which events become alerts, who delivers them, and what agents and webhooks receive.
         pure("Alerting", ["ClusterModel", "LoadBalancerModel", "Primitives", "Timeline"]),
         // The tie-breaker check of a two-node cluster.
+        pure("NodeChecks", ["ClusterModel", "Primitives"]),
         pure("Arbiter", ["Bytes", "ClusterModel", "ConfigurationSchema", "Primitives"]),
         pure("TransportCore", ["Bytes", "ClusterModel", "FaultInjection", "Primitives"]),
         shell("SealedTransport", ["Bytes", "ClusterModel", "Cryptography", "Primitives", "TransportCore"]),
@@ -436,7 +437,7 @@ targets += group(
                 "FenceRunner", "Guard", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF",
                 "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
                 "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
-                "TransportCore", "XML", logging,
+                "TransportCore", "XML", "NodeChecks", logging,
             ]
         ),
         tests(
@@ -450,7 +451,7 @@ targets += group(
                 "Consensus", "Cryptography", "FenceProtocol", "Guard", "LinuxIO", "LoadBalancerModel", "NodeCore",
                 "OCF", "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState",
                 "ResourceRunner", "RuleLanguage", "RuntimeAPI", "Statistics", "Store", "TestSupport", "Timeline",
-                "TransportCore", "Alerting", "Supervision", logging,
+                "TransportCore", "Alerting", "Supervision", "NodeChecks", logging,
             ]
         ),
     ]

@@ -1,4 +1,4 @@
-import ClusterModel
+public import ClusterModel
 public import Consensus
 public import Placement
 public import Primitives
@@ -41,6 +41,11 @@ extension NodeCore {
     public var recoveryProgress: RecoveryProgress? { recovery?.progress }
     /// The resources on this node that wait for an operation, or are in one other than a monitor.
     public var busyResources: [ResourceName] { executor.busyResources }
+    /// The state of a resource on this node for notify scripts; nil while it is unknown, changing or unmanaged.
+    public func notifyState(of resource: ResourceName, now: Instant) -> NotifyState? {
+        executor.notifyState(of: resource, now: now)
+    }
+
     /// When server drains expire.
     public var drains: DrainWatch { timers.drains }
     /// When temporary bans and moves expire.

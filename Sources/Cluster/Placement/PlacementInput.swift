@@ -52,6 +52,8 @@ public struct PlacementInput: Hashable, Codable, Sendable {
         var result = self
         result.configuration.fenceDevices = []
         result.configuration.fencingLevels = nil
+        result.configuration.checks = configuration.checks?.map(\.essence)
+        result.configuration.notifyScripts = nil
         result.configuration.listeners = []
         result.configuration.alerts = nil
         (result.configuration.ruleFiles, result.configuration.userLists) = (nil, nil)

@@ -46,6 +46,8 @@ extension ClusterDocument {
         result.resources.overlay(resources, by: \.name)
         result.groups.overlay(file.groups, by: \.name)
         result.clones.overlay(file.clones, by: \.name)
+        result.checks.overlay(file.checks, by: \.name)
+        result.notifyScripts.overlay(file.notifyScripts, by: \.name)
         file.resolveMembers(in: result)
         result.locations.overlay(file.locations) { [$0.resource, $0.node] }
         result.locationRules.overlay(file.locationRules, by: \.id)
@@ -115,6 +117,8 @@ extension ClusterConfiguration {
         case .resources: resources.map(\.name)
         case .groups: (groups ?? []).map(\.name)
         case .clones: (clones ?? []).map(\.name)
+        case .checks: (checks ?? []).map(\.name)
+        case .notifyScripts: (notifyScripts ?? []).map(\.name)
         case .locations: locations.map(\.id)
         case .locationRules: (locationRules ?? []).map(\.id)
         case .colocations: colocations.map(\.id)

@@ -18,6 +18,10 @@ public struct ImportedVirtualIPs: Sendable {
     public let groups: [ResourceGroup]
     /// The priorities, and bans for nodes that do not have an instance.
     public let locations: [LocationConstraint]
+    /// The tracked scripts.
+    public let checks: [NodeCheck]
+    /// The notify scripts of instances and sync groups.
+    public let notifyScripts: [NotifyScript]
     /// The nodes of the files, then their other unicast peers.
     public let peers: [Peer]
     /// In the order of files and lines.
@@ -29,13 +33,17 @@ public struct ImportedVirtualIPs: Sendable {
     ///   - files: One keepalived.conf for each node, or one with `@ID` lines.
     ///   - existing: The result of importing a CIB or corosync.conf: its nodes, and the names and addresses in use.
     ///   - servers: The names that haproxy.cfg has for each address, which help to identify nodes.
+    ///   - replacesHAProxy: Whether Haven replaces HAProxy, so that scripts for its process are left out.
     ///   - includes: Reads included files.
+    ///   - scripts: Reads scripts, to find those.
     /// - Throws: If a file is past a limit.
     public init(
         files: [KeepalivedFile],
         existing: ClusterConfiguration = ClusterConfiguration(name: "", nodes: []),
         servers: [IPAddress: Set<String>] = [:],
-        includes: @escaping KeepalivedIncludes = { _, _, _ in [] }
+        replacesHAProxy: Bool = false,
+        includes: @escaping KeepalivedIncludes = { _, _, _ in [] },
+        scripts: @escaping KeepalivedIncludes = { _, _, _ in [] }
     ) throws(KeepalivedFailure) {
         let directory: NodeDirectory = NodeDirectory(nodes: existing.nodes, servers: servers)
         let reader: RouterReader = try RouterReader(files, directory: directory, includes: includes)
@@ -44,9 +52,17 @@ public struct ImportedVirtualIPs: Sendable {
         let nodeCount: Int = max(peers.count, existing.nodes.count)
         var builder: ResourceBuilder = ResourceBuilder(beside: existing)
         let addressGroups: [AddressGroup] = AddressGroup.all(of: reader.routers)
+        var attached: ScriptBuilder = ScriptBuilder(
+            routers: reader.routers,
+            replacesHAProxy: replacesHAProxy,
+            read: scripts
+        )
         for group in addressGroups {
-            let election: Election = Election(group, routers: reader.routers, nodeCount: nodeCount, report: &report)
-            builder.add(group, election, &report)
+            var election: Election = Election(group, routers: reader.routers, nodeCount: nodeCount, report: &report)
+            let tracked: [ScriptBuilder.Variant<NodeCheck>] = attached.checks(of: group, &report)
+            election.weigh(tracked, &report)
+            guard let target: ResourceName = builder.add(group, election, &report) else { continue }
+            attached.add(tracked, of: group, to: target, &report)
         }
         if nodeCount == 2, existing.fenceDevices.isEmpty,
             let origin: Origin = addressGroups.first?.members[0].instance.origin
@@ -58,6 +74,8 @@ public struct ImportedVirtualIPs: Sendable {
         resources = builder.resources
         groups = builder.groups
         locations = builder.locations
+        checks = attached.checks
+        notifyScripts = attached.notifyScripts
         findings = report.sorted(files: files.map(\.name))
     }
 

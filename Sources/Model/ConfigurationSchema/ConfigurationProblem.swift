@@ -14,6 +14,10 @@ public struct ConfigurationPlace: Hashable, Sendable, CustomStringConvertible {
         case groups
         /// What runs on many nodes at once.
         case clones
+        /// Node checks.
+        case checks
+        /// Notify scripts.
+        case notifyScripts
         /// Preferences for nodes.
         case locations
         /// Preferences for nodes with certain attributes.

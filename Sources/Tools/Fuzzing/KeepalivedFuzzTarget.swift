@@ -32,6 +32,7 @@ enum KeepalivedFuzzTarget {
         configuration.resources = result.resources
         configuration.groups = result.groups
         configuration.locations = result.locations
+        (configuration.checks, configuration.notifyScripts) = (result.checks, result.notifyScripts)
         let problems: [ConfigurationProblem] = configuration.validate().filter { $0.place.section != .nodes }
         try BrokenPromise.unless(problems.isEmpty, "the report does not mention \(problems)")
     }

@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import HavenCommands
 import LoadBalancerModel
 import Primitives

@@ -27,6 +27,12 @@ struct OptionTableTests {
     @Test(arguments: AlertMeta.options.names)
     func `Alert meta attribute`(name: String) throws { try Self.alert.check(name) }
 
+    @Test(arguments: NodeCheck.options.names)
+    func `Node check option`(name: String) throws { try NodeCheck.subject.check(name) }
+
+    @Test(arguments: NotifyScript.options.names)
+    func `Notify script option`(name: String) throws { try NotifyScript.subject.check(name) }
+
     @Test(arguments: ClusterProperties.options.names)
     func `Cluster property`(name: String) throws { try Self.properties.check(name) }
 
@@ -36,6 +42,8 @@ struct OptionTableTests {
         #expect(try Self.server.fieldsWithoutEntry() == [])
         #expect(try Self.meta.fieldsWithoutEntry() == [])
         #expect(try Self.clone.fieldsWithoutEntry() == [])
+        #expect(try NodeCheck.subject.fieldsWithoutEntry() == [])
+        #expect(try NotifyScript.subject.fieldsWithoutEntry() == [])
         #expect(try Self.operations.fieldsWithoutEntry() == [])
         #expect(try Self.alert.fieldsWithoutEntry() == [])
         #expect(try Self.properties.fieldsWithoutEntry() == [])

@@ -68,7 +68,10 @@ struct ConversionTests {
         }
         let servers = Dictionary(uniqueKeysWithValues: (1...3).map { (IPAddress("10.0.0.1\($0)")!, Set(["ctl\($0)"])) })
         let result = try ImportedVirtualIPs(files: files, servers: servers)
-        #expect(result.findings.allSatisfy { $0.kind == .note }, "\(result.report)")
+        #expect(
+            result.findings.filter { $0.kind != .note }.map { $0.reason.contains("ProxySQL") } == [true, true, true]
+        )
+        #expect(result.listed(.missing) == [] && result.checks.map(\.resources) == [["kolla_51"]])
         #expect(result.addresses == ["10.0.0.30/32 eth1", "192.0.2.30/32 eth2"] && result.groups.count == 1)
         #expect(result.scores == ["ctl1=100", "ctl2=200", "ctl3=300"])
         let peers = try ImportedVirtualIPs(files: [files[1]], servers: servers).peers
@@ -84,13 +87,13 @@ struct ConversionTests {
             vrrp_script unused {\nscript /bin/true\n}\n
             """
         let track = "track_script {\nalive\npingable\n}"
-        let result = try nodes(
-            head + instance(track, name: "external") + instance(name: "internal", address: "10.0.1.30")
+        let text = head + instance(track, name: "external") + instance(name: "internal", address: "10.0.1.30")
+        let result = try ImportedVirtualIPs(
+            files: [KeepalivedFile(name: "f1", text: text, node: "n1")],
+            replacesHAProxy: true
         )
         #expect(result.groups == [ResourceGroup(name: "haproxy", resources: ["external", "internal"])])
-        #expect(
-            result.listed(.missing) == ["6 notify", "11 vrrp_script pingable (to line 13)", "21 track_script pingable"]
-        )
+        #expect(result.listed(.missing) == ["6 notify"] && result.checks.map(\.name) == ["pingable"])
         #expect(result.report.contains("f1:14: note: vrrp_script unused (to line 16): no instance tracks it"))
     }
 
@@ -116,7 +119,7 @@ struct ConversionTests {
                 "19 track_interface eth7", "21 priority", "22 new",
             ]
         )
-        #expect(result.findings.filter { $0.kind == .note }.map(\.lines) == [[4], [5, 14]])
+        #expect(result.findings.filter { $0.kind == .note }.map(\.lines) == [[5, 14]])
         #expect(result.listed(.warning).first == "3 vrrp_strict")
     }
 }

@@ -4,8 +4,9 @@ import ClusterModel
 ///
 /// `ReferenceTests` compares its keys with the reader's and parses its examples.
 enum ClusterFilePage {
-    static let sections =
-        [top, nodes] + resources + constraints + fencing + [listeners] + routing + alerts + [agentState]
+    static let sections: [ClusterFileSection] = [
+        [top, nodes], resources, constraints, attachments, fencing, [listeners], routing, alerts, [agentState],
+    ].flatMap(\.self)
 
     static func text() -> String {
         var page = Markdown("The cluster file", source: "Tests/Tools/ReferenceTests/ClusterFilePage.swift")
@@ -73,6 +74,8 @@ enum ClusterFilePage {
             "groups": "A list of [groups](#groups).",
             "clones": "A list of [clones](#clones).",
             "constraints": "The [constraints](#constraints).",
+            "node-checks": "A list of [node checks](#node-checks).",
+            "notify-scripts": "A list of [notify scripts](#notify-scripts).",
             "stonith": "A list of [fence devices](#fence-devices).",
             "stonith-levels": "A list of [fencing levels](#fencing-levels).",
             "listeners": "A list of the load balancer's [listeners](#listeners).",

@@ -150,6 +150,24 @@ enum OptionPages {
         return page.text
     }
 
+    static func nodeChecks() -> String {
+        var page = Markdown("Options of node checks and notify scripts", source: "NodeCheck.options")
+        page.prose(
+            """
+            These options of [node checks and notify scripts](../guide/node-checks.md) are arguments of
+            `haven node check` and `haven resource notify`, and keys in a [cluster file](cluster-file.md#node-checks).
+            An empty value restores the default.
+
+            \(units) \(seconds) \(booleans) \(levels)
+            """
+        )
+        page.heading("Node checks", depth: 2)
+        add(NodeCheck.options.descriptions, depth: 3, to: &page)
+        page.heading("Notify scripts", depth: 2)
+        add(NotifyScript.options.descriptions, depth: 3, to: &page)
+        return page.text
+    }
+
     static func properties() -> String {
         var page = Markdown("Cluster properties", source: "ClusterProperties.options")
         page.code("haven property set stonith-timeout=90s drain-timeout=\nhaven property show")

@@ -11,6 +11,7 @@ struct ReferenceTests {
         "listener-options": OptionPages.listeners, "server-options": OptionPages.servers,
         "meta-attributes": OptionPages.metaAttributes, "operation-options": OptionPages.operations,
         "cluster-properties": OptionPages.properties, "alert-options": OptionPages.alerts,
+        "node-check-options": OptionPages.nodeChecks,
     ]
 
     @Test(arguments: pages.keys.sorted())

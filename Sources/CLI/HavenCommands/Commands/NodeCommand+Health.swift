@@ -2,6 +2,7 @@ import AdminAPI
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 
 extension NodeCommand {
     /// `node health`.

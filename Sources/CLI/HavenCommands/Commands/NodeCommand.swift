@@ -15,6 +15,7 @@ struct NodeCommand: ParsableCommand {
         subcommands: [
             Add.self, Remove.self, Role.self, Standby.self, Unstandby.self, Maintenance.self, Unmaintenance.self,
             Attribute.self, Utilization.self, Health.self, Address.self, Status.self, Replace.self,
+            AttachmentCommand<NodeCheck>.self,
         ]
     )
 

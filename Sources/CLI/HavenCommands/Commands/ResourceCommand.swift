@@ -16,7 +16,7 @@ struct ResourceCommand: ParsableCommand {
             Enable.self, Disable.self, Manage.self, Unmanage.self, Move.self, Ban.self, Clear.self, Cleanup.self,
             FailCount.self, Relations.self, Group.self, Clone.self, Promotable.self, Unclone.self, List.self,
             Describe.self, DebugStart.self, Restart.self, Status.self, Master.self, Relocate.self, Standards.self,
-            Providers.self, Agents.self, Refresh.self,
+            Providers.self, Agents.self, Refresh.self, AttachmentCommand<NotifyScript>.self,
         ]
     )
 

@@ -94,7 +94,9 @@ struct CombinedImport {
                 files: inputs.keepalived,
                 existing: configuration,
                 servers: servers,
-                includes: files.included
+                replacesHAProxy: !inputs.haproxy.isEmpty,
+                includes: files.included,
+                scripts: files.included
             )
         } catch {
             throw CommandFailure(.failed, ImportFinding.printable(error.description))
@@ -102,6 +104,8 @@ struct CombinedImport {
         configuration.resources += imported.resources
         if !imported.groups.isEmpty { configuration.groups = (configuration.groups ?? []) + imported.groups }
         configuration.locations += imported.locations
+        configuration.checks = imported.checks.isEmpty ? nil : imported.checks
+        configuration.notifyScripts = imported.notifyScripts.isEmpty ? nil : imported.notifyScripts
         for case .virtualIP(let virtual) in imported.resources.map(\.kind) { vrrpAddresses.insert(virtual.address) }
         peers = imported.peers
         findings += imported.findings

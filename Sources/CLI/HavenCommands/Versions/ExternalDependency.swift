@@ -41,6 +41,8 @@ struct ExternalDependency: Encodable, Hashable {
             case .virtualIP: break
             }
         }
+        add("program", (configuration.checks ?? []).map { $0.command?.first })
+        add("program", (configuration.notifyScripts ?? []).flatMap(\.commands).map(\.first))
         for device in configuration.fenceDevices {
             if !device.agent.hasPrefix("fence_haven_") { add("fence agent", [device.agent]) }
             add("fence device file", files(in: device.parameters, namedLike: ["identity", "script", "ca_", "cacert"]))

@@ -19,6 +19,8 @@ enum WholeConfigurationText {
             section("Nodes", configuration.nodes.map(text)),
             section("Resources", resources),
             optional("Groups", (configuration.groups ?? []).map { text($0, configuration) }),
+            optional("Node Checks", (configuration.checks ?? []).map(\.line)),
+            optional("Notify Scripts", (configuration.notifyScripts ?? []).map(\.line)),
             section("Stonith Devices", configuration.fenceDevices.map(ConfigurationText.text)),
             optional("Fencing Levels", (configuration.fencingLevels ?? []).map(text)),
             [ConfigurationText.locations, ConfigurationText.orders, ConfigurationText.colocations]

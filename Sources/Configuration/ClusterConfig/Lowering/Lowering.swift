@@ -54,6 +54,8 @@ struct Lowering {
         }
         if let entry = reader.take("constraints") { constraints(entry, &configuration) }
         configuration.resolveMembers(in: configuration)
+        configuration.checks = attachments("node-checks", &reader)
+        configuration.notifyScripts = attachments("notify-scripts", &reader)
         each("stonith", .fenceDevices, &reader) { lowering, item, index in
             configuration.fenceDevices.append(lowering.fenceDevice(item, index))
         }

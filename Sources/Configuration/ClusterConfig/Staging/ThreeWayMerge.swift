@@ -23,6 +23,8 @@ public struct ThreeWayMerge: Sendable {
         result.resources = merger.list(sides.map(\.resources)) { "resource \($0.name)" }
         result.groups = merger.list(sides.map { $0.groups ?? [] }) { "group \($0.name)" }.orNil
         result.clones = merger.list(sides.map { $0.clones ?? [] }) { "the clone of \($0.resource)" }.orNil
+        result.checks = merger.list(sides.map { $0.checks ?? [] }) { "node check \($0.name)" }.orNil
+        result.notifyScripts = merger.list(sides.map { $0.notifyScripts ?? [] }) { "notify script \($0.name)" }.orNil
         merger.addConstraints(sides, to: &result)
         merger.addFencing(sides, to: &result)
         merger.addLoadBalancer(sides, to: &result)

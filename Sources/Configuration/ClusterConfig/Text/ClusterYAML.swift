@@ -62,6 +62,8 @@ public enum ClusterYAML {
                 }
             }
             constraints(configuration)
+            attachments("node-checks", configuration.checks)
+            attachments("notify-scripts", configuration.notifyScripts)
             list("stonith", configuration.fenceDevices) { $0.device($1) }
             list("stonith-levels", configuration.fencingLevels ?? []) { writer, level in
                 writer.line("  - node: \(scalar(level.node))")
@@ -88,6 +90,10 @@ public enum ClusterYAML {
             let margin = String(repeating: " ", count: indent)
             line("\(margin)\(key):")
             for setting in settings { line("\(margin)  \(scalar(setting.name)): \(scalar(setting.value))") }
+        }
+
+        private mutating func attachments(_ key: String, _ attachments: [some ResourceAttachment]?) {
+            list(key, attachments ?? []) { $0.item([Setting(name: "name", value: $1.name)] + $1.settings, indent: 2) }
         }
 
         /// A mapping as an element of a list.

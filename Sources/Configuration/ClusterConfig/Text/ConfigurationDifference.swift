@@ -69,6 +69,8 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
         differences += rules(old, new)
         differences += servers(old, new)
         differences += users(old, new)
+        differences += compare(attachments(old.checks), attachments(new.checks))
+        differences += compare(attachments(old.notifyScripts), attachments(new.notifyScripts))
         differences += alerts(old, new)
         differences += files(old, new)
         return differences
@@ -280,5 +282,11 @@ extension Facts {
             settings.append(Setting(name: "within", value: "\(drain.within)"))
             if drain.cuts { settings.append(Setting(name: "cut", value: "true")) }
         }
+    }
+}
+
+extension ConfigurationDifference {
+    private static func attachments<Attachment: ResourceAttachment>(_ list: [Attachment]?) -> [Facts] {
+        (list ?? []).map { Facts(label: "\(Attachment.noun.rawValue) \($0.name)", settings: $0.settings) }
     }
 }

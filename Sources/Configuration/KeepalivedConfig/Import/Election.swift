@@ -5,7 +5,7 @@ import Primitives
 /// The VRRP election of one address group, as location scores and stickiness.
 struct Election {
     /// A difference of one in priority must outweigh the stickiness that settles ties.
-    private static let scorePerPriority: Int = 100
+    private static let scorePerPriority: Int = NotifyScript.scorePerPriority
     /// Keeps the addresses in place between nodes of equal priority, as VRRP does.
     private static let tieStickiness: Score = Score(1)
     /// Above every priority, and below the INFINITY of `haven resource move`.
@@ -57,6 +57,34 @@ struct Election {
         }
         decidePreemption(candidates, &report)
         banOthers(of: candidates, routers, &report)
+    }
+
+    /// Lets the weights of checks move the addresses exactly when they would change the VRRP election.
+    mutating func weigh(_ checks: [ScriptBuilder.Variant<NodeCheck>], _ report: inout Report) {
+        let weighted: [ScriptBuilder.Variant<NodeCheck>] = checks.filter { $0.value.weight != nil }
+        guard let first: ScriptBuilder.Variant<NodeCheck> = weighted.first else { return }
+        let total: Int = weighted.reduce(0) { $0 + abs($1.value.weight ?? 0) }
+        // A node without a constraint has the score 0.
+        let ranking: [Int] = scores.map { Int($0.score.value) }.filter { $0 > 0 }.sorted(by: >) + [0, 0]
+        let remedy: String = "remove the weight to make the check a veto"
+        if stickiness == Self.noPreemptStickiness {
+            stickiness = max(
+                Self.noPreemptStickiness,
+                Score(min(ranking[0] + total + 1, Int(Score.infinity.value) - 1))
+            )
+            return report.add(
+                .warning,
+                first.origin,
+                first.element,
+                "with nopreempt a weight never moves the addresses",
+                remedy
+            )
+        }
+        stickiness = Self.tieStickiness
+        guard total <= ranking[0] - ranking[1] else { return }
+        let reason: String =
+            "the weights do not exceed the lead of the highest priority, so that node keeps the addresses"
+        report.add(.warning, first.origin, first.element, reason, remedy)
     }
 
     private static func label(_ member: AddressGroup.Member) -> String {

@@ -11,12 +11,12 @@ enum Keywords {
 
     private static let daemon: Set<String> = [
         "checker_log_all_failures", "child_wait_time", "config_save_dir", "debug", "dynamic_interfaces",
-        "enable_script_security", "global_tracking", "include_check", "instance", "interface_up_down_delays", "ipsets",
+        "include_check", "instance", "interface_up_down_delays", "ipsets",
         "iptables", "linkbeat_interfaces", "linkbeat_use_polling", "log_unknown_vrids", "lvs_flush",
         "lvs_flush_on_stop", "lvs_id", "lvs_timeouts", "max_auto_priority", "min_auto_priority_delay",
         "namespace_with_ipsets", "nftables", "nftables_counters", "nftables_ifindex", "nftables_priority", "no_swap",
         "process_name", "process_names", "promote_secondaries", "random_seed", "reload_check_config", "rt_priority",
-        "script_user", "sync_group_tracking_weight", "tmp_config_directory", "umask", "use_pid_dir", "accept",
+        "tmp_config_directory", "umask", "use_pid_dir", "accept",
         "priority",
     ]
 
@@ -36,6 +36,9 @@ enum Keywords {
             report.noteRoutine(statement, "Haven announces an address after every move and link change")
         } else if ["authentication", "auth_type", "auth_pass"].contains(keyword) {
             report.noteRoutine(statement, "all traffic between nodes is encrypted, with a key generated at setup")
+        } else if keyword == "enable_script_security" {
+            let reason: String = "Haven does not check who can modify a script"
+            report.add(.warning, statement.origin, keyword, reason, "keep scripts writable only by root")
         } else if ["strict", "strict_mode"].contains(keyword) {
             let reason: String = "strict VRRP can drop packets sent to a virtual IP; Haven accepts them"
             report.add(.warning, statement.origin, statement.keyword, reason)
@@ -63,7 +66,7 @@ enum Keywords {
         case "net_namespace", "vrf": ("virtual IPs are configured in the agent's network namespace", "")
         case "startup_script", "shutdown_script": ("Haven runs no such script", "run it from a systemd unit")
         case _ where keyword.hasPrefix("notify"):
-            ("Haven runs no notify scripts", "run a service that follows the address as a resource in its group")
+            ("Haven runs only notify and notify_master, _backup, _fault and _stop", "use haven resource notify create")
         case _ where monitoring.contains(where: keyword.hasPrefix):
             ("Haven has no mail, SNMP or D-Bus interface", "have your monitoring poll haven status --json")
         default: ("it is not supported", "")

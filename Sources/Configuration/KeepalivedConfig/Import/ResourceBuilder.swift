@@ -19,7 +19,8 @@ struct ResourceBuilder {
         capacity = ConfigurationLimits.resources - existing.resources.count
     }
 
-    mutating func add(_ group: AddressGroup, _ election: Election, _ report: inout Report) {
+    /// Returns the name of the new resource or group, if there is one.
+    mutating func add(_ group: AddressGroup, _ election: Election, _ report: inout Report) -> ResourceName? {
         var members: [ResourceName] = []
         let addresses: [(address: VRRPAddress, instance: VRRPInstance)] = Self.addresses(of: group, &report)
         for (address, instance) in addresses {
@@ -33,7 +34,11 @@ struct ResourceBuilder {
                 report.add(.missing, address.origin, "\(ip)", reason)
                 continue
             }
-            let name: ResourceName = claim(instance.name, suffix: instance.addresses.count > 1 ? "-\(ip)" : "")
+            let name: ResourceName = Self.claim(
+                instance.name,
+                suffix: instance.addresses.count > 1 ? "-\(ip)" : "",
+                among: &usedNames
+            )
             var resource: Resource = Resource(name: name, kind: .virtualIP(address.virtualIP))
             // The stickiness of a group is the sum over its members.
             resource.stickiness = election.stickiness.map { members.isEmpty ? $0 : Score(0) }
@@ -41,14 +46,19 @@ struct ResourceBuilder {
             resources.append(resource)
             members.append(name)
         }
-        guard let first: ResourceName = members.first else { return }
+        guard let first: ResourceName = members.first else { return nil }
         if members.count > 1 {
-            let name: ResourceName = claim(group.syncGroupName ?? group.members[0].instance.name, suffix: "")
+            let name: ResourceName = Self.claim(
+                group.syncGroupName ?? group.members[0].instance.name,
+                suffix: "",
+                among: &usedNames
+            )
             groups.append(ResourceGroup(name: name, resources: members))
         }
         locations += election.scores.map { node, score in
             LocationConstraint(id: "location-\(first)-\(node)", resource: first, node: node, score: score)
         }
+        return members.count > 1 ? groups.last?.name : first
     }
 
     /// One definition of each address, reconciled between the nodes.
@@ -106,7 +116,7 @@ struct ResourceBuilder {
     /// A valid, unused name.
     ///
     /// The stem is shortened to leave space for the suffix and a counter.
-    private mutating func claim(_ stem: String, suffix: String) -> ResourceName {
+    static func claim(_ stem: String, suffix: String, among usedNames: inout Set<String>) -> ResourceName {
         func sanitized(_ text: String) -> String {
             String(text.unicodeScalars.map { NameRule.violation("a\($0)") == nil ? Character($0) : "_" })
         }

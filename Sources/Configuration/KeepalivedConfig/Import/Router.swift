@@ -42,21 +42,43 @@ struct Router {
             syncGroups.append(SyncGroup(name: block.arguments.first ?? "vips", members: members))
             let shared: Set<String> = Set(members.flatMap { interfaces[$0] })
             for member in members { interfaces[member] = shared }
-            for statement in block.children where statement.keyword != "group" {
-                if statement.keyword.hasPrefix("track_") {
-                    trackers.track(statement, interfaces: shared, &report)
-                } else {
-                    Keywords.list(statement, in: &report)
-                }
-            }
+            read(syncGroup: block, members: members, interfaces: shared, &trackers, &report)
         }
-        for (instance, watched) in zip(instances, interfaces) {
-            for block in instance.tracking { trackers.track(block, interfaces: watched, &report) }
+        for (index, (instance, watched)) in zip(instances, interfaces).enumerated() {
+            for block in instance.tracking {
+                instances[index].scripts += trackers.track(block, interfaces: watched, &report)
+            }
             guard !instance.addresses.isEmpty, !watched.contains(instance.interface) else { continue }
             let reason: String = "it has no virtual IP, so its carrier does not move the addresses"
             report.add(.warning, instance.origin, "interface \(instance.interface) of \(instance.name)", reason)
         }
         trackers.finish(&report)
+    }
+
+    private mutating func read(
+        syncGroup block: Statement,
+        members: [Int],
+        interfaces: Set<String>,
+        _ trackers: inout Trackers,
+        _ report: inout Report
+    ) {
+        var scripts: [TrackedScript] = []
+        var allowsWeights: Bool = false
+        for statement in block.children
+        where statement.keyword != "group" && NotifyLines.fields[statement.keyword] == nil {
+            if statement.keyword.hasPrefix("track_") {
+                scripts += trackers.track(statement, interfaces: interfaces, &report)
+            } else if ["sync_group_tracking_weight", "global_tracking"].contains(statement.keyword) {
+                allowsWeights = true
+            } else {
+                Keywords.list(statement, in: &report)
+            }
+        }
+        for member in members { instances[member].isInUnweightedGroup = !allowsWeights }
+        // The addresses move together, so one instance can carry the group's scripts.
+        guard let first: Int = members.first(where: { !instances[$0].addresses.isEmpty }) else { return }
+        instances[first].scripts += scripts
+        if let lines: NotifyLines = NotifyLines(of: block) { instances[first].notifications.append(lines) }
     }
 
     private static func members(of block: Statement, _ ungrouped: inout [String: Int], _ report: inout Report) -> [Int]

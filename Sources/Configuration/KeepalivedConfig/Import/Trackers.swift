@@ -8,9 +8,8 @@ struct Trackers {
         "vrrp_track_file": "track_file", "bfd_instance": "track_bfd",
     ]
 
-    private static let replacement: String = "the agent supervises Haven's proxy on every node and restarts it"
-    private static let remedy: String =
-        "have the check set a node health attribute (docs/guide/constraints.md), or run the service as a resource"
+    static let replacement: String = "a virtual IP leaves a node on which Haven's proxy does not serve it"
+    private static let remedy: String = "add a command that tests this with haven node check create"
 
     /// By referring keyword and name.
     private var definitions: [[String]: (block: Statement, checksHAProxy: Bool)] = [:]
@@ -28,13 +27,15 @@ struct Trackers {
         return true
     }
 
-    /// Reports the entries of a `track_…` block.
+    /// Reports the entries of a `track_…` block, except for scripts.
     ///
     /// - Parameters:
     ///   - block: The block.
     ///   - interfaces: The interfaces of the addresses that it applies to.
     ///   - report: Receives the findings.
-    mutating func track(_ block: Statement, interfaces: Set<String>, _ report: inout Report) {
+    /// - Returns: The scripts.
+    mutating func track(_ block: Statement, interfaces: Set<String>, _ report: inout Report) -> [TrackedScript] {
+        var scripts: [TrackedScript] = []
         for entry in block.children {
             let element: String = "\(block.keyword) \(entry.keyword)"
             let isReversed: Bool = entry.arguments.contains("reverse")
@@ -50,6 +51,10 @@ struct Trackers {
             }
             let key: [String] = [block.keyword, entry.keyword]
             used.insert(key)
+            if block.keyword == "track_script", let definition: Statement = definitions[key]?.block {
+                scripts.append(TrackedScript(entry: entry, definition: definition))
+                continue
+            }
             switch definitions[key]?.checksHAProxy {
             case nil:
                 let reason: String = "no such check is defined"
@@ -58,6 +63,7 @@ struct Trackers {
             default: report.add(.missing, entry.origin, element, "the virtual IP does not depend on it", Self.remedy)
             }
         }
+        return scripts
     }
 
     /// Reports the definitions, once all references are known.
@@ -68,23 +74,18 @@ struct Trackers {
                 report.add(.note, origin, label, "no instance tracks it")
             } else if definition.checksHAProxy {
                 report.add(.note, origin, label, "it checks HAProxy; \(Self.replacement)")
-            } else {
+            } else if definition.block.keyword != "vrrp_script" {
                 report.add(.missing, origin, label, "Haven does not run this check")
             }
         }
     }
 
-    /// Judges by names, because the script itself is not read.
+    /// Whether the block tracks the HAProxy process.
     private static func checksHAProxy(_ block: Statement) -> Bool {
         if block.children.contains(where: { $0.keyword == "weight" && $0.arguments.contains("reverse") }) {
             return false
         }
-        guard let command: Statement = block.children.last(where: { ["script", "process"].contains($0.keyword) }) else {
-            return false
-        }
-        let words: [Substring] = (block.arguments + command.arguments).flatMap { $0.lowercased().split(separator: " ") }
-        // kolla-ansible's /check_alive.sh queries HAProxy's socket.
-        return words.contains("/check_alive.sh")
-            || words.contains { $0.split(separator: "/").last?.firstRange(of: "haproxy") != nil }
+        let process: String? = block.children.last { $0.keyword == "process" }?.arguments.first
+        return process?.split(separator: "/").last?.firstRange(of: "haproxy") != nil
     }
 }

@@ -19,11 +19,20 @@ struct VRRPInstance {
     /// The `track_…` blocks.
     private(set) var tracking: [Statement] = []
     private(set) var preemptDelay: Origin?
+    /// Its tracked scripts and those of its sync group.
+    var scripts: [TrackedScript] = []
+    /// Its notify scripts and those of its sync group.
+    var notifications: [NotifyLines] = []
+    /// Whether it is in a sync group without `sync_group_tracking_weight`.
+    var isInUnweightedGroup: Bool = false
     private var statedPriority: Int?
     private var startsAsMaster: Bool = false
     private var noPreempt: Origin?
 
     var priority: Int { statedPriority ?? (startsAsMaster ? Self.ownerPriority : Self.defaultPriority) }
+
+    /// Whether keepalived drops the tracked scripts that have a weight.
+    var ignoresWeights: Bool { isInUnweightedGroup || priority == Self.ownerPriority }
 
     /// Whether the node takes the addresses from one with a lower priority.
     var preempts: Bool { noPreempt == nil || startsAsMaster || priority == Self.ownerPriority }
@@ -33,6 +42,7 @@ struct VRRPInstance {
         origin = block.origin
         priorityOrigin = block.origin
         interface = block.children.last { $0.keyword == "interface" }?.arguments.first ?? defaults.interface
+        if let lines: NotifyLines = NotifyLines(of: block) { notifications = [lines] }
         var refresh: ARPRefresh = defaults.refresh
         for statement in block.children where !refresh.read(statement.keyword, statement, &report) {
             read(statement, &report)
@@ -73,6 +83,7 @@ struct VRRPInstance {
         case "virtual_ipaddress", "virtual_ipaddress_excluded":
             addresses += statement.children.compactMap { VRRPAddress($0, interface: interface, report: &report) }
         case _ where statement.keyword.hasPrefix("track_") && statement.end != nil: tracking.append(statement)
+        case _ where NotifyLines.fields[statement.keyword] != nil: break
         default: Keywords.list(statement, in: &report)
         }
     }
@@ -109,6 +120,7 @@ struct ARPRefresh {
 /// What instances inherit from `global_defs`.
 struct GlobalDefinitions {
     private(set) var routerID: String?
+    private(set) var scriptUser: String?
     private(set) var interface: String = "eth0"
     private(set) var refresh: ARPRefresh = ARPRefresh()
 
@@ -119,6 +131,7 @@ struct GlobalDefinitions {
             case "router_id":
                 routerID = statement.arguments.first
                 report.noteRoutine(statement, "it tunes keepalived itself and is not needed")
+            case "script_user": scriptUser = ScriptCommand.user(statement.arguments[...], statement, &report)
             case "default_interface": interface = statement.arguments.first ?? interface
             default: Keywords.list(statement, in: &report)
             }

@@ -101,6 +101,7 @@ extension ConfigurationEdit {
     /// The lowest protocol level of a cluster whose leader can decode this edit.
     fileprivate var leadersLevel: UInt8 {
         switch self {
+        case .nodeCheck, .notifyScript: 4
         case .setProperty(.drainTimeout): RequestDeclaration.drainLevel
         case .setAddresses, .setProperty(.named): 3
         case .storeAlert(let alert): alert.level

@@ -47,6 +47,7 @@ final class AgentLoop {
     let shutdown: ShutdownSequence
     let alerts: AlertService
     let reports: ReportCollector
+    let nodeChecks: NodeCheckService
     var leaderRequests: RequestDesk
     /// This node's newest report; a burst of operations sends one per iteration, because each is complete.
     var unsentReport: (message: PeerMessage, leader: NodeID)?
@@ -90,6 +91,7 @@ final class AgentLoop {
         timeline = TimelineRecorder(parts, feed: timelineFeed)
         diagnostics = AgentDiagnostics(parts)
         alerts = try AlertService(parts, timeline: timelineFeed)
+        nodeChecks = try NodeCheckService(node: node, log: log)
         leaderRequests = RequestDesk(id: node)
         reports = ReportCollector(program: parts.toolProgram, socket: parts.paths.socket)
         let counts: AlertStatistics = alerts.statistics
@@ -341,6 +343,7 @@ final class AgentLoop {
         if let deadline = sticks.nextDeadline, deadline <= now { sticks.send(core: core) }
         advanceDrains()
         advanceAttributes(now: now)
+        nodeChecks.follow(core, now: now)
         timeline.tick(core, isLeaving: shutdown.isLeaving, now: now)
         advanceLeaderRequests()
         if !barriers.isIdle { barriers.advance(core: core, now: now) }
@@ -376,5 +379,6 @@ final class AgentLoop {
         alerts.shutDown()
         proxy.shutDown()
         timeline.close()
+        nodeChecks.shutDown(hasLeft: exit == .left)
     }
 }

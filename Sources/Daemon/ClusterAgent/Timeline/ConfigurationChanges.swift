@@ -30,6 +30,8 @@ struct ConfigurationChanges {
         compare("constraint", old.colocationSets, new.colocationSets, name: \.id)
         compare("constraint", old.orders, new.orders, name: \.id)
         compare("constraint", old.orderSets, new.orderSets, name: \.id)
+        compare("node check", old.checks, new.checks, name: \.name)
+        compare("notify script", old.notifyScripts, new.notifyScripts, name: \.name)
         compare("fence device", old.fenceDevices, new.fenceDevices, name: \.name, details: Self.details)
         compare("fencing level", old.fencingLevels, new.fencingLevels, name: { "\($0.number) of \($0.node)" })
         compareListeners(old.listeners, new.listeners)

@@ -42,6 +42,8 @@ public struct ClusterConfiguration: Hashable, Codable, Sendable {
     public var alerts: [Alert]?
     /// The node checks, in the order of creation; nil for none.
     public var checks: [NodeCheck]?
+    /// The notify scripts, in the order of creation; nil for none.
+    public var notifyScripts: [NotifyScript]?
 
     /// A configuration with default properties and nothing in it but nodes.
     public init(name: String, nodes: [Node]) {

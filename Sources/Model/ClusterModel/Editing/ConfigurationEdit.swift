@@ -87,6 +87,10 @@ public enum ConfigurationEdit: Hashable, Codable, Sendable {
     case addColocationSet(ColocationSet)
     /// Deletes a location, colocation or order constraint by its id.
     case deleteConstraint(id: String)
+    /// Adds, replaces or deletes a node check.
+    case nodeCheck(AttachmentEdit<NodeCheck>)
+    /// Adds, replaces or deletes a notify script.
+    case notifyScript(AttachmentEdit<NotifyScript>)
 
     /// Adds a fence device.
     case createFenceDevice(FenceDevice)

@@ -52,6 +52,10 @@ public enum EditError: Error, Hashable, Sendable {
         case clone
         /// A resource in a group.
         case member
+        /// A test that every node runs.
+        case nodeCheck = "node check"
+        /// The commands that follow the state of resources.
+        case notifyScript = "notify script"
         /// A location, a colocation or an order.
         case constraint
         /// Something that powers nodes off.

@@ -10,6 +10,7 @@ extension ClusterConfiguration {
     public func applying(_ edit: ConfigurationEdit) throws(EditError) -> ClusterConfiguration {
         var copy = self
         try copy.make(edit)
+        copy.reattach(after: edit, of: self)
         let alike = listenersAlike(in: copy)
         let after = copy.validate(sparing: alike.there, RuleValidation(copy, comparedWith: self, awaitsFiles: false))
         if after.isEmpty { return copy }
@@ -68,6 +69,8 @@ extension ClusterConfiguration {
         case .addOrderSet(let constraint): try addOrderSet(constraint)
         case .addColocationSet(let constraint): try addColocationSet(constraint)
         case .deleteConstraint(let id): try deleteConstraint(id)
+        case .nodeCheck(let edit): try change(edit)
+        case .notifyScript(let edit): try change(edit)
         case .createFenceDevice(let device): try create(try unmasking(device), in: \.fenceDevices)
         case .replaceFenceDevice(let device): try replace(try unmasking(device), in: \.fenceDevices)
         case .deleteFenceDevice(let name): fenceDevices.remove(at: try position(of: name, in: fenceDevices))

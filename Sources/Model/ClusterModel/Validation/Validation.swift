@@ -24,6 +24,7 @@ extension ClusterConfiguration {
         validateListeners(&findings, sparing: alike, rules)
         validateRuleFiles(&findings)
         validateUserLists(&findings)
+        validateAttachments(&findings)
         validateAlerts(&findings)
         return findings.problems
     }

@@ -27,6 +27,8 @@ enum SizeEstimate {
         total += sum(configuration.alerts ?? []) { alert in
             sum([alert.settings] + alert.recipients.map(\.settings)) { large + texts($0.options) }
         }
+        total += sum(configuration.checks ?? []) { large + texts($0.resources) + texts($0.command ?? [$0.http ?? ""]) }
+        total += sum(configuration.notifyScripts ?? []) { large + texts($0.resources + $0.commands.joined()) }
         let smallCounts: [Int?] = [
             configuration.clones?.count, configuration.locations.count, configuration.colocations.count,
             configuration.orders?.count, configuration.fencingLevels?.count,

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterConfig
 import ClusterModel
+import ConfigurationSchema
 import FoundationEssentials
 import TestSupport
 import Testing

@@ -35,6 +35,8 @@ extension CommandLineHarness {
         "lb user add admins alice --password-file /alice",
         "alert create id=mail path=/bin/alert",
         "alert create path=/bin/log",
+        "node check create uplink resources=VIP ping=192.168.0.1",
+        "resource notify create VI resources=VIP master=/bin/up",
         "alert create id=chat url=@/hook",
         "alert recipient add mail value=oncall@example.com",
     ]

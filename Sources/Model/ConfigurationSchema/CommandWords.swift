@@ -1,5 +1,3 @@
-public import ConfigurationSchema
-
 /// Cuts a command line into words as a shell does, without expanding anything.
 public enum CommandWords {
     /// The words of a command.

@@ -1,0 +1,80 @@
+public import ClusterModel
+public import Primitives
+
+/// Decides which commands of one notify script a node runs next.
+///
+/// It keeps no queue: the caller asks again when the commands have ended, and gets those of the newest state.
+public struct NotifyTracker: Sendable {
+    /// keepalived's default, for a node without a location score.
+    private static let defaultPriority: Int = 100
+
+    /// The script.
+    public let script: NotifyScript
+    /// The state whose commands were returned last.
+    public private(set) var state: NotifyState?
+    private let members: [ResourceName]
+    private let checks: Set<NodeCheck>
+    private let basePriority: Int
+
+    /// Follows a script on a node; `state` is that of the tracker for the previous configuration.
+    public init(_ script: NotifyScript, in configuration: ClusterConfiguration, node: NodeID, state: NotifyState?) {
+        let members: [ResourceName] = script.resources.flatMap(configuration.members(of:))
+        (self.script, self.state, self.members) = (script, state, members)
+        checks = Set(members.flatMap(configuration.nodeChecks(of:)))
+        let first: ResourceName? = members.first.map { configuration.group(with: $0)?.resources.first ?? $0 }
+        let name: NodeName? = configuration.node(node)?.name
+        let score: Score? = configuration.locations.first { $0.resource == first && $0.node == name }?.score
+        basePriority = score.map { Int($0.value) / NotifyScript.scorePerPriority } ?? Self.defaultPriority
+    }
+
+    /// The commands for a change of state, in order; none if there is no change.
+    ///
+    /// - Parameters:
+    ///   - resources: The states of resources on this node, without those that are changing or unmanaged.
+    ///   - results: The states of this node's checks.
+    ///   - hasLeft: Whether the node has left the cluster.
+    /// - Returns: Each program with its arguments.
+    public mutating func advance(
+        resources: [ResourceName: NotifyState],
+        results: [String: NodeCheckState],
+        hasLeft: Bool
+    ) -> [[String]] {
+        let states: [NotifyState] = members.compactMap { resources[$0] }
+        guard states.count == members.count else { return [] }
+        let next: NotifyState
+        if states.allSatisfy({ $0 == .master }) {
+            next = .master
+        } else if hasLeft {
+            next = .stop
+        } else {
+            let isVetoed: Bool = checks.contains { $0.weight == nil && fails(results[$0.name]) }
+            next = isVetoed || states.contains(.fault) ? .fault : .backup
+        }
+        guard exchange(&state, with: next) != next else { return [] }
+        let own: [String]? =
+            switch next {
+            case .master: script.master
+            case .backup: script.backup
+            case .fault: script.fault
+            case .stop: script.stop
+            }
+        let arguments: [String] = [
+            (script.type ?? .instance).rawValue, script.name, next.rawValue, "\(priority(results))",
+        ]
+        return [own, script.command.map { $0 + arguments }].compactMap(\.self)
+    }
+
+    /// An uncertain check neither begins nor ends a fault.
+    private func fails(_ result: NodeCheckState?) -> Bool {
+        if case .failed? = result { true } else { result == .uncertain && state == .fault }
+    }
+
+    /// keepalived's effective priority: a positive weight counts while its check passes, a negative one while it fails.
+    private func priority(_ results: [String: NodeCheckState]) -> Int {
+        if script.type == .group { return 0 }
+        let weights: Int = checks.reduce(0) { sum, check in
+            sum + (fails(results[check.name]) ? min(check.weight ?? 0, 0) : max(check.weight ?? 0, 0))
+        }
+        return min(max(basePriority + weights / NotifyScript.scorePerPriority, 1), 255)
+    }
+}

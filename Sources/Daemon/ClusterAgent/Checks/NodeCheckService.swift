@@ -1,0 +1,74 @@
+import ClusterModel
+import Consensus
+import Dispatch
+import LinuxIO
+import Logging
+import NodeCore
+import Primitives
+import ReplicatedState
+import Supervision
+import Synchronization
+
+/// The core thread's side of node checks and notify scripts, which run on a thread of their own.
+final class NodeCheckService: Sendable {
+    private final class Results: Sendable {
+        let states: Mutex<[String: NodeCheckState]> = Mutex([:])
+    }
+
+    /// What the thread has been sent.
+    private struct Posted {
+        var version: ConfigurationVersion?
+        var watched: Set<ResourceName> = []
+        var resources: [ResourceName: NotifyState] = [:]
+    }
+
+    private static let mailboxLimit: Int = 1024
+    /// How long the agent's exit waits for notify scripts.
+    private static let exitWait: DispatchTimeInterval = .seconds(5)
+
+    private let worker: Worker<NodeCheckWorker.Message>
+    private let results: Results = Results()
+    private let posted: Mutex<Posted> = Mutex(Posted())
+
+    init(node: NodeID, log: Logger) throws(SystemError) {
+        worker = try Worker(name: "node-checks", limit: Self.mailboxLimit) { [results] loop in
+            NodeCheckWorker(node: node, loop: loop, log: log) { states in results.states.withLock { $0 = states } }
+                .handle
+        }
+    }
+
+    /// This node's results by the check's name; a check that is missing has not begun.
+    var states: [String: NodeCheckState] { results.states.withLock { $0 } }
+
+    /// Passes on the configuration and the states of resources, unless the log is being replayed.
+    func follow(_ core: NodeCore, now: Instant) {
+        guard !core.consensus.hasUnappliedEntries else { return }
+        guard posted.withLock({ $0.version != nil }) || (core.hasReplayedLog && !core.awaitsLogReplay) else { return }
+        follow(core.state.configuration, version: core.state.version) { core.notifyState(of: $0, now: now) }
+    }
+
+    /// What the mailbox refuses is posted by the next call.
+    func follow(
+        _ configuration: @autoclosure () -> ClusterConfiguration,
+        version: ConfigurationVersion,
+        state: (ResourceName) -> NotifyState?
+    ) {
+        var sent: Posted = posted.withLock { $0 }
+        if sent.version != version {
+            let new: ClusterConfiguration = configuration()
+            guard worker.post(.configuration(new)) else { return }
+            sent.version = version
+            sent.watched = Set((new.notifyScripts ?? []).flatMap(\.resources).flatMap(new.members(of:)))
+        }
+        var resources: [ResourceName: NotifyState] = [:]
+        for name in sent.watched { resources[name] = state(name) }
+        if resources != sent.resources, worker.post(.resources(resources)) { sent.resources = resources }
+        posted.withLock { [sent] in $0 = sent }
+    }
+
+    /// Kills the running checks and waits for notify scripts; it blocks, so the loop must have ended.
+    func shutDown(hasLeft: Bool) {
+        let done: DispatchSemaphore = DispatchSemaphore(value: 0)
+        if worker.post(.shutDown(hasLeft: hasLeft) { done.signal() }) { _ = done.wait(timeout: .now() + Self.exitWait) }
+    }
+}

@@ -1,0 +1,109 @@
+import CLinux
+import ClusterModel
+import Foundation
+import LinuxIO
+import Logging
+import NodeChecks
+import Primitives
+import Testing
+
+@testable import ClusterAgent
+
+@Suite
+struct NodeCheckRunnerTests {
+    private var cluster = ClusterConfiguration(name: "c", nodes: [Node(id: NodeID(1), name: "a", addresses: [])])
+
+    private func check(_ arguments: String..., name: String = "c") throws -> NodeCheck {
+        try NodeCheck(name: name, resources: ["VIP"]).applying(arguments)
+    }
+
+    private func at(_ milliseconds: Int) -> Instant { Instant(nanoseconds: Int64(milliseconds) * 1_000_000) }
+
+    private func wait(until condition: () -> Bool) {
+        let end = Clock.monotonic() + .seconds(60)
+        while !condition(), Clock.monotonic() < end { Pause.until(Clock.monotonic() + .milliseconds(10)) }
+    }
+
+    @Test(arguments: [
+        ("fall=3", "+--+---", "+??+??-"), ("rise=3", "---++-+++", "??-??-??+"), ("reverse=true", "-+++", "+??-"),
+    ])
+    func `Runs are counted by rise and fall`(option: String, runs: String, expected: String) throws {
+        var tracker = CheckTracker(try check(option))
+        let states = runs.enumerated().map { index, run in
+            tracker.record(run == "+" ? .passed : .failed("x"), now: at(2000 * index))
+            return tracker.state == .passing ? "+" : tracker.state == .uncertain ? "?" : "-"
+        }
+        #expect(states.joined() == expected)
+    }
+
+    @Test(arguments: [100, 1000, 1900])
+    func `A shared fault never leaves one node passing and another failed`(offset: Int) throws {
+        var trackers = [CheckTracker](repeating: CheckTracker(try check("rise=1", "fall=1")), count: 2)
+        for time in stride(from: 0, to: 20_000, by: 100) {
+            for (node, phase) in [0, offset].enumerated() {
+                if time % 2000 == phase {
+                    trackers[node].record((4000..<12_000).contains(time) ? .failed("x") : .passed, now: at(time))
+                }
+                trackers[node].advance(now: at(time))
+            }
+            #expect(Set(trackers.map(\.state)) != [.passing, .failed("x")])
+            if time == 6400 || time == 6500 { #expect(trackers[0].state == (time == 6500 ? .failed("x") : .uncertain)) }
+        }
+        #expect(trackers.allSatisfy { $0.state == .passing })
+    }
+
+    @Test
+    mutating func `Notify commands run once for each state, with keepalived's arguments`() throws {
+        cluster.checks = [try check(), try check("weight=-200", name: "w")]
+        cluster.locations = [LocationConstraint(id: "l", resource: "VIP", node: "a", score: Score(15_000))]
+        let script = try NotifyScript(name: "VI", resources: ["VIP"]).applying(["command=any", "master=up"])
+        var tracker = NotifyTracker(script, in: cluster, node: NodeID(1), state: nil)
+        func step(_ state: NotifyState?, _ results: [String: NodeCheckState] = [:], hasLeft: Bool = false) -> String {
+            tracker.advance(resources: state.map { ["VIP": $0] } ?? [:], results: results, hasLeft: hasLeft).joined()
+                .joined(separator: " ")
+        }
+        #expect(step(.master) == "up any INSTANCE VI MASTER 150")
+        #expect(step(nil) + step(.master, ["c": .failed("")]) == "")
+        #expect(step(.backup, ["c": .failed("")]) == "any INSTANCE VI FAULT 150")
+        #expect(step(.backup, ["c": .uncertain]) == "")
+        #expect(step(.backup, ["w": .failed("")]) == "any INSTANCE VI BACKUP 148")
+        #expect(step(.backup, hasLeft: true) == "any INSTANCE VI STOP 150")
+    }
+
+    @Test
+    mutating func `The service runs checks and notify scripts`() throws {
+        let listener = try StreamSocket.listen(
+            on: Endpoint(address: try #require(IPAddress("127.0.0.1")), port: 0),
+            .init()
+        )
+        let open = SocketAddress.local(of: listener.number)?.endpoint?.description ?? ""
+        let cases: [([String], NodeCheckState)] = [
+            (["command=true"], .passing), (["command=sh -c 'echo hunter2; exit 3'"], .failed("exit code 3")),
+            (["command=sleep 60", "timeout=100ms"], .failed("timed out")),
+            (["command=no-such-program", "reverse=true"], .failed("the program is not installed")),
+            (["command=true", "user=no-such-user"], .failed("the user does not exist")),
+            (["tcp=\(open)"], .passing), (["http=http://\(open)/", "timeout=200ms"], .failed("timed out")),
+        ]
+        cluster.checks = try cases.enumerated().map {
+            try check("interval=200ms", "timeout=30s", name: "\($0)").applying($1.0)
+        }
+        let path = NSTemporaryDirectory() + "/notify-\(UUID())"
+        defer { unlink(path) }
+        cluster.notifyScripts = [
+            try NotifyScript(name: "VI", resources: ["VIP"]).applying(["command=sh -c 'echo $3 >>$0' \(path)"])
+        ]
+        let (service, configuration) = (try NodeCheckService(node: NodeID(1), log: Logger(label: "test")), cluster)
+        service.follow(configuration, version: 1) { _ in .master }
+        let expected = Dictionary(uniqueKeysWithValues: cases.enumerated().map { ("\($0)", $1.1) })
+        wait { service.states == expected }
+        #expect(service.states == expected)
+        func written() -> String { (try? String(contentsOfFile: path, encoding: .utf8)) ?? "" }
+        service.follow(configuration, version: 2) { _ in .backup }
+        wait { written().contains("FAULT") }
+        #expect(service.states == expected)
+        service.shutDown(hasLeft: true)
+        wait { written().contains("STOP") }
+        #expect(written() == "MASTER\nFAULT\nSTOP\n")
+        _ = consume listener
+    }
+}
