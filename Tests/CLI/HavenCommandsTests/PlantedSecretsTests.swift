@@ -49,6 +49,11 @@ struct PlantedSecretsTests {
               - set-header Authorization "Bearer Planted16" if ok
               - set-header X-Auth-Token %[req.hdr(x-old)]
               - set-query token=Planted17 if { urlp(secret) Planted18 }
+        node-checks:
+          - {name: a, resources: api, command: /bin/ok --password Planted30}
+          - {name: b, resources: api, http: "http://a:Planted31@localhost/?token=Planted32"}
+        notify-scripts:
+          - {name: n, resources: api, master: /bin/up --token=Planted33}
         userlists:
           - name: staff
             users:

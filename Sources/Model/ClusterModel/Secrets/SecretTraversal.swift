@@ -16,6 +16,8 @@ struct SecretTraversal {
         configuration.listeners.update(visit)
         configuration.userLists?.update(visit)
         configuration.alerts?.update(visit)
+        configuration.checks?.update(visit)
+        configuration.notifyScripts?.update(visit)
     }
 
     func visit(_ kind: inout ResourceKind, of owner: String) {
@@ -65,6 +67,22 @@ struct SecretTraversal {
         }
         for list in RuleList.allCases where list != .errorFile && !listener[list].isEmpty {
             listener[list].update { text(location(list.rawValue), .rule, &$0) }
+        }
+    }
+
+    private func visit(_ check: inout NodeCheck) {
+        let owner: String = "node check \(check.name)"
+        check.command.update { visit(command: &$0, at: SecretLocation(.checks, owner, "command")) }
+        check.http.update { text(SecretLocation(.checks, owner, "http"), .text, &$0) }
+    }
+
+    private func visit(_ script: inout NotifyScript) {
+        let owner: String = "notify script \(script.name)"
+        let fields: KeyValuePairs<String, WritableKeyPath<NotifyScript, [String]?>> = [
+            "command": \.command, "master": \.master, "backup": \.backup, "fault": \.fault, "stop": \.stop,
+        ]
+        for (name, field) in fields {
+            script[keyPath: field].update { visit(command: &$0, at: SecretLocation(.notifyScripts, owner, name)) }
         }
     }
 
