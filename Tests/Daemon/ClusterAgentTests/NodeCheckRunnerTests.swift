@@ -76,7 +76,7 @@ struct NodeCheckRunnerTests {
             on: Endpoint(address: try #require(IPAddress("127.0.0.1")), port: 0),
             .init()
         )
-        let open = SocketAddress.local(of: listener.number)?.endpoint?.description ?? ""
+        let open = "127.0.0.1:\(SocketAddress.local(of: listener.number)?.endpoint?.port ?? 0)"
         let cases: [([String], NodeCheckState)] = [
             (["command=true"], .passing), (["command=sh -c 'echo hunter2; exit 3'"], .failed("exit code 3")),
             (["command=sleep 60", "timeout=100ms"], .failed("timed out")),

@@ -15,6 +15,7 @@ struct ScriptCommand {
         case partly
     }
 
+    private static let processNames: Set<Substring> = ["haproxy", "haproxy.service", "haproxy.pid"]
     private static let processTools: Set<Substring> = [
         "killall", "pidof", "pgrep", "pkill", "kill", "ps", "systemctl", "service", "init.d", "netstat", "ss", "docker",
         "podman",
@@ -86,7 +87,6 @@ struct ScriptCommand {
     }
 
     private static func concernsProcess(_ terms: [Substring]) -> Bool {
-        terms.contains(where: ["haproxy", "haproxy.service", "haproxy.pid"].contains)
-            && terms.contains(where: processTools.contains)
+        !processNames.isDisjoint(with: terms) && !processTools.isDisjoint(with: terms)
     }
 }

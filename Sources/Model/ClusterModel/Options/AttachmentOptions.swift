@@ -239,7 +239,7 @@ extension OptionType<[String]> {
             validate: { words in
                 guard let program: String = words.first, !program.isEmpty else { return "has no program" }
                 if program.contains("/"), !program.hasPrefix("/") { return "has a relative path; use an absolute one" }
-                if words.contains(where: ["|", "||", "&&", ">", ">/dev/null", "2>&1"].contains) {
+                if !Set(words).isDisjoint(with: ["|", "||", "&&", ">", ">/dev/null", "2>&1"]) {
                     return "has a shell operator, but no shell reads it; use sh -c '…'"
                 }
                 return OptionType<String>.textViolation(words.joined(separator: " "))
