@@ -6,6 +6,7 @@ import ClusterConfig
 import ClusterModel
 import ConfigurationSchema
 import Primitives
+import ReplicatedState
 
 /// The command `haven`.
 public enum Haven {

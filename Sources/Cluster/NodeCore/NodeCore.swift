@@ -188,6 +188,7 @@ public struct NodeCore: Sendable {
             disk.failed(reason)
             diskChanged(from: former, now: now, into: &effects)
         case .obstacles(let reasons): updateCircumstances(.obstacles(reasons), now: now, into: &effects)
+        case .health(let health): updateCircumstances(.health(health), now: now, into: &effects)
         case .managers(let managers): updateCircumstances(.managers(managers), now: now, into: &effects)
         case .addresses(let own): updateCircumstances(.addresses(own), now: now, into: &effects)
         case .drained(let id): updateCircumstances(.drained(through: id), now: now, into: &effects)

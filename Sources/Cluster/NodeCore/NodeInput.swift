@@ -24,6 +24,8 @@ public enum NodeInput: Sendable {
     case writeFailed(String)
     /// Why this node cannot run these resources at present; replaces the earlier list.
     case obstacles([ResourceName: String])
+    /// The faults and the readiness of this node; replaces the earlier report.
+    case health(HealthReport)
     /// Something happened to a resource that its monitor should see now.
     case check(ResourceName)
     /// This node's own addresses.

@@ -96,8 +96,8 @@ extension PlacementReason {
             .stopFailed, .startFailed, .mustBeFenced, .staysStopped, .notNamed, .excluded, .room, .enoughCopies,
             .obstructed:
             true
-        case .health, .location, .rule, .colocation, .apart, .follower: wish == .minusInfinity
-        case .stickiness, .ordered, .unmanaged, .leftAfterFailure: false
+        case .health, .location, .rule, .colocation, .apart, .follower, .nodeCheck: wish == .minusInfinity
+        case .stickiness, .ordered, .unmanaged, .leftAfterFailure, .unready: false
         }
     }
 
@@ -116,7 +116,7 @@ extension PlacementReason {
     fileprivate var wish: Score? {
         switch self {
         case .health(let score), .location(_, let score), .rule(_, _, let score), .colocation(_, _, let score),
-            .apart(_, _, let score), .follower(_, let score):
+            .apart(_, _, let score), .follower(_, let score), .nodeCheck(_, let score):
             score
         default: nil
         }

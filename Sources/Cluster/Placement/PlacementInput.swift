@@ -26,6 +26,8 @@ public struct PlacementInput: Hashable, Codable, Sendable {
     public var dates: Set<DateRule> = []
     /// Why nodes cannot run resources at present, such as a missing carrier; nil for no such case.
     public var obstacles: [ResourceName: [NodeID: String]]?
+    /// What the nodes could serve; nil while nothing counts against any of them.
+    public var readiness: [NodeID: NodeReadiness]?
 
     /// Describes a situation.
     public init(

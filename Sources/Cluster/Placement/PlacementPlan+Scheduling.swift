@@ -10,6 +10,12 @@ extension PlacementPlan {
 
     /// The same for who has read the colocations and the orders of that configuration already.
     public init(for input: PlacementInput, _ graph: ColocationGraph, _ sequence: StartSequence?) {
+        self.init(ignoringReadinessFor: input, graph, sequence)
+        guard let ranking: ReadinessRanking = ReadinessRanking(input) else { return }
+        self = ranking.improve(self) { PlacementPlan(ignoringReadinessFor: $0, graph, sequence) }
+    }
+
+    private init(ignoringReadinessFor input: PlacementInput, _ graph: ColocationGraph, _ sequence: StartSequence?) {
         self.init(for: input, asIf: input, graph, sequence)
         guard input.configuration.properties.placementStrategy ?? .default != .default, stopsSomething else { return }
         // Without stickiness, resources can displace each other for ever. They move for balance only if that ends it.
@@ -105,12 +111,15 @@ extension PlacementPlan {
         let home = copy?.node
         let scores = schedule.scores(ofInstance: instance)
         return zip(question.nodes, scores).filter { home == nil || $0.0.id == home }.map { node, score in
-            Candidate(
-                node: node.id,
-                score: score.score,
-                reasons: unavailability(of: node, for: resource) + score.terms.compactMap { reason($0, for: resource) }
-                    + (isFull(node.id, for: resource) ? [.enoughCopies] : [])
-            )
+            var reasons: [PlacementReason] =
+                unavailability(of: node, for: resource) + score.terms.compactMap { reason($0, for: resource) }
+            if isFull(node.id, for: resource) { reasons.append(.enoughCopies) }
+            if let text: String = ReadinessRanking(input)?.shortfall(of: node.id, for: resource),
+                !reasons.contains(.obstructed(text))
+            {
+                reasons.append(.unready(text))
+            }
+            return Candidate(node: node.id, score: score.score, reasons: reasons)
         }
     }
 
@@ -167,7 +176,7 @@ extension PlacementPlan {
     private func reason(_ term: Schedule.NodeScore.Term, for unit: ResourceName) -> PlacementReason? {
         switch term.cause {
         case .location(let position):
-            if let reason = question.obstacles[position] { return .obstructed(reason) }
+            if let reason = question.obstacles[position] { return reason }
             guard position < question.locations.count else { return .banned }
             if question.exclusions.contains(position) { return .excluded(id: question.locations[position]) }
             guard let rule = question.rule(at: position) else {

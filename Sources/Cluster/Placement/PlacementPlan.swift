@@ -6,13 +6,15 @@ public struct PlacementPlan: Sendable {
     /// One for every unit, in the order of the configuration.
     public let decisions: [PlacementDecision]
     /// What it was made from.
-    @Indirect public private(set) var input: PlacementInput
+    @Indirect public internal(set) var input: PlacementInput
     @Indirect private(set) var question: SchedulerQuestion
     @Indirect private(set) var schedule: Schedule
     /// Where in `decisions` each unit is.
     let positions: [ResourceName: Int]
     /// For each decision the schedule's instance that it is about; nil for none.
     let instances: [Int?]
+    /// The resources that leave their node because another one serves more.
+    public internal(set) var leavingUnready: Set<ResourceName> = []
 
     /// The decision for a unit; nil when it is not configured, or cloned.
     public func decision(for resource: ResourceName) -> PlacementDecision? {
@@ -100,6 +102,10 @@ public enum PlacementReason: Hashable, Sendable {
     case banned
     /// The node cannot run it at present, for this reason: -INFINITY.
     case obstructed(String)
+    /// The node cannot serve all of its listeners, or fails a veto check; this counts only if another node does better.
+    case unready(String)
+    /// A node check with a weight passes there, and fails on another node.
+    case nodeCheck(String, Score)
     /// It is left to the operator where it runs: INFINITY.
     case unmanaged
     /// It failed there, and is left as it is until an operator has cleaned up (on-fail=block): INFINITY.

@@ -53,7 +53,8 @@ extension PlacementReason {
         case .stickiness(let score): "stickiness \(score)"
         case .ordered: "was moved by an operator"
         case .banned: "was banned by an operator until: haven resource clear"
-        case .obstructed(let reason): reason
+        case .obstructed(let reason), .unready(let reason): reason
+        case .nodeCheck(let name, let score): "node check \(name) passes \(score)"
         case .unmanaged: "runs it unmanaged"
         case .leftAfterFailure: "failed there and is blocked (on-fail=block) until: haven resource cleanup"
         case .failures(let count, let limit):
@@ -80,7 +81,7 @@ extension PlacementReason {
             "\(node) \(text)"
         case .ordered, .banned, .failures, .mustBeFenced, .staysStopped, .leftAfterFailure: "it \(text)"
         case .health, .notNamed, .location, .excluded, .rule, .stickiness, .unmanaged, .stopFailed, .startFailed,
-            .colocation, .apart, .follower, .room, .obstructed:
+            .colocation, .apart, .follower, .room, .obstructed, .unready, .nodeCheck:
             text
         }
     }

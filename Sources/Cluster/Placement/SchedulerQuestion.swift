@@ -21,8 +21,8 @@ struct SchedulerQuestion: Sendable {
     private var rules: [LocationRule] = []
     /// Those of them that forbid a node because a constraint has the resource looked for elsewhere alone.
     private(set) var exclusions = 0..<0
-    /// The reasons of the location constraints that stand for obstacles, by position.
-    private(set) var obstacles: [Int: String] = [:]
+    /// The reasons of the location constraints that stand for obstacles and node checks, by position.
+    private(set) var obstacles: [Int: PlacementReason] = [:]
     /// The scheduler's colocations.
     private(set) var colocations: [ColocationGraph.Edge] = []
     /// The ids of those that have several resources apart, in no order.
@@ -74,6 +74,7 @@ struct SchedulerQuestion: Sendable {
         addBans(situation.standingOrders, numbers)
         addObstacles(situation.obstacles ?? [:], numbers)
         addMembers(configuration)
+        addCheckWeights(situation, numbers)
         spreads = Set((configuration.colocationSets ?? []).filter(\.isSpread).map(\.id))
         for edge in graph.primaries.joined() where !edge.isImplied {
             colocations.append(edge)
@@ -146,9 +147,19 @@ struct SchedulerQuestion: Sendable {
         for (resource, reasons) in all.sorted(by: { $0.key < $1.key }) {
             for (id, reason) in reasons.sorted(by: { $0.key < $1.key }) {
                 guard let position = graph.positions[resource], let node = numbers[id] else { continue }
-                obstacles[input.locations.count] = reason
+                obstacles[input.locations.count] = .obstructed(reason)
                 addLocation(position, .node(node), .minusInfinity)
             }
+        }
+    }
+
+    private mutating func addCheckWeights(_ situation: PlacementInput, _ numbers: [NodeID: Int]) {
+        for term in ReadinessRanking(situation)?.weights() ?? [] {
+            guard let position: Int = graph.positions[term.resource], let node: Int = numbers[term.node] else {
+                continue
+            }
+            obstacles[input.locations.count] = .nodeCheck(term.check, term.score)
+            addLocation(position, as: term.role, .node(node), term.score)
         }
     }
 

@@ -86,7 +86,9 @@ struct FlapDamper: Sendable {
             damped.obstacles = obstacles
             let candidate: PlacementPlan = PlacementPlan(for: damped, graph, sequence)
             let stranded: [ResourceName] = plan.decisions.filter {
-                $0.node != nil && candidate.node(of: $0.resource) == nil
+                guard let planned: NodeID = $0.node else { return false }
+                guard let other: NodeID = candidate.node(of: $0.resource) else { return true }
+                return ReadinessRanking(input)?.prefers(planned, to: other, for: $0.resource) == true
             }
             .map(\.resource)
             if stranded.isEmpty { return candidate }

@@ -27,6 +27,8 @@ public struct NodeCircumstances: Hashable, Sendable {
 
     /// The resources that another cluster manager on this node manages, with its name.
     public var managers: [ResourceName: String] = [:]
+    /// Its faults and its readiness.
+    public var health: HealthReport?
 
     /// Nothing is known yet.
     public init() {}
@@ -41,6 +43,7 @@ public struct NodeCircumstances: Hashable, Sendable {
         report.addresses = addresses.map { Array($0.prefix(ConfigurationLimits.nodeAddresses)) }
         report.drainedThrough = drainedThrough
         report.diskDelay = diskDelay
+        report.health = health
         report.hears = hears.isEmpty ? nil : hears
     }
 }

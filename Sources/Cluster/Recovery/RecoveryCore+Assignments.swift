@@ -185,6 +185,7 @@ extension RecoveryCore {
             return
         }
         withdrawals[resource] = Withdrawal(epoch: assignment.epoch, sequence: nil, isForGood: isForGood)
+        withdrawals[resource]?.isUrgent = plan?.leavingUnready.contains(resource) == true
     }
 
     /// Whether a start at the target could not follow the stop: what the resource must run with is held elsewhere by a

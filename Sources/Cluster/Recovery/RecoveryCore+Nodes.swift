@@ -104,6 +104,7 @@ extension RecoveryCore {
         input.moves = round.state.moves
         input.failures = banRetries.heeded(of: input.failures)
         input.obstacles = obstacles(round.state)
+        input.readiness = readiness(round.state)
         if let change = round.state.configuration.nextDateChange(after: wallTime) {
             round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), RecoveryLimits.dateInterval))
         }
@@ -143,6 +144,17 @@ extension RecoveryCore {
             }
         }
         return result.isEmpty ? nil : result
+    }
+
+    private func readiness(_ state: ClusterState) -> [NodeID: NodeReadiness]? {
+        guard state.protocolLevel >= 4,
+            nodes.values.contains(where: { $0.report?.health?.readiness.isImpaired == true })
+        else { return nil }
+        var result: [NodeID: NodeReadiness] = [:]
+        for index in nodes.indices where nodes.values[index].present != nil {
+            result[nodes.keys[index]] = nodes.values[index].report?.health?.readiness
+        }
+        return result
     }
 
     private func currentPlaces(_ round: Round) -> [ResourceName: CurrentPlace] {

@@ -36,7 +36,9 @@ extension RecoveryCore {
         let leave = found.isEmpty ? nil : found
         let adopt = run.map(\.resource).filter { assignments[$0]?.adopted == true }
         let undrained = withdrawals.keys.filter { resource in
-            assignments[resource].map { $0.node == node && drains.isSkipped(resource, $0) } ?? false
+            assignments[resource].map {
+                $0.node == node && (withdrawals[resource]?.isUrgent == true || drains.isSkipped(resource, $0))
+            } ?? false
         }.sorted()
         let notify = notifications(for: node)
         let probes: ProbeDecisions? = probeDecisions(for: node, run, round)

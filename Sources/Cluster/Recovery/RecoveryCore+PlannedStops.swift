@@ -140,6 +140,7 @@ extension RecoveryCore {
         func works(_ other: ResourceName) -> Bool {
             guard let given = state.assignments[other], isHeard(given.node, state) else { return false }
             return runState(of: other, given) == .running && report(of: given.node)?.obstacles?[other] == nil
+                && plan?.leavingUnready.contains(other) != true
         }
         let needed: Set<ResourceName> = Precedence.reached(from: [unit]) {
             graph.mandatoryPrimaries(of: $0, on: assignment.node, in: state)

@@ -284,6 +284,8 @@ struct Withdrawal {
     var sequence: UInt64?
     /// Whether the resource was wanted on another node or nowhere, rather than there again later.
     var isForGood: Bool
+    /// Whether its node fails clients, so that no drain delays the stop.
+    var isUrgent: Bool = false
 }
 
 /// When a resource whose start failed is started again on the same node.

@@ -3,7 +3,7 @@ extension NodeReport {
     public func limited(to level: UInt8) -> NodeReport {
         guard level < 4 else { return self }
         var report: NodeReport = self
-        (report.diskDelay, report.probes) = (nil, nil)
+        (report.diskDelay, report.probes, report.health) = (nil, nil, nil)
         guard level < 3 else { return report }
         (report.obstacles, report.storageFault, report.addresses, report.drainedThrough) = (nil, nil, nil, nil)
         report.hears = nil

@@ -108,6 +108,8 @@ public struct NodeReport: Hashable, Codable, Sendable {
     public var diskDelay: DiskDelay?
     /// The probes that `probed` and `version` do not wait for; nil below protocol level 4.
     public var probes: ProbeProgress?
+    /// Its faults and its readiness; nil below protocol level 4.
+    public var health: HealthReport?
 
     /// Whether no probe is unanswered.
     public var hasProbedAll: Bool { probed && probes?.pending.isEmpty != false }

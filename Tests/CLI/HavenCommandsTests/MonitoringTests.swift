@@ -1,6 +1,7 @@
 import AdminAPI
 import HavenCommands
 import Primitives
+import ReplicatedState
 import Testing
 
 @Suite
@@ -69,7 +70,7 @@ struct MonitoringTests {
         var view = exampleStatus()
         view.resources = [view.resources[0]]
         view.resources[0].reason = "\u{1b}[2J\u{9b}\nOnline: [ x ]"
-        view.addFaults(["a|b=1\n"])
+        view.faults = ["a|b=1\n"]
         cluster.answer = { $0 == .status ? .status(view) : nil }
         #expect(cluster.run("status").output.contains(#" - \u001b[2J\u009b\u000aOnline: [ x ]"#))
         #expect(cluster.run("status --check").output.contains(#"a/b=1\u000a | quorum"#))

@@ -83,7 +83,10 @@ struct ClusterHealthTests {
         #expect(try verdict { $0.resources[3].state = .failed } == "1 resource db:b FAILED on b")
         #expect(try verdict { $0.resources[0].state = .starting } == "1 virtual IP VIP is starting on a")
         #expect(try verdict { $0.maintenanceMode = true } == "1 maintenance-mode is on, so nothing is recovered")
-        #expect(try verdict { $0.addFaults(["a certificate expires"]) } == "1 a certificate expires")
+        #expect(
+            try verdict { $0.add([Finding(.certificateExpiring, "a certificate expires")]) }
+                == "1 a certificate expires"
+        )
         let failure = ResourceView.Failure(node: "b", count: 1, reason: "secret")
         #expect(try verdict { $0.resources[1].failures = [failure] } == "1 resource App has failed on b")
         let optional = try verdict { ($0.resources[1].state, $0.resources[1].isOptional) = (.stopped, true) }
@@ -141,6 +144,6 @@ struct ClusterHealthTests {
 
     @Test
     func `The summary names at most five problems`() throws {
-        #expect(try verdict { $0.addFaults((1...8).map(String.init)) } == "1 1; 2; 3; 4; 5; and 3 more")
+        #expect(try verdict { $0.faults = (1...8).map(String.init) } == "1 1; 2; 3; 4; 5; and 3 more")
     }
 }

@@ -82,7 +82,7 @@ struct FeedDocumentTests {
             return FenceView(node: node, record: record)
         }
         status.listeners = [ListenerView(name: "nova", binds: [Endpoint(address: address, port: 80)], mode: .http)]
-        status.addFaults([reason])
+        status.faults = [reason]
         return status
     }
 
@@ -115,7 +115,13 @@ struct FeedDocumentTests {
         let report = ClusterReport(
             summary: LeaderSummary(status: Self.status, placements: [why]),
             own: Self.status,
-            local: LocalStatus(agent: agent, links: [link], offline: [], warnings: [], faults: [Self.reason + "."]),
+            local: LocalStatus(
+                agent: agent,
+                links: [link],
+                offline: [],
+                warnings: [],
+                faults: [Finding(.proxyDown, Self.reason + ".")]
+            ),
             mask: renderer.mask,
             time: 10_000
         )

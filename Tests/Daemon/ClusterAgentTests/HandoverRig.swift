@@ -7,6 +7,7 @@ import Logging
 import Primitives
 import Processes
 import ProxyControl
+import ReplicatedState
 import Synchronization
 import Testing
 
@@ -134,4 +135,8 @@ final class HandoverRig {
         }
         return nil
     }
+}
+
+extension ProxySupervisor {
+    var warnings: [String] { findings.map(\.message) + drainNotices }
 }

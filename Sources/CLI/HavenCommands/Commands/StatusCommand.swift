@@ -1,12 +1,13 @@
 import AdminAPI
 import ArgumentParser
 import Primitives
+import ReplicatedState
 
 /// `status`.
 struct StatusCommand: AgentCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Show the state of quorum, nodes, resources, fencing and listeners, with warnings.",
+        abstract: "Show the state of quorum, nodes, resources, fencing and listeners, with a verdict.",
         discussion: """
             Exits with 0 whenever the agent answers, even without quorum, and with 3 if the agent is not running.
 
@@ -22,6 +23,8 @@ struct StatusCommand: AgentCommand {
 
     /// Below the 10 s after which NRPE aborts a check.
     private static let defaultTimeout: Duration = .seconds(8)
+    /// How long the verdict waits for the holders of the virtual IPs.
+    private static let holderTimeout: Duration = .seconds(2)
     private static let defaultInterval: Duration = .seconds(1)
 
     @Flag(help: "Print JSON: the verdict with --check, and one line per change with --watch.")
@@ -33,6 +36,8 @@ struct StatusCommand: AgentCommand {
     @Flag(help: "Keep the status up to date until interrupted; to a pipe, print it again after each change.")
     var watch: Bool = false
 
+    @Flag(help: "Show only the verdict, the problems, the nodes and where resources run, in at most 40 lines.")
+    var brief: Bool = false
     @Flag(help: "Also show all links and the attributes of the nodes.")
     var full: Bool = false
 
@@ -49,6 +54,9 @@ struct StatusCommand: AgentCommand {
         if check, watch { throw ValidationError("use either --check or --watch") }
         if full || hideInactive, check || watch {
             throw ValidationError("--full and --hide-inactive cannot be combined with --check or --watch")
+        }
+        if brief, check || watch || full || json || hideInactive {
+            throw ValidationError("--brief can only be combined with --timeout")
         }
         if interval != nil, !watch { throw ValidationError("--interval requires --watch") }
         for (name, text, least) in [("interval", interval, "100ms"), ("timeout", timeout, "1s")] {
@@ -79,8 +87,12 @@ struct StatusCommand: AgentCommand {
             if hideInactive { view.resources.removeAll { $0.state == .stopped } }
             return try session.printJSON(view)
         }
+        let health: ClusterHealth = ClusterHealth(
+            StatusReading.asClientsSeeIt(view, session.bounded(by: Self.holderTimeout))
+        )
+        if brief { return session.printStatus(StatusText.briefText(view, health: health)) }
         let facts: ClusterFacts? = full ? try agent.query(.facts) : nil
-        session.printStatus(StatusText.text(view, facts: facts, hidesInactive: hideInactive))
+        session.printStatus(StatusText.text(view, health: health, facts: facts, hidesInactive: hideInactive))
     }
 
     private func runCheck(_ session: Session, timeout: Duration) throws(CommandFailure) {

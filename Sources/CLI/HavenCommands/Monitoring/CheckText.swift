@@ -1,4 +1,5 @@
 import AdminAPI
+import ReplicatedState
 
 /// The output of `haven status --check`, in the format of the Monitoring Plugins guidelines.
 enum CheckText {

@@ -2,6 +2,7 @@ import AdminAPI
 import ClusterModel
 import LinuxIO
 import Primitives
+import ReplicatedState
 
 /// One reading of the cluster for `haven status --check` and `--watch`, which never fails and never hangs.
 struct StatusReading {
@@ -23,10 +24,10 @@ struct StatusReading {
     }
 
     /// Replaces the leader's view of each listener with that of the proxy that gets its clients.
-    private static func asClientsSeeIt(_ status: StatusView, _ session: Session) -> StatusView {
+    static func asClientsSeeIt(_ status: StatusView, _ session: Session) -> StatusView {
         guard status.quorum.isQuorate else { return status }
         let known: LoadBalancerView = LoadBalancerView(
-            node: status.localNode,
+            node: status.answeredBy,
             proxyRuns: true,
             listeners: status.listeners
         )
@@ -41,8 +42,10 @@ struct StatusReading {
             }
             let listeners: [ListenerView]? =
                 node == status.answeredBy
-                ? status.listeners : try? session.proxyView(nil, on: node == serving.local ? nil : node).listeners
-            if listeners == nil { result.addFaults(["\(node) did not report the state of its listeners"]) }
+                ? status.listeners : try? session.proxyView(nil, on: node == status.localNode ? nil : node).listeners
+            if listeners == nil {
+                result.add([Finding(.agentFault, node: node, "\(node) did not report the state of its listeners")])
+            }
             for listener in listeners ?? [] where names.contains(listener.name) {
                 views[listener.name, default: []].append(listener)
             }

@@ -6,14 +6,36 @@ import ReplicatedState
 /// `haven status` as text: the facts of `pcs status`, and those of the load balancer.
 enum StatusText {
     /// With `facts`, the text is that of `--full`.
-    static func text(_ view: StatusView, facts: ClusterFacts? = nil, hidesInactive: Bool = false) -> String {
+    static func text(
+        _ view: StatusView,
+        health: ClusterHealth? = nil,
+        facts: ClusterFacts? = nil,
+        hidesInactive: Bool = false
+    ) -> String {
         let listed: [ResourceView] = view.resources.filter { !hidesInactive || $0.state != .stopped }
         let sections = [
             head(view), warnings(view.warnings), nodes(view), links(view, all: facts != nil), resources(listed),
             attributes(facts?.nodes ?? []), failures(view.resources), orders(view.resources),
-            fencing(view), listeners(view),
+            fencing(view), listeners(view), health.map(HealthText.lines) ?? [],
         ]
         return joined(sections)
+    }
+
+    /// `haven status --brief`: at most 40 lines.
+    static func briefText(_ view: StatusView, health: ClusterHealth) -> String {
+        let mostLines: Int = 40
+        let top: [String] = Array(head(view).prefix(2)) + nodes(view, withDetails: false)
+        let verdict: [String] = HealthText.lines(health)
+        var totals: [String] = health.problems.isEmpty ? [] : [health.counts?.summary ?? ""]
+        let advice: Int = view.warnings.count - (view.faults?.count ?? 0)
+        if advice > 0 { totals.append("haven status has \(count(advice, "further warning"))") }
+        let single: [ResourceView] =
+            view.resources.filter { $0.address != nil }
+            + view.resources.filter { $0.address == nil && $0.copy?.home == nil }
+        // Two blank lines, and one for what is left out.
+        let space: Int = mostLines - top.count - verdict.count - totals.count - 3
+        let more: [String] = single.count > space ? ["and \(single.count - space) more"] : []
+        return joined([top, single.prefix(space).map(line) + more + totals, verdict])
     }
 
     /// `haven cluster status`.
@@ -84,7 +106,7 @@ enum StatusText {
         warnings.isEmpty ? [] : ["WARNINGS:"] + warnings.map { "  \($0)" }
     }
 
-    private static func nodes(_ view: StatusView) -> [String] {
+    private static func nodes(_ view: StatusView, withDetails: Bool = true) -> [String] {
         var lines: [String] = []
         func list(_ title: String, _ nodes: [NodeView]) {
             let names = nodes.map { node in
@@ -101,7 +123,7 @@ enum StatusText {
         list("Being fenced", view.nodes.filter { $0.state == .fencing })
         list("Fenced", view.nodes.filter { $0.state == .fenced })
         list("Pending", view.nodes.filter { $0.state == .pending })
-        for node in view.nodes {
+        for node in view.nodes where withDetails {
             var facts: [String] = cause(node).map { [$0] } ?? []
             if node.state != .online, node.standby { facts.append("in standby") }
             if node.state != .online, node.maintenance { facts.append("in maintenance") }

@@ -4,6 +4,7 @@ import ClusterModel
 import Glibc
 import LinuxIO
 import Primitives
+import ReplicatedState
 
 /// `--wait`: reads the cluster before a change, and afterwards until `SettlementWatch` has a verdict.
 final class SettlementWait {
@@ -11,6 +12,7 @@ final class SettlementWait {
     private static let longestInterval: Duration = .seconds(1)
     /// The reasons shown on a timeout; a large change can have thousands.
     private static let mostReasons: Int = 10
+    private static let healthTimeout: Duration = .seconds(3)
 
     private let limit: Duration
     private let session: Session
@@ -18,6 +20,8 @@ final class SettlementWait {
     private var before: (reading: SettlementReading, configuration: ClusterConfiguration)?
     private var changes: [AdminRequest] = []
     private var isRefused: Bool = false
+    /// The IDs of the findings before the change.
+    private var knownFindings: Set<String> = []
 
     /// Reads the cluster as it is before the command.
     init(limit: Duration, command: (any ParsableCommand)?, _ session: Session) throws(CommandFailure) {
@@ -34,6 +38,7 @@ final class SettlementWait {
             let configuration: ClusterConfiguration = try? session.configuration().0
         else { return }
         before = (reading(of: view), configuration)
+        knownFindings = Set(servingFindings().map(\.id))
     }
 
     /// The session for the command; it notes what the command changes.
@@ -63,7 +68,10 @@ final class SettlementWait {
                 switch watch?.observe(reading(of: view), now: Clock.monotonic()) {
                 case .pending(let pending): reasons = pending
                 case .settled(let warnings):
-                    for warning in warnings { session.printError("Warning: \(warning)") }
+                    let new: [Finding] = servingFindings().filter { !knownFindings.contains($0.id) }
+                    for warning in warnings
+                        + new.prefix(Self.mostReasons).map({ TerminalText.escaped(HealthText.sentence($0)) })
+                    { session.printError("Warning: \(warning)") }
                     return
                 case .failed(let faults): throw CommandFailure(.failed, Self.text(faults, "the cluster cannot settle"))
                 case .noQuorum, nil: throw isRefused ? Self.tooOld("") : Self.noQuorum
@@ -80,6 +88,14 @@ final class SettlementWait {
             }
             Pause.until(now + min(max((now - start) / 20, Self.shortestInterval), Self.longestInterval))
         }
+    }
+
+    /// The findings about clients that a settled cluster does not serve, or would not after a failover.
+    private func servingFindings() -> [Finding] {
+        let codes: Set<Finding.Code> = [
+            .notListening, .addressUnassigned, .noServerUp, .nodeNotReady, .nodeCheckFailing,
+        ]
+        return StatusReading(session, timeout: Self.healthTimeout).health.problems.filter { codes.contains($0.code) }
     }
 
     private func makeWatch() throws(CommandFailure) -> SettlementWatch {

@@ -9,6 +9,7 @@ struct CircumstanceTracker: Sendable {
     enum Observation {
         case obstacles([ResourceName: String])
         case addresses([IPAddress])
+        case health(HealthReport)
         case managers([ResourceName: String])
         case drained(through: UInt64)
     }
@@ -32,6 +33,7 @@ struct CircumstanceTracker: Sendable {
         case .addresses(let addresses): current.addresses = addresses
         case .drained(let drain): current.drainedThrough = drain
         case .managers(let managers): current.managers = managers
+        case .health(let health): current.health = health
         case nil: break
         }
         current.clusterLevel = clusterLevel

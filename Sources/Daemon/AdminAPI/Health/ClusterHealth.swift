@@ -1,54 +1,9 @@
+public import ReplicatedState
+
 /// The verdict on a cluster that `haven status --check`, the dashboard and the metrics share.
 public struct ClusterHealth: Hashable, Codable, Sendable {
     /// The states of a Nagios check.
-    public enum Level: String, Codable, Sendable, CaseIterable {
-        /// Everything that should run does.
-        case ok
-        /// Degraded, but serving.
-        case warning
-        /// A service is down, or nothing can be recovered.
-        case critical
-        /// The state could not be read.
-        case unknown
-
-        /// The Nagios exit code.
-        public var code: Int32 {
-            switch self {
-            case .ok: 0
-            case .warning: 1
-            case .critical: 2
-            case .unknown: 3
-            }
-        }
-    }
-
-    /// One reason why the level is not `ok`.
-    public struct Problem: Hashable, Codable, Sendable {
-        /// What a problem is about.
-        public enum Kind: String, Codable, Sendable, CaseIterable {
-            case quorum, node, link, resource, fencing, listener, maintenance
-            /// A fault that an agent reports as text.
-            case agent
-        }
-
-        /// Its severity.
-        public let level: Level
-        /// What it is about.
-        public let kind: Kind
-        /// The node, resource, fence device, listener or pool; nil for the cluster.
-        public let subject: String?
-        /// A short clause.
-        ///
-        /// Unless the kind is `agent`, it has no parameter and no output of a resource agent, BMC or server.
-        public let message: String
-
-        init(_ level: Level, _ kind: Kind, _ subject: String?, _ message: String) {
-            self.level = level
-            self.kind = kind
-            self.subject = subject
-            self.message = message
-        }
-    }
+    public typealias Level = Finding.Level
 
     /// The most problems or notes that the summary names.
     private static let mostNamed: Int = 5
@@ -58,14 +13,14 @@ public struct ClusterHealth: Hashable, Codable, Sendable {
     /// One line without the level: the worst problems, or else what runs.
     public let summary: String
     /// Critical problems first.
-    public let problems: [Problem]
+    public let problems: [Finding]
     /// What an operator has taken out of service, which is no problem.
     public let notes: [String]
     /// The figures for graphs; nil if the level is `unknown`.
     public let counts: HealthCounts?
 
-    /// Judges a status.
-    public init(_ status: StatusView) {
+    /// Judges a status; `mask` is applied to the texts that can quote a parameter.
+    public init(_ status: StatusView, mask: (String) -> String = { $0 }) {
         var findings: HealthFindings = HealthFindings()
         findings.addMembership(status)
         // Without quorum a node does not know what runs elsewhere.
@@ -74,7 +29,11 @@ public struct ClusterHealth: Hashable, Codable, Sendable {
             findings.addListeners(status.listeners, resources: status.resources)
         }
         findings.addFencing(status)
-        findings.problems += (status.faults ?? []).map { Problem(.warning, .agent, nil, $0) }
+        findings.addReported(status)
+        for (index, problem) in findings.problems.enumerated() {
+            findings.problems[index].cause = problem.cause.map(mask)
+            if problem.kind == .agent { findings.problems[index].message = mask(problem.message) }
+        }
 
         let counts: HealthCounts = HealthCounts(status)
         problems =
@@ -89,7 +48,7 @@ public struct ClusterHealth: Hashable, Codable, Sendable {
     public init(unknown reason: String) {
         level = .unknown
         summary = reason
-        problems = [Problem(.unknown, .agent, nil, reason)]
+        problems = [Finding(.noStatus, .unknown, reason)]
         notes = []
         counts = nil
     }

@@ -34,7 +34,8 @@ public struct HealthCounts: Hashable, Codable, Sendable {
         serversUp = status.listeners.reduce(0) { $0 + $1.servers.count(where: \.isServing) }
     }
 
-    var summary: String {
+    /// The figures in one line.
+    public var summary: String {
         var parts: [String] = ["\(nodesOnline) of \(nodes) nodes online"]
         if resources > 0 { parts.append("\(resourcesStarted) of \(resources) resources started") }
         if servers > 0 { parts.append("\(serversUp) of \(servers) servers up") }

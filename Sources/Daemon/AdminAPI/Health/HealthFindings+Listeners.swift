@@ -1,5 +1,6 @@
 import LoadBalancerModel
 import Primitives
+import ReplicatedState
 
 extension HealthFindings {
     /// Judges the listeners, and the pools that clients can reach through them.
@@ -14,20 +15,30 @@ extension HealthFindings {
 
     private mutating func addListener(_ listener: ListenerView) {
         let title: String = "\(listener.isPool == true ? "pool" : "listener") \(listener.name)"
-        if listener.failure != nil { return add(.critical, .listener, listener.name, "\(title) is not listening") }
+        if let failure: String = listener.failure {
+            return add(.notListening, .critical, listener.name, "\(title) is not listening", cause: failure)
+        }
         let servers: [ServerView] = listener.servers
         if servers.isEmpty {
             if listener.pools != nil || listener.respondsItself == true { return }
-            return add(.critical, .listener, listener.name, "\(title) has no servers")
+            return add(.noServers, .critical, listener.name, "\(title) has no servers")
         }
         guard servers.contains(where: \.isServing) else {
-            return add(.critical, .listener, listener.name, "\(title) has no server up (0 of \(servers.count))")
+            let text: String = "\(title) has no server up (0 of \(servers.count))"
+            return add(.noServerUp, .critical, listener.name, text, cause: Self.causes(servers))
         }
         let down: [ServerView] = servers.filter { $0.health == .down && $0.state == .ready && $0.isWithdrawn != true }
-        if !down.isEmpty {
+        // The servers of a lost node are part of that problem.
+        if down.contains(where: { $0.isNodeLost != true }) {
             let isOnBackup: Bool = !servers.contains { $0.isServing && !$0.isBackup }
             let text: String = "\(title) has \(down.count) of \(servers.count) servers down (\(Self.names(down)))"
-            add(.warning, .listener, listener.name, text + (isOnBackup ? " and uses a backup" : ""))
+            add(
+                .serversDown,
+                .warning,
+                listener.name,
+                text + (isOnBackup ? " and uses a backup" : ""),
+                cause: Self.causes(down)
+            )
         }
         let drained: [ServerView] = servers.filter { $0.state != .ready }
         if !drained.isEmpty { notes.append("\(Self.names(drained)) of \(listener.name) out of rotation") }
@@ -35,6 +46,14 @@ extension HealthFindings {
 
     /// The most servers that a message names.
     private static let mostNames: Int = 3
+
+    private static func causes(_ servers: [ServerView]) -> String {
+        servers.prefix(mostNames).compactMap { server in
+            let cause: String =
+                server.state != .ready ? server.state.rawValue : server.weight == 0 ? "weight 0" : server.reason
+            return cause.isEmpty ? nil : "\(server.name): \(cause)"
+        }.joined(separator: "; ")
+    }
 
     private static func names(_ servers: [ServerView]) -> String {
         (servers.prefix(mostNames).map(\.name) + (servers.count > mostNames ? ["..."] : [])).joined(separator: ", ")

@@ -29,31 +29,49 @@ extension HealthFindings {
                 "\(title) is \(isRole ? "promoted" : "running") nowhere"
                 + (doubt.map { ", unless still on \($0)" } ?? "")
             if let needed: ResourceName = first.disabledDependency {
-                return add(.warning, .resource, name, "\(outage) because \(needed) is disabled")
+                return add(.resourceDown, .warning, name, "\(outage) because \(needed) is disabled")
             }
-            return add(first.isOptional == true ? .warning : .critical, .resource, name, outage)
+            return add(
+                .resourceDown,
+                first.isOptional == true ? .warning : .critical,
+                name,
+                outage,
+                cause: Self.cause(of: first)
+            )
         }
         if !isExpected, !isRole { notes.append("\(name) \(first.enabled ? "unmanaged" : "disabled")") }
         for unit in units {
-            guard let trouble: String = Self.trouble(of: unit) else { continue }
-            add(.warning, .resource, name, "\(unit.copy == nil ? title : "resource \(unit.name)") \(trouble)")
+            guard let (code, trouble): (Finding.Code, String) = Self.trouble(of: unit) else { continue }
+            add(
+                code,
+                .warning,
+                name,
+                "\(unit.copy == nil ? title : "resource \(unit.name)") \(trouble)",
+                cause: Self.cause(of: unit)
+            )
         }
     }
 
-    private static func trouble(of unit: ResourceView) -> String? {
+    private static func cause(of unit: ResourceView) -> String? {
+        unit.reason.isEmpty ? unit.failures.last?.reason : unit.reason
+    }
+
+    private static func trouble(of unit: ResourceView) -> (Finding.Code, String)? {
         let place: String = unit.node.map { " on \($0)" } ?? ""
         switch unit.state {
-        case .failed: return "FAILED\(place)"
+        case .failed: return (.resourceFailed, "FAILED\(place)")
         // Its node is reported as offline.
         case .blocked where unit.isUnconfirmed == true: return nil
-        case .blocked: return "is blocked\(place)"
-        case .starting: return "is starting\(place)"
-        case .stopping where unit.enabled: return "is stopping\(place)"
+        case .blocked: return (.resourceBlocked, "is blocked\(place)")
+        case .starting: return (.resourceChanging, "is starting\(place)")
+        case .stopping where unit.enabled: return (.resourceChanging, "is stopping\(place)")
         // Constraints and clone-max keep instances off nodes, but each instance of a unique clone has its own work.
-        case .stopped where unit.copy?.number != nil && unit.enabled && unit.managed: return "is running nowhere"
+        case .stopped where unit.copy?.number != nil && unit.enabled && unit.managed:
+            return (.resourceDown, "is running nowhere")
         case .started, .stopping, .stopped:
             let nodes: [NodeName] = unit.failures.filter { $0.response != .ignored }.map(\.node)
-            return nodes.isEmpty || !unit.enabled ? nil : "has failed on \(nodes.joined(separator: ", "))"
+            return nodes.isEmpty || !unit.enabled
+                ? nil : (.resourceFailed, "has failed on \(nodes.joined(separator: ", "))")
         }
     }
 }

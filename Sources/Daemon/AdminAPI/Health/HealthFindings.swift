@@ -1,42 +1,61 @@
 import ClusterModel
 import Primitives
-import ReplicatedState
+public import ReplicatedState
 
 /// Collects the problems and notes of a status, one subject after the other.
 struct HealthFindings {
-    var problems: [ClusterHealth.Problem] = []
+    var problems: [Finding] = []
     var notes: [String] = []
 
     mutating func add(
-        _ level: ClusterHealth.Level,
-        _ kind: ClusterHealth.Problem.Kind,
+        _ code: Finding.Code,
+        _ level: Finding.Level,
         _ subject: String?,
-        _ message: String
+        _ message: String,
+        cause: String? = nil
     ) {
-        problems.append(ClusterHealth.Problem(level, kind, subject, message))
+        problems.append(Finding(code, level, subject: subject, message, cause: cause))
     }
 
-    /// Quorum, nodes and links.
+    /// What the agents report, unless another finding covers it.
+    mutating func addReported(_ status: StatusView) {
+        let online: Set<NodeName> = Set(status.nodes.filter { $0.state == .online }.map(\.name))
+        let outages: Set<String?> = Set(
+            problems.filter { $0.kind == .listener && $0.level == .critical }.map(\.subject)
+        )
+        let reported: [Finding] = status.findings ?? status.links?.compactMap(\.finding) ?? []
+        problems += reported.filter { finding in
+            switch finding.code {
+            case .linkDown, .nodeWithoutLease: finding.subject.map(online.contains) == true
+            case .notListening, .noServerUp: !outages.contains(finding.subject)
+            default: true
+            }
+        }
+        let coded: Set<String> = Set(reported.map(\.message))
+        problems += (status.faults ?? []).filter { !coded.contains($0) }.map { Finding(.agentFault, $0) }
+    }
+
+    /// Quorum and nodes.
     mutating func addMembership(_ status: StatusView) {
         if !status.quorum.isQuorate {
             let heard: Int = status.quorum.voters.count(where: \.isHeard)
             let votes: String = "\(heard) of \(status.quorum.voters.count) voters reachable"
-            add(.critical, .quorum, nil, "no quorum on \(status.answeredBy) (\(votes))")
+            add(.noQuorum, .critical, nil, "no quorum on \(status.answeredBy) (\(votes))")
         }
         for node in status.nodes {
             if let condition: String = Self.condition(of: node) {
-                add(.warning, .node, node.name, "node \(node.name) \(condition)")
+                add(
+                    node.state == .suspect ? .nodeSuspect : .nodeOffline,
+                    .warning,
+                    node.name,
+                    "node \(node.name) \(condition)"
+                )
             } else if node.maintenance || node.standby {
                 notes.append("\(node.name) in \(node.maintenance ? "maintenance" : "standby")")
             }
         }
         if status.maintenanceMode == true {
-            add(.warning, .maintenance, nil, "maintenance-mode is on, so nothing is recovered")
-        }
-        let online: Set<NodeName> = Set(status.nodes.filter { $0.state == .online }.map(\.name))
-        for link in status.links ?? [] where link.state != .up && online.contains(link.node) {
-            let state: String = link.state == .held ? "flapping" : "down"
-            add(.warning, .link, link.node, "link \(link.link) to \(link.node) is \(state)")
+            add(.maintenanceMode, .warning, nil, "maintenance-mode is on, so nothing is recovered")
         }
     }
 
@@ -44,13 +63,19 @@ struct HealthFindings {
     mutating func addFencing(_ status: StatusView) {
         let beingFenced: Set<NodeName> = Set(status.nodes.filter { $0.state == .fencing }.map(\.name))
         for fence in status.fences where beingFenced.contains(fence.node) {
-            if case .failed = fence.record.outcome {
-                add(.warning, .fencing, fence.node, "fencing \(fence.node) fails")
+            if case .failed(let reason) = fence.record.outcome {
+                add(.fenceFailing, .warning, fence.node, "fencing \(fence.node) fails", cause: reason)
             }
         }
         for device in status.fenceDevices {
             if device.isFailing {
-                add(.warning, .fencing, device.name, "fence device \(device.name) is failing")
+                add(
+                    .fenceDeviceFailing,
+                    .warning,
+                    device.name,
+                    "fence device \(device.name) is failing",
+                    cause: device.failure
+                )
             } else if device.disabled != nil {
                 notes.append("fence device \(device.name) disabled")
             }
@@ -67,6 +92,15 @@ struct HealthFindings {
         case .fencing: node.isOffline ? "is OFFLINE (being fenced)" : "is being fenced"
         case .lost: "is OFFLINE" + (node.isStopped == true ? " (stopped)" : node.isUnclean == true ? " (UNCLEAN)" : "")
         }
+    }
+}
+
+extension LinkView {
+    /// Nil while the link is up.
+    public var finding: Finding? {
+        state == .up
+            ? nil
+            : Finding(.linkDown, subject: node, "link \(link) to \(node) is \(state == .held ? "flapping" : "down")")
     }
 }
 

@@ -155,6 +155,8 @@ public struct ServerView: Hashable, Codable, Sendable {
     ///
     /// Its node is in standby, its resource is stopping or runs elsewhere, or it has the role that its check rejects.
     public var isWithdrawn: Bool?
+    /// Whether it is down because its node is lost; nil for no.
+    public var isNodeLost: Bool?
 
     /// Whether it takes new clients, or would as a backup.
     public var isServing: Bool {

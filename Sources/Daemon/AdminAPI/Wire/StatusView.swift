@@ -1,5 +1,6 @@
 public import ClusterModel
 public import Primitives
+public import ReplicatedState
 
 /// Everything about a cluster at one moment, as one node sees it.
 public struct StatusView: Hashable, Codable, Sendable {
@@ -33,6 +34,8 @@ public struct StatusView: Hashable, Codable, Sendable {
     public var warnings: [String] = []
     /// Those warnings that report a current fault which no other field shows; nil from an older agent.
     public var faults: [String]?
+    /// The problems that no other field shows, including `faults`; nil for none, and from an older agent.
+    public var findings: [Finding]?
     /// The property `maintenance-mode`; nil for false.
     public var maintenanceMode: Bool?
     /// The agent of the node on which the command was typed, whoever answered the rest.
@@ -53,11 +56,14 @@ public struct StatusView: Hashable, Codable, Sendable {
         self.quorum = quorum
     }
 
-    /// Adds warnings that make the cluster's health `warning`, unless they are listed already.
-    public mutating func addFaults(_ texts: [String]) {
-        let known: [String] = faults ?? []
-        warnings += texts.filter { !warnings.contains($0) }
-        faults = known + texts.filter { !known.contains($0) }
+    /// Adds the findings that are not listed yet; scripts read those of the kind `agent` in `warnings` and `faults`.
+    public mutating func add(_ new: [Finding]) {
+        var known: Set<Finding> = Set(findings ?? [])
+        let added: [Finding] = new.filter { known.insert($0).inserted }
+        let texts: [String] = added.filter { $0.kind == .agent }.map(\.message)
+        if !added.isEmpty { findings = (findings ?? []) + added }
+        warnings += texts
+        faults = (faults ?? []) + texts
     }
 }
 

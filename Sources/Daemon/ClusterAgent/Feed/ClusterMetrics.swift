@@ -27,11 +27,19 @@ struct ClusterMetrics {
             help: "The exit code of haven status --check: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN."
         )
         writer.family("haven_health_problems", .gauge, help: "The problems that haven status --check finds.")
-        for kind in ClusterHealth.Problem.Kind.allCases {
+        for kind in Finding.Kind.allCases {
             for level in [ClusterHealth.Level.warning, .critical] {
                 let count: Int = report.health.problems.count { $0.kind == kind && $0.level == level }
                 writer.sample(count, ["kind": kind.rawValue, "level": level.rawValue])
             }
+        }
+        writer.family("haven_health_finding", .gauge, help: "A current problem: 1 WARNING, 2 CRITICAL or 3 UNKNOWN.")
+        var written: Set<String> = []
+        for problem in report.health.problems where written.insert(problem.id).inserted {
+            writer.sample(
+                problem.level.code,
+                ["code": problem.code.rawValue, "subject": problem.subject ?? "", "node": problem.node ?? ""]
+            )
         }
         guard report.knowsOtherNodes else { return }
         writer.family("haven_listener_health_status", .gauge, help: "0 OK, 1 WARNING or 2 CRITICAL, as in --check.")
@@ -138,7 +146,7 @@ struct ClusterMetrics {
 
 extension ClusterHealth {
     /// The Nagios code of the worst problem of each subject of that kind.
-    func codes(of kind: Problem.Kind) -> [String: Int32] {
+    func codes(of kind: Finding.Kind) -> [String: Int32] {
         Dictionary(problems.filter { $0.kind == kind }.map { ($0.subject ?? "", $0.level.code) }, uniquingKeysWith: max)
     }
 }

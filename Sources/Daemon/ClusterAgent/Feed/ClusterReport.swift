@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import Primitives
+import ReplicatedState
 
 /// The cluster as one node reports it at one moment; the input of the feed's documents.
 struct ClusterReport {
@@ -26,11 +27,11 @@ struct ClusterReport {
         status.listeners = own.listeners
         status.quorum.arbiter = own.quorum.arbiter
         if case .status(let completed) = local.added(to: .status(status)) { status = completed }
-        status.faults = status.faults?.map { mask($0) }
+
         if summary == nil, own.quorum.isQuorate {
             health = ClusterHealth(unknown: "no status from the leader\(own.quorum.leader.map { " \($0)" } ?? "")")
         } else {
-            health = ClusterHealth(status)
+            health = ClusterHealth(status) { mask($0) }
         }
         for (index, node) in status.nodes.enumerated() {
             status.nodes[index].lastHeard = own.nodes.first { $0.id == node.id }?.lastHeard

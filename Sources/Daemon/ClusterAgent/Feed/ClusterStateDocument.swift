@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import Primitives
+import ReplicatedState
 
 /// The JSON of `api/v1/cluster`, without its `resources`.
 ///
@@ -9,15 +10,8 @@ struct ClusterStateDocument: Encodable {
     struct Health: Encodable {
         let level: String
         let summary: String
-        let problems: [Problem]
+        let problems: [Finding]
         let notes: [String]
-    }
-
-    struct Problem: Encodable {
-        let level: String
-        let kind: String
-        let subject: String?
-        let message: String
     }
 
     struct Quorum: Encodable {
@@ -93,9 +87,7 @@ extension ClusterStateDocument.Health {
     fileprivate init(_ health: ClusterHealth) {
         level = health.level.rawValue
         summary = "\(level.uppercased()): \(health.summary)"
-        problems = health.problems.map {
-            .init(level: $0.level.rawValue, kind: $0.kind.rawValue, subject: $0.subject, message: $0.message)
-        }
+        problems = health.problems
         notes = health.notes
     }
 }

@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import Consensus
+import LoadBalancerModel
 import NodeCore
 import Primitives
 import ProxyControl
@@ -21,6 +22,10 @@ struct FeedAssembler {
     /// The core is not kept, because it would have to copy what it changes.
     private var own: (status: StatusView, local: LocalStatus)?
     private var lacksSummarySince: Instant?
+    /// Whether only the alerts need the samples, so that no documents are rendered.
+    private var isForAlertsOnly: Bool = false
+    /// The problems behind the last feed, while this node leads with quorum.
+    private(set) var findings: [Finding]?
 
     init(startedAt: Int64) { renderer = FeedRenderer(startedAt: startedAt) }
 
@@ -32,6 +37,8 @@ struct FeedAssembler {
         let core: NodeCore = sample.status.core
         let status: StatusView = sample.status.status(digest: core.consensus.configurationDigest)
         own = (status, sample.local)
+        isForAlertsOnly =
+            core.state.configuration.alerts != nil && !core.state.configuration.listeners.contains(where: \.hasService)
         renderer.follow(core.state.configuration, version: core.state.version)
         return exchange.take(sample, status: status)
     }
@@ -54,6 +61,7 @@ struct FeedAssembler {
         now: Instant,
         wallClock: Int64
     ) -> ClusterFeed? {
+        findings = nil
         guard let own else { return nil }
         var summary: LeaderSummary? = exchange.leaderSummary(now: now, wallClock: wallClock)
         // Its reasons could quote parameters that this node does not know yet, and so cannot mask.
@@ -67,6 +75,10 @@ struct FeedAssembler {
             mask: renderer.mask,
             time: wallClock
         )
+        if report.knowsOtherNodes, own.status.quorum.leader == own.status.answeredBy {
+            findings = report.health.problems
+        }
+        if isForAlertsOnly { return nil }
         return renderer.render(report, timeline: timeline, certificates: certificates, recipients: recipients)
     }
 
@@ -75,7 +87,9 @@ struct FeedAssembler {
         var reports: [NodeName: [String: ListenerCondition]] = [:]
         for node in own.nodes { reports[node.name] = exchange.listeners(of: node.id, now: now) }
         var status: StatusView = own
-        status.listeners = own.listeners.map { $0.asClientsSeeIt(own: own.answeredBy, reports: reports) }
+        status.listeners = own.listeners.map {
+            $0.asClientsSeeIt(own: own.answeredBy, leader: own.quorum.leader, reports: reports)
+        }
         return status
     }
 }

@@ -9,7 +9,7 @@ struct FeedSampler {
     static let interval: Duration = .seconds(1)
     static let shortestInterval: Duration = .milliseconds(50)
 
-    /// Whether a listener has a service, or may have one in a log that is not applied yet.
+    /// Whether there are alerts or a listener with a service, or may be in a log that is not applied yet.
     ///
     /// If not, no sample is due.
     private(set) var isWanted: Bool = false
@@ -33,7 +33,7 @@ struct FeedSampler {
             checkedVersion = core.state.version
             hasService = core.state.configuration.listeners.contains(where: \.hasService)
         }
-        isWanted = hasService || core.awaitsLogReplay
+        isWanted = hasService || core.state.configuration.alerts != nil || core.awaitsLogReplay
     }
 
     /// Whether a sample is due; if so, it counts as taken.

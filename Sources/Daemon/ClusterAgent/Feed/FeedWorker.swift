@@ -4,6 +4,7 @@ import LinuxIO
 import NodeCore
 import Primitives
 import ProxyControl
+import ReplicatedState
 import Synchronization
 import Timeline
 
@@ -125,6 +126,7 @@ final class FeedWorker: Sendable {
             )
         }
         if assembler.withLock({ $0.awaitsSummary(now: Clock.monotonic()) }) { scheduleRender() }
+        if let findings: [Finding] = assembler.withLock({ $0.findings }) { timeline.report(findings: findings) }
         guard let feed else { return }
         proxy.feed.store(feed)
         proxy.wake()

@@ -31,10 +31,16 @@ extension ListenerView {
     ///
     /// - Parameters:
     ///   - own: This node's name.
+    ///   - leader: The node that judges a listener without a holder.
     ///   - reports: The conditions that other holders have sent, by listener.
     /// - Returns: The view unchanged if no holder is known.
-    func asClientsSeeIt(own: NodeName, reports: [NodeName: [String: ListenerCondition]]) -> ListenerView {
-        let views: [ListenerView] = holders.compactMap { $0 == own ? self : reports[$0].map { applying($0[name]) } }
+    func asClientsSeeIt(
+        own: NodeName,
+        leader: NodeName? = nil,
+        reports: [NodeName: [String: ListenerCondition]]
+    ) -> ListenerView {
+        let judges: [NodeName] = holders.isEmpty ? [leader ?? own] : holders
+        let views: [ListenerView] = judges.compactMap { $0 == own ? self : reports[$0].map { applying($0[name]) } }
         return Self.worst(of: views) ?? self
     }
 
@@ -43,6 +49,7 @@ extension ListenerView {
         view.failure = condition?.failure
         for index in servers.indices {
             let server: ListenerCondition.Server? = condition?.servers[servers[index].name]
+            if servers[index].health != server?.health ?? .up { view.servers[index].reason = "" }
             view.servers[index].health = server?.health ?? .up
             view.servers[index].isWithdrawn = server?.isWithdrawn
         }

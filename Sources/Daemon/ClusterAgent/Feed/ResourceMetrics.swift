@@ -1,5 +1,6 @@
 import AdminAPI
 import Primitives
+import ReplicatedState
 import Statistics
 
 /// The metrics of resources.

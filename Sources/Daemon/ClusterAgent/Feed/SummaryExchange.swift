@@ -32,17 +32,13 @@ struct SummaryExchange {
         leader = core.consensus.leader
         replicas = replicas.filter { core.isHeard($0.key) }
         let isHolder: Bool = status.listeners.contains { $0.holders.contains(status.answeredBy) }
-        let listeners: [SummaryPart] = isHolder ? SummaryPart.split(status.listeners) : []
+        let listeners: [SummaryPart] = isHolder || core.isLeading ? SummaryPart.split(status.listeners) : []
         guard core.isLeading else {
             (leading, placements) = (nil, nil)
             pause = Self.time(toSend: source.replace(listeners) * peers.count)
             return announce(to: peers, now: now)
         }
-        var published: StatusView = status
-        published.faults = status.faults?.map {
-            sample.status.ownFaults.contains($0) ? LocalStatus.attributing($0, to: status.answeredBy) : $0
-        }
-        let prompt: [SummaryPart] = SummaryPart.split(published, wallClock: sample.status.wallClock) + listeners
+        let prompt: [SummaryPart] = SummaryPart.split(status, wallClock: sample.status.wallClock) + listeners
         pause = Self.time(toSend: source.replace(prompt + SummaryPart.split(placements?.views ?? [])) * peers.count)
         let isOutdated: Bool = placements?.revision != sample.revision || placements?.plan != core.plansMade
         if isOutdated, now >= placements?.keptUntil ?? now {

@@ -194,6 +194,7 @@ struct ForecastAnswer {
             }
         }
         input.obstacles = known.isEmpty ? nil : known
+        input.readiness = core.plan?.input.readiness
         for clone in input.promotableClones {
             let scores: [NodeID: Score] =
                 input.promotionScores[clone.resource]?.filter { !gone.contains($0.key) } ?? [:]

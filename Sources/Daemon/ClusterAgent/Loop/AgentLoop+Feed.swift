@@ -15,9 +15,10 @@ extension AgentLoop {
         guard feedSampler.takeIfDue(now: now) else { return }
         var builder: StatusBuilder = StatusBuilder(core: core, now: now, arbiterWatch: arbiter.watch)
         builder.wallClock = Clock.wallMilliseconds()
-        builder.ownFaults = localFaults
+        let local: LocalStatus = localStatus
+        builder.ownFaults = local.faults
         builder.foreignLevels = links.foreignLevels
-        clusterFeed.submit(FeedSample(status: builder, local: localStatus, revision: feedSampler.revision))
+        clusterFeed.submit(FeedSample(status: builder, local: local, revision: feedSampler.revision))
     }
 
     func send(_ summaries: [OutgoingSummary]) {

@@ -157,13 +157,6 @@ extension AgentLoop {
         }
     }
 
-    /// The current faults of this node, which make `haven status --check` a warning.
-    var localFaults: [String] {
-        let notices: [String] = proxy.drainNotices
-        return resources.warnings + proxy.warnings.filter { !notices.contains($0) }
-            + arbiter.warnings(node: core.nodeName(core.id)) + alerts.statistics.warnings + statsSocket.warnings
-    }
-
     /// What this node adds to the leader's status.
     var localStatus: LocalStatus {
         let configuration: ClusterConfiguration = core.state.configuration
@@ -172,7 +165,7 @@ extension AgentLoop {
             links: links.views(configuration),
             offline: configuration.nodes.filter { NodeStanding($0, core: core).state == .lost }.map(\.name),
             warnings: diagnostics.alarms + links.warnings(now: Clock.monotonic()),
-            faults: localFaults + addresses.warnings(configuration),
+            faults: localFindings,
             load: AgentLoad(
                 disk: core.diskStatistics,
                 isDiskStalled: core.storageFault != nil || core.reports[core.id]?.diskDelay?.isStalled == true,
@@ -184,14 +177,14 @@ extension AgentLoop {
     /// For a peer's operator, this node's own warnings name it.
     private func status(forPeer: Bool) -> StatusBuilder {
         func attributed(_ texts: [String]) -> [String] {
-            forPeer ? texts.map { LocalStatus.attributing($0, to: core.nodeName(core.id)) } : texts
+            forPeer ? texts.map { "\(core.nodeName(core.id)): \($0)" } : texts
         }
         var builder: StatusBuilder = statusBuilder
         builder.wallClock = Clock.wallMilliseconds()
         builder.listeners = loadBalancer.listeners()
         builder.ownWarnings =
             attributed(diagnostics.alarms + proxy.drainNotices) + diagnostics.stallWarnings(core: core)
-        builder.ownFaults = attributed(localFaults)
+        builder.ownFaults = localFindings
         builder.foreignLevels = links.foreignLevels
         return builder
     }

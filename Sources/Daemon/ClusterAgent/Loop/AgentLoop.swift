@@ -53,6 +53,7 @@ final class AgentLoop {
     var unsentReport: (message: PeerMessage, leader: NodeID)?
     var attributes: AttributeWriter
     var feedSampler: FeedSampler = FeedSampler()
+    var health: HealthSampler = HealthSampler()
     private let sources: EventSources
     private var keyRotation: KeyRotation = KeyRotation()
     private var ruleIndex: RuleIndex = RuleIndex()
@@ -344,6 +345,7 @@ final class AgentLoop {
         advanceDrains()
         advanceAttributes(now: now)
         nodeChecks.follow(core, now: now)
+        sampleHealth(now: now)
         timeline.tick(core, isLeaving: shutdown.isLeaving, now: now)
         advanceLeaderRequests()
         if !barriers.isIdle { barriers.advance(core: core, now: now) }

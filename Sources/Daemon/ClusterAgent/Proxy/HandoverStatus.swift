@@ -16,7 +16,7 @@ struct HandoverStatus: Sendable {
         if waitsForFiles {
             warnings.append("the new haven-proxy waits until all certificates and keys can be used")
         }
-        return warnings + drainNotices
+        return warnings
     }
 
     /// The warnings that are part of every upgrade, and no fault.

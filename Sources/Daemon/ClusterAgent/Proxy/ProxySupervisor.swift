@@ -10,42 +10,17 @@ import Logging
 import Primitives
 import Processes
 import ProxyControl
+import ReplicatedState
 import Synchronization
 
 /// Keeps the data plane running with the newest plan, on a thread of its own.
 ///
 /// A proxy that an earlier agent started goes on and is taken over; one that crashed is started again at once.
 final class ProxySupervisor: Sendable {
-    private struct Shared {
-        var wanted: ProxyView?
-        /// The configuration that `wanted` was made from.
-        var version: ConfigurationVersion = 0
-        /// The newest view that the proxy has answered.
-        var delivered: ProxyView?
-        /// The log entries that `wanted` and `delivered` were made from.
-        var index: (wanted: UInt64, delivered: UInt64) = (0, 0)
-        /// What keys of session tickets come from.
-        var secret: SecretBytes?
-        var generation: UInt64 = 0
-        var status: ProxyStatus?
-        var failedBinds: [FailedBind] = []
-        var refusal: String?
-        /// What cannot be used of certificates and keys.
-        var faults: [String] = []
-        var expiries: [CertificateExpiry] = []
-        var isRunning = false
-        var isClosed = false
-        var hasEnded: Bool = false
-        var restarts = RestartPace()
-        /// Why it was started again the last time.
-        var lastFault = ""
-        var handover = HandoverStatus()
-    }
-
     /// Questions of operators that wait at once.
     static let mostQuestions = 16
 
-    private let shared = Mutex(Shared())
+    private let shared = Mutex(ProxyState())
     private let signal = DispatchSemaphore(value: 0)
     private let program: String?
     private let controlPath: String
@@ -106,7 +81,7 @@ final class ProxySupervisor: Sendable {
 
     /// How far the proxy has followed the configuration.
     var progress: ProxyProgress {
-        let state: Shared = shared.withLock { $0 }
+        let state: ProxyState = shared.withLock { $0 }
         let isIdle: Bool = state.wanted?.listeners.isEmpty == true && !state.isRunning
         let isCurrent: Bool = program == nil || isIdle || (state.isRunning && state.delivered == state.wanted)
         var faults: [String] = state.faults + state.failedBinds.map { "cannot listen on \($0.place): \($0.reason)" }
@@ -136,31 +111,27 @@ final class ProxySupervisor: Sendable {
     /// The warnings about drains, which are under way or over and so no current fault.
     var drainNotices: [String] { shared.withLock { $0.handover.drainNotices } + drains.warnings }
 
-    /// What an operator should know.
-    var warnings: [String] {
-        shared.withLock { shared in
-            guard shared.wanted?.listeners.isEmpty == false else { return [] }
-            var warnings: [String] = []
-            if program == nil {
-                warnings.append("haven-proxy is not installed next to havend: listeners do not work on this node")
-            }
-            if program != nil, !shared.isRunning { warnings.append("haven-proxy is not running on this node") }
-            if let refusal = shared.refusal { warnings.append("haven-proxy rejected the listeners: \(refusal)") }
-            warnings += shared.faults.map { "haven-proxy: \($0)" }
-            warnings += Set(shared.status?.listeners.flatMap { $0.logFaults ?? [] } ?? []).sorted()
-            warnings += shared.expiries.compactMap { $0.warning(at: Clock.wallMilliseconds() / 1000) }
-            warnings += names.faults.map {
-                "the server host name \($0.name) does not resolve on this node: \($0.reason)"
-            }
-            for bind in shared.failedBinds { warnings.append("cannot listen on \(bind.place): \(bind.reason)") }
-            warnings += shared.handover.warnings + drains.warnings
-            let restarts = shared.restarts.count(now: Clock.monotonic())
-            if restarts > 0 {
-                let times = restarts == 1 ? "once" : "\(restarts) times"
-                warnings.append("haven-proxy was restarted \(times) within 10 minutes: \(shared.lastFault)")
-            }
-            return warnings
+    /// The listeners that the proxy should have.
+    var planned: [PlannedListener] { shared.withLock { $0.wanted?.listeners ?? [] } }
+
+    func condition(now: Instant) -> ProxyCondition {
+        program == nil ? .down("haven-proxy is not installed") : shared.withLock { $0.condition(now: now) }
+    }
+
+    /// The current faults of the proxy.
+    var findings: [Finding] {
+        guard !planned.isEmpty else { return [] }
+        guard program != nil else {
+            return [Finding(.proxyDown, "haven-proxy is not installed next to havend", remedy: "reinstall Haven")]
         }
+        return shared.withLock { $0.findings(now: Clock.monotonic(), wallClock: Clock.wallMilliseconds()) }
+            + names.faults.map {
+                Finding(
+                    .nameUnresolved,
+                    subject: $0.name,
+                    "the server host name \($0.name) does not resolve: \($0.reason)"
+                )
+            }
     }
 
     private func run() {
@@ -184,7 +155,7 @@ final class ProxySupervisor: Sendable {
                 shared.withLock { $0.isRunning = true }
                 while !isClosed { (client, applied) = try serve(client, &child, applied, handover) }
             } catch {
-                shared.withLock { $0.isRunning = false }
+                shared.withLock { $0.noteFailure(now: Clock.monotonic()) }
                 handover.drop()
                 requests.refuseAll()
                 if !isClosed { restart(after: error, &child) }
@@ -271,6 +242,7 @@ final class ProxySupervisor: Sendable {
         var sentFeed: ClusterFeed?
         var seenWithdrawn: Set<ServerKey> = []
         var files = CertificateFiles()
+        var watch: ListenerWatch = ListenerWatch()
         var nextLook = Clock.monotonic()
         var seenNames = names.version
         var nextStatus = Clock.monotonic()
@@ -283,7 +255,7 @@ final class ProxySupervisor: Sendable {
                 try client.heartbeat(patience: Self.hangPatience, busyPatience: Self.busyPatience)
                 nextHeartbeat = Clock.monotonic() + Self.heartbeatInterval
             }
-            let (view, index, secret) = shared.withLock { ($0.wanted, $0.index.wanted, $0.secret) }
+            let (view, version, index, secret) = shared.withLock { ($0.wanted, $0.version, $0.index.wanted, $0.secret) }
             if let view { drains.follow(view.drains, now: Clock.monotonic()) }
             let withdrawn: Set<ServerKey> = drains.withdrawn
             let isDue: Bool = Clock.monotonic() >= nextLook || names.version != seenNames || withdrawn != seenWithdrawn
@@ -310,6 +282,7 @@ final class ProxySupervisor: Sendable {
             if Clock.monotonic() >= nextStatus, try readStatus(client, &reading) {
                 let interval = handover.isFinishing ? ProxyHandover.tendInterval : Self.statusInterval
                 nextStatus = Clock.monotonic() + interval
+                if let applied { judge(applied, version: version, by: &watch) }
             }
             try sendFeed(to: client, after: &sentFeed)
             try offerLogFiles(to: client, leaving: handover.leavingClients)
@@ -330,6 +303,17 @@ final class ProxySupervisor: Sendable {
             _ = signal.wait(timeout: .now() + (reading.isOpen || drains.withdrawn != withdrawn ? 0 : pause))
         }
         return (client, applied)
+    }
+
+    private func judge(_ applied: [PlannedListener], version: ConfigurationVersion, by watch: inout ListenerWatch) {
+        let state: ProxyState = shared.withLock { $0 }
+        let faults: [String: ListenerFault] = watch.judge(
+            applied.map(\.listener),
+            state.status?.listeners ?? [],
+            failedBinds: state.failedBinds,
+            now: Clock.monotonic()
+        )
+        shared.withLock { ($0.judged, $0.failedAt) = (.running(faults, version: version), nil) }
     }
 
     private func sendFeed(to client: ProxyClient, after sent: inout ClusterFeed?) throws {
@@ -386,7 +370,7 @@ final class ProxySupervisor: Sendable {
         let (status, failedBinds) = shared.withLock { ($0.isRunning ? $0.status : nil, $0.failedBinds) }
         let now = Clock.wallMilliseconds()
         let places = Dictionary((status?.listeners ?? []).enumerated().map { ($1.name, $0) }) { first, _ in first }
-        let planned: [PlannedListener] = shared.withLock { $0.wanted?.listeners ?? [] }
+
         let pools: [String: [String]?] = Dictionary(planned.map { ($0.listener.name, $0.pools) }) { $1 }
         return configuration.listeners.map { listener in
             let known = places[listener.name].flatMap { status?.listeners[$0] }

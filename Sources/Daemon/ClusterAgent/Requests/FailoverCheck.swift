@@ -68,6 +68,10 @@ struct FailoverCheck {
             if isInstance || configuration.isManaged(resource, on: node.id) { continue }
             objections.append("\(resource) is unmanaged or in maintenance")
         }
+        for move in moves {
+            guard let target: Node = move.to.flatMap(configuration.node(named:)) else { continue }
+            if let text: String = core.objection(toMoving: move.resource, to: target.id) { objections.append(text) }
+        }
         for move in moves where move.to == nil { objections.append("no other node could run \(move.resource)") }
         for (resource, nodes) in core.state.failures.sorted(by: { $0.key < $1.key }) where !nodes.isEmpty {
             objections.append(

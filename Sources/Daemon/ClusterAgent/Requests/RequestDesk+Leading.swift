@@ -234,6 +234,9 @@ extension RequestDesk {
             let name = state.configuration.node(target)?.name ?? ""
             return .failure(Refusal("\(name) cannot run \(resource): it is in standby, a witness, or not online"))
         }
+        if let text: String = core.objection(toMoving: resource, to: target) {
+            return .failure(Refusal(text, remedy: "repair that first, or ban \(name) from the other nodes"))
+        }
         if end == .nodeIsBack, current == nil || current == target {
             let text = current == nil ? "\(resource) is not running" : "\(resource) is already there"
             let remedy = "specify a duration: --for 1h"

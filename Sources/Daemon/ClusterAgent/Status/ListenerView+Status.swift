@@ -32,7 +32,7 @@ extension ListenerView {
         (droppedLogs, logFaults) = (known?.droppedLogs, known?.logFaults)
         waiting = known?.waiting
         queued = known?.queued
-        failure = failures.first { listener.places.contains($0.place) }.map { "\($0.place): \($0.reason)" }
+        failure = listener.failure(known, failures)
         servers = listener.servers.map { server in
             let report: ServerReport? = known?.servers.first { $0.name == server.name }
             var view = ServerView(server, report, now: now)

@@ -17,10 +17,7 @@ extension ListenerView {
         var reached: [String: Set<IPAddress>] = [:]
         for view in views {
             let own: [IPAddress] = all.map(\.address).filter { address in
-                view.binds.contains { bind in
-                    bind.address == address
-                        || (bind.address.family == address.family && bind.address.bytes.allSatisfy { $0 == 0 })
-                }
+                view.binds.contains { $0.accepts(address) }
             }
             for name in [view.name] + (view.pools ?? []) { reached[name, default: []].formUnion(own) }
         }
@@ -29,4 +26,11 @@ extension ListenerView {
             views[index].virtualIPs = all.filter { addresses.contains($0.address) }
         }
     }
+}
+
+extension Endpoint {
+    var isWildcard: Bool { address.bytes.allSatisfy { $0 == 0 } }
+
+    /// Whether a bind to this endpoint gets the clients of an address.
+    func accepts(_ other: IPAddress) -> Bool { address == other || address.family == other.family && isWildcard }
 }

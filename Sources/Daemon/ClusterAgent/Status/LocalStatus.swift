@@ -3,6 +3,7 @@ import ClusterModel
 import LinuxIO
 import NodeCore
 import Primitives
+import ReplicatedState
 import TransportCore
 
 /// The part of `haven status` that only the node which received the request knows.
@@ -12,14 +13,8 @@ struct LocalStatus: Sendable {
     /// The nodes that this one sees as offline.
     let offline: [NodeName]
     let warnings: [String]
-    let faults: [String]
+    let faults: [Finding]
     var load: AgentLoad = AgentLoad()
-
-    /// A warning of one node, as an operator on another must read it.
-    static func attributing(_ warning: String, to node: NodeName) -> String {
-        if warning.contains("this node") { return warning.replacing("this node", with: node) }
-        return "\(node): \(warning)"
-    }
 
     /// Completes the leader's response; a failure passes unchanged.
     func added(to response: AdminResponse) -> AdminResponse {
@@ -27,7 +22,7 @@ struct LocalStatus: Sendable {
         view.agent = agent
         view.links = links
         view.warnings += warnings.filter { !view.warnings.contains($0) }
-        view.addFaults(faults)
+        view.add(faults)
         // A leader of an earlier release calls a stopped node pending.
         for (index, node) in view.nodes.enumerated() where node.isUnclean == nil && node.state == .pending {
             if offline.contains(node.name) { view.nodes[index].state = .lost }

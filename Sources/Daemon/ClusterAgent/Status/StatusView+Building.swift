@@ -20,7 +20,7 @@ struct StatusBuilder {
     /// Notices of the agent itself: missing real-time priority, a proxy that does not run.
     var ownWarnings: [String] = []
     /// Warnings of the agent itself that make the cluster's health `warning`.
-    var ownFaults: [String] = []
+    var ownFaults: [Finding] = []
     /// Peers that have no level of the protocol in common with this node, in words.
     var foreignLevels: [String] = []
 
@@ -48,7 +48,7 @@ struct StatusBuilder {
             .map { fence(of: name(of: $0.key), $0.value) }
         view.listeners = listeners
         view.warnings = warnings(quorum: view.quorum) + warnings(of: view.fenceDevices)
-        view.addFaults(ownFaults + faults)
+        view.add(faults + ownFaults)
         return view
     }
 
@@ -282,25 +282,24 @@ struct StatusBuilder {
             && time.duration < state.graceTimes.noQuorumTimeout
     }
 
-    /// The warnings about current faults that no other part of the status shows.
-    private var faults: [String] {
-        var faults: [String] = foreignLevels + NoticeText.otherManagers(core.notices, name: name)
+    /// The current faults that no other part of the status shows.
+    private var faults: [Finding] {
+        var faults: [Finding] = foreignLevels.map { Finding(.versionMismatch, $0) }
+        faults += NoticeText.otherManagers(core.notices, name: name).map { Finding(.otherManager, $0) }
         if core.consensus.isMeeting {
-            faults.append(
-                "a node with a diverged log is reachable: nothing is started or changed until one branch is abandoned"
-            )
+            let effect: String = "nothing is started or changed until one branch is abandoned"
+            faults.append(Finding(.divergedLog, "a node with a diverged log is reachable: \(effect)"))
         }
         for node in configuration.nodes where node.watchdogFailed == true {
-            faults.append(
-                "the watchdog of \(node.name) did not reset it and is no longer trusted; check it, then run: "
-                    + "haven property set self-fence=watchdog"
-            )
+            let text: String = "the watchdog of \(node.name) did not reset it and is no longer trusted"
+            let remedy: String = "check it, then run: haven property set self-fence=watchdog"
+            faults.append(Finding(.leaseUnenforced, node: node.name, text, remedy: remedy))
         }
-        return faults + healthWarnings + CircumstanceWarnings.all(core)
+        return faults + unhealthyNodes + ClusterFindings(core: core).all
     }
 
     private func warnings(quorum: QuorumView) -> [String] {
-        var warnings = ownWarnings + levelWarnings + CircumstanceWarnings.disks(core, stalled: false)
+        var warnings = ownWarnings + levelWarnings + ClusterFindings(core: core).slowDisks
         if !quorum.isQuorate {
             let missing = quorum.voters.filter { !$0.isHeard }.map(\.node)
             warnings.append(

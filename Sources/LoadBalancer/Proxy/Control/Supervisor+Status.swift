@@ -34,6 +34,7 @@ extension Supervisor {
         var status = ListenerStatus(name: live.planned.listener.name)
         let id = live.id
         status.connections = connections(of: id)
+        status.failure = live.encryption.first { $0.context == nil }?.fault
         status.accepted = threads.total { $0.value(.accepted, listener: id) }
         status.requests = threads.total { $0.value(.requests, listener: id) }
         status.handshakeFailures = threads.total { $0.value(.handshakeFailures, listener: id) }

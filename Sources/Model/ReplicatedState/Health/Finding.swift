@@ -58,7 +58,7 @@ public struct Finding: Hashable, Codable, Sendable {
     /// Creates a finding, by default with the usual remedy of its code.
     public init(
         _ code: Code,
-        _ level: Level = .warning,
+        _ level: Level,
         subject: String? = nil,
         node: NodeName? = nil,
         _ message: String,
@@ -71,5 +71,24 @@ public struct Finding: Hashable, Codable, Sendable {
         self.message = message
         self.cause = cause?.isEmpty == true ? nil : cause
         self.remedy = remedy ?? entry?.remedy.replacing("NAME", with: subject ?? "NAME")
+    }
+
+    /// Creates a warning.
+    public init(
+        _ code: Code,
+        subject: String? = nil,
+        node: NodeName? = nil,
+        _ message: String,
+        cause: String? = nil,
+        remedy: String? = nil
+    ) {
+        self.init(code, .warning, subject: subject, node: node, message, cause: cause, remedy: remedy)
+    }
+
+    /// The finding as a fault of one node, for operators on any node.
+    public func attributed(to name: NodeName) -> Finding {
+        var result: Finding = self
+        (result.node, result.message) = (name, "\(name): \(message)")
+        return result
     }
 }

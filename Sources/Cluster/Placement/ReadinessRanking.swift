@@ -1,0 +1,199 @@
+import ClusterModel
+public import Primitives
+import ReplicatedState
+
+/// Steers resources to the nodes that pass their checks and serve most of their listeners.
+///
+/// Readiness is relative: a fault counts against a node only as far as another node is known to be free of it, and no
+/// resource is stopped for it. See docs/internals/scheduler.md.
+public struct ReadinessRanking {
+    private typealias Faults = NodeReadiness.Faults
+
+    /// The score that a node check adds to a node.
+    struct Weight {
+        let resource: ResourceName
+        let role: ResourceRole?
+        let node: NodeID
+        let check: String
+        let score: Score
+    }
+
+    /// How many further plans one decision may cost.
+    private static let mostAttempts: Int = 16
+    /// A veto outweighs any number of listeners.
+    private static let vetoWorth: Int = 1 << 24
+
+    private let input: PlacementInput
+    private let nodes: [NodeID: NodeReadiness]
+
+    /// Nil while nothing counts against any node.
+    public init?(_ input: PlacementInput) {
+        guard let readiness: [NodeID: NodeReadiness] = input.readiness else { return nil }
+        (self.input, nodes) = (input, readiness)
+    }
+
+    /// Whether a unit is better off on one node than on another.
+    public func prefers(_ node: NodeID, to other: NodeID, for unit: ResourceName) -> Bool {
+        gain(of: unit, from: other, to: node) > 0
+    }
+
+    /// What counts against a node, for `haven why`; nil for nothing.
+    public func shortfall(of node: NodeID, for unit: ResourceName) -> String? {
+        guard let readiness: NodeReadiness = nodes[node] else { return nil }
+        let checks: Faults = readiness.checks.only(input.configuration.nodeChecks(of: UnitName.configured(unit)))
+        let listeners: Faults = readiness.listeners[unit] ?? Faults()
+        var parts: [String] = []
+        if !checks.failed.isEmpty { parts.append("node check \(NodeReadiness.list(checks.failed)) fails") }
+        if !listeners.failed.isEmpty {
+            parts.append(
+                "cannot serve \(NodeReadiness.list(listeners.failed))" + (listeners.reason.map { " (\($0))" } ?? "")
+            )
+        }
+        if !parts.isEmpty { return parts.joined(separator: "; ") }
+        let recent: Set<String> = checks.recovering.union(listeners.recovering)
+        return recent.isEmpty ? nil : "\(NodeReadiness.list(recent)) failed there recently"
+    }
+
+    /// Rewards the nodes that pass a check which another one fails; a penalty could make a score negative, which bans.
+    func weights() -> [Weight] {
+        let failing: Set<String> = nodes.values.reduce(into: []) {
+            $0.formUnion($1.checks.failed.union($1.checks.recovering))
+        }
+        if failing.isEmpty { return [] }
+        var result: [Weight] = []
+        for resource in input.configuration.resources.map(\.name) {
+            for check in input.configuration.nodeChecks(of: resource) where failing.contains(check.name) {
+                guard let weight: Int = check.weight else { continue }
+                let isPromotable: Bool = input.configuration.clone(of: resource)?.promoted != nil
+                let holders: [NodeID] = input.configuration.unitNames(of: resource)
+                    .filter { UnitName.isPromotion($0) == isPromotable }.compactMap { input.current[$0]?.node }
+                for (node, readiness) in nodes.sorted(by: { $0.key < $1.key }) {
+                    let against: Set<String> = holders.contains(node) ? readiness.checks.failed : readiness.checks.all
+                    if against.contains(check.name) || !isAllowed(resource, on: node) { continue }
+                    result.append(
+                        Weight(
+                            resource: resource,
+                            role: isPromotable ? .promoted : nil,
+                            node: node,
+                            check: check.name,
+                            score: Score(abs(weight))
+                        )
+                    )
+                }
+            }
+        }
+        return result
+    }
+
+    /// In an opt-in cluster, any location score would allow a node.
+    private func isAllowed(_ resource: ResourceName, on node: NodeID) -> Bool {
+        let configuration: ClusterConfiguration = input.configuration
+        if configuration.properties.symmetricCluster != false { return true }
+        let names: [ResourceName?] = [resource, configuration.group(with: resource)?.resources.first]
+        return configuration.locations.contains {
+            names.contains($0.resource) && $0.node == configuration.node(node)?.name
+        }
+            || (configuration.locationRules ?? []).contains {
+                names.contains($0.resource) && $0.rule.settled(by: input.dates).matches(input.attributes[node] ?? [:])
+            }
+    }
+
+    /// The plan, changed for as long as that serves more and stops nothing.
+    func improve(_ first: PlacementPlan, schedule: (PlacementInput) -> PlacementPlan) -> PlacementPlan {
+        let units: [ResourceName] = first.decisions.map(\.resource).filter { unit in
+            let isMovable: Bool = UnitName.resource(ofCopy: unit) == nil || UnitName.isPromotion(unit)
+            return isMovable && (nodes.values.contains { $0.listeners[unit] != nil } || !vetoes(of: unit).isEmpty)
+        }
+        var plan: PlacementPlan = first
+        var batches: [[ResourceName]] = [units]
+        var attempts: Int = 0
+        while attempts < Self.mostAttempts, let next: [ResourceName] = batches.popLast() {
+            var barred: PlacementInput = plan.input
+            let batch: [ResourceName] = next.filter { restrict($0, placedBy: plan, in: &barred) }
+            if batch.isEmpty { continue }
+            attempts += 1
+            let candidate: PlacementPlan = schedule(barred)
+            if isBetter(candidate, than: plan, for: units) {
+                plan = candidate
+                batches.append(batch)
+            } else if batch.count > 1 {
+                // One pinned resource must not hold back the others.
+                batches += [Array(batch[(batch.count / 2)...]), Array(batch[..<(batch.count / 2)])]
+            }
+        }
+        plan.input = input
+        plan.leavingUnready = Set(
+            units.filter { unit in
+                guard let from: NodeID = input.current[unit]?.node, let to: NodeID = plan.node(of: unit) else {
+                    return false
+                }
+                return prefers(to, to: from, for: unit)
+            }
+        )
+        return plan
+    }
+
+    /// Bars a unit from all nodes but those that are better than its planned one; false if there is none.
+    private func restrict(_ unit: ResourceName, placedBy plan: PlacementPlan, in barred: inout PlacementInput) -> Bool {
+        guard let planned: NodeID = plan.node(of: unit), input.configuration.isManaged(unit, on: planned) else {
+            return false
+        }
+        let usable: [NodeID] = input.configuration.nodes.filter { plan.unavailability(of: $0, for: unit).isEmpty }.map(
+            \.id
+        )
+        let worse: [NodeID] = usable.filter { !prefers($0, to: planned, for: unit) }
+        guard worse.count < usable.count else { return false }
+        var obstacles: [ResourceName: [NodeID: String]] = barred.obstacles ?? [:]
+        for node in worse where obstacles[unit]?[node] == nil {
+            if UnitName.isPromotion(unit) { barred.promotionScores[UnitName.configured(unit)]?[node] = .minusInfinity }
+            obstacles[unit, default: [:]][node] = shortfall(of: node, for: unit) ?? "is not known to be ready"
+        }
+        barred.obstacles = obstacles
+        return true
+    }
+
+    /// The sum decides, so that colocated addresses with opposite preferences do not take turns.
+    private func isBetter(_ candidate: PlacementPlan, than plan: PlacementPlan, for units: [ResourceName]) -> Bool {
+        if plan.decisions.contains(where: { $0.node != nil && candidate.node(of: $0.resource) == nil }) { return false }
+        let total: Int = units.reduce(0) { sum, unit in
+            guard let from: NodeID = plan.node(of: unit), let to: NodeID = candidate.node(of: unit) else { return sum }
+            return sum + gain(of: unit, from: from, to: to)
+        }
+        return total > 0
+    }
+
+    private func vetoes(of unit: ResourceName) -> [NodeCheck] {
+        input.configuration.nodeChecks(of: UnitName.configured(unit)).filter { $0.weight == nil }
+    }
+
+    /// How much more is served on one node than on another; doubt favours the node that has the unit.
+    private func gain(of unit: ResourceName, from: NodeID, to: NodeID) -> Int {
+        let holder: NodeID? = input.current[unit]?.node
+        guard from != to, let source: NodeReadiness = nodes[from],
+            let target: NodeReadiness = nodes[to] ?? (to == holder ? NodeReadiness() : nil)
+        else { return 0 }
+        func gain(_ old: Faults, _ new: Faults) -> Int {
+            let risks: Set<String> = to == holder ? new.failed : new.all
+            let isTrusted: Bool = from == holder || input.moves[unit] == from
+            return old.failed.subtracting(risks).count + (isTrusted ? 0 : old.recovering.subtracting(new.all).count)
+                - risks.subtracting(old.all).count
+        }
+        let checks: [NodeCheck] = vetoes(of: unit)
+        let byChecks: Int = gain(source.checks.only(checks), target.checks.only(checks)) * Self.vetoWorth
+        // A node that has not tried the holder's configuration yet may be about to fail in the same way.
+        let isKnown: Bool = to == holder || target.version.map { from != holder || $0 >= source.version ?? 0 } == true
+        let byListeners: Int = gain(source.listeners[unit] ?? Faults(), target.listeners[unit] ?? Faults())
+        return byChecks + (isKnown ? byListeners : min(0, byListeners))
+    }
+}
+
+extension NodeReadiness.Faults {
+    fileprivate func only(_ checks: [NodeCheck]) -> Self {
+        let names: [String] = checks.map(\.name)
+        var result: Self = Self()
+        result.failed = failed.intersection(names)
+        result.recovering = recovering.intersection(names)
+        result.uncertain = uncertain.intersection(names)
+        return result
+    }
+}

@@ -1,0 +1,83 @@
+import AdminAPI
+import ClusterModel
+import LoadBalancerModel
+import NodeCore
+import Primitives
+import ProxyControl
+import ReplicatedState
+
+/// What this node last reported about its health, and from which inputs.
+struct HealthSampler {
+    /// How often findings are collected; a change of the proxy or of a check is reported sooner.
+    fileprivate static let interval: Duration = .seconds(1)
+    fileprivate static let shortestInterval: Duration = .milliseconds(50)
+
+    fileprivate var tracker: ReadinessTracker = ReadinessTracker()
+    fileprivate var proxy: ProxyCondition = .unknown
+    fileprivate var checks: [String: NodeCheckState] = [:]
+    fileprivate var report: HealthReport?
+    fileprivate var nextPoll: Instant = .zero
+    fileprivate var nextReport: Instant = .zero
+}
+
+/// Reports this node's faults and readiness to the leader, so that all nodes give the same verdict.
+extension AgentLoop {
+    /// Call it in every iteration; the heartbeats wake the loop often enough.
+    func sampleHealth(now: Instant) {
+        guard now >= health.nextPoll, !shutdown.hasLeft else { return }
+        health.nextPoll = now + HealthSampler.shortestInterval
+        let (condition, checks): (ProxyCondition, [String: NodeCheckState]) = (
+            proxy.condition(now: now), nodeChecks.states
+        )
+        guard now >= health.nextReport || condition != health.proxy || checks != health.checks else { return }
+        (health.proxy, health.checks, health.nextReport) = (condition, checks, now + HealthSampler.interval)
+        var report: HealthReport = HealthReport()
+        report.findings = localFindings
+        report.readiness = health.tracker.readiness(
+            condition,
+            checks: checks,
+            planned: proxy.planned,
+            resources: core.state.configuration.resources,
+            now: now
+        )
+        if exchange(&health.report, with: report) != report { feed(.health(report)) }
+    }
+
+    /// The current faults that only this node can see, the worst first.
+    var localFindings: [Finding] {
+        let (configuration, name): (ClusterConfiguration, NodeName) = (core.state.configuration, core.nodeName(core.id))
+        var own: [Finding] = directOutages + resources.warnings.map { Finding(.leaseUnenforced, $0) }
+        for case (let check, .failed(let reason)) in health.checks.sorted(by: { $0.key < $1.key })
+        where configuration.node(core.id)?.standby != true {
+            own.append(Finding(.nodeCheckFailing, subject: check, "node check \(check) fails", cause: reason))
+        }
+        own += proxy.findings + links.views(configuration).compactMap(\.finding)
+        own += alerts.statistics.warnings.map { Finding(.alertFailing, $0) }
+        own += statsSocket.warnings.map { Finding(.statsSocketFailing, $0) }
+        var all: [Finding] = own.map { $0.attributed(to: name) }
+        all += arbiter.warnings(node: name).map { Finding(.arbiterSilent, node: name, $0) }
+        all += addresses.warnings(configuration).map { Finding(.addressConflict, $0) }
+        return Array(all.prefix(HealthReport.mostFindings))
+    }
+
+    /// The failed listeners whose clients come to this node's own addresses, so that no failover helps them.
+    private var directOutages: [Finding] {
+        let planned: [PlannedListener] = proxy.planned
+        let faults: [String: ListenerFault] = health.proxy.faults(of: planned)
+        guard !faults.isEmpty else { return [] }
+        let virtual: Set<IPAddress> = core.state.configuration.virtualAddresses
+        let direct: [PlannedListener] = planned.filter { entry in
+            entry.listener.binds.contains { $0.isWildcard || core.state.owner(of: $0.address) == core.id }
+                && !entry.listener.binds.contains { virtual.contains(where: $0.accepts) }
+        }
+        let outages: [Finding] = direct.flatMap(\.reach).compactMap { name in
+            switch faults[name] {
+            case .notListening(let reason):
+                Finding(.notListening, .critical, subject: name, "\(name) is not listening", cause: reason)
+            case .noServer: Finding(.noServerUp, .critical, subject: name, "\(name) has no server up")
+            case .uncertain, nil: nil
+            }
+        }
+        return Array(outages.prefix(HealthReport.mostFindings / 2))
+    }
+}

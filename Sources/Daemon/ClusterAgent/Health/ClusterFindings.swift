@@ -1,0 +1,142 @@
+import ClusterModel
+import ConfigurationSchema
+import Consensus
+import LoadBalancerModel
+import NodeCore
+import Placement
+import Primitives
+import ReplicatedState
+
+/// The findings that follow from the nodes' reports and the replicated state, which only the leader has together.
+struct ClusterFindings {
+    let core: NodeCore
+
+    private var configuration: ClusterConfiguration { core.state.configuration }
+
+    var all: [Finding] {
+        let heard: [Node] = configuration.nodes.filter { core.isHeard($0.id) }
+        let reported: [Finding] = heard.flatMap(circumstances)
+        guard core.isLeading else { return reported }
+        return unassignedAddresses + heard.flatMap(takeoverFaults) + reported + unfenceable
+            + heard.filter { $0.id != core.id }.flatMap { core.reports[$0.id]?.health?.findings ?? [] }
+    }
+
+    /// The warnings about disks that are slow, which is no fault yet.
+    var slowDisks: [String] {
+        configuration.nodes.compactMap { node in
+            guard core.isHeard(node.id), let delay: DiskDelay = core.reports[node.id]?.diskDelay, !delay.isStalled
+            else { return nil }
+            return
+                "the disk of \(node.name) is slow: a sync took \(delay.milliseconds) ms, which delays changes and failovers"
+        }
+    }
+
+    private func circumstances(of node: Node) -> [Finding] {
+        guard let report: NodeReport = core.reports[node.id] else { return [] }
+        var result: [Finding] = []
+        if let delay: DiskDelay = report.diskDelay, delay.isStalled {
+            let text: String = "the disk of \(node.name) has not completed a write for \(delay.milliseconds / 1000) s"
+            result.append(Finding(.storageFailing, node: node.name, "\(text): changes and failovers may have to wait"))
+        }
+        if let fault: String = report.storageFault {
+            result.append(Finding(.storageFailing, node: node.name, "\(node.name) is not participating: \(fault)"))
+        }
+        for (resource, reason) in (report.obstacles ?? [:]).sorted(by: { $0.key < $1.key })
+        where node.role.runsResources && configuration.resource(named: resource)?.enabled == true {
+            result.append(
+                Finding(
+                    .cannotRun,
+                    subject: resource,
+                    node: node.name,
+                    "\(node.name) cannot run \(resource): \(reason)"
+                )
+            )
+        }
+        return result
+    }
+
+    /// Why a failover to a node would not work.
+    private func takeoverFaults(of node: Node) -> [Finding] {
+        if let peer: PeerView = core.consensus.peer(node.id), peer.state == .alive(holdsLease: false),
+            core.reports[node.id]?.storageFault == nil
+        {
+            let cause: String =
+                peer.hears.contains(core.id)
+                ? "it is still joining, or does not follow the leader"
+                : "it receives no heartbeats from \(core.nodeName(core.id))"
+            let text: String = "node \(node.name) has no lease and cannot take over"
+            return [Finding(.nodeWithoutLease, subject: node.name, node: node.name, text, cause: cause)]
+        }
+        guard node.role.runsResources, !node.standby, let own: NodeReadiness = core.reports[node.id]?.health?.readiness
+        else { return [] }
+        return own.listeners.sorted { $0.key < $1.key }.compactMap { resource, faults in
+            guard let holder: NodeID = core.state.assignments[resource]?.node else { return nil }
+            let names: Set<String> = faults.failed.subtracting(
+                core.reports[holder]?.health?.readiness.listeners[resource]?.all ?? []
+            )
+            if names.isEmpty { return nil }
+            let text: String =
+                "\(node.name) could not serve \(NodeReadiness.list(names)) after a failover of \(resource)"
+            return Finding(.nodeNotReady, subject: resource, node: node.name, text, cause: faults.reason)
+        }
+    }
+
+    private var unfenceable: [Finding] {
+        guard configuration.properties.stonithEnabled, configuration.nodes.count(where: \.role.runsResources) > 1 else {
+            return []
+        }
+        return configuration.nodes.filter { core.state.lacksFencing($0.id) }.compactMap { node in
+            let stuck: [ResourceName] = configuration.units.filter { unit in
+                core.state.assignments[unit.name]?.node == node.id && unit.copy?.node == nil
+                    && unit.requires ?? unit.kind.defaultRequirement == .fencing
+            }.map(\.name)
+            if stuck.isEmpty { return nil }
+            let text: String = "\(NodeReadiness.list(Set(stuck))) could not fail over from \(node.name)"
+            return Finding(.noFenceDevice, subject: node.name, node: node.name, text, cause: "no device can fence it")
+        }
+    }
+
+    private var unassignedAddresses: [Finding] {
+        var known: Set<IPAddress> = configuration.virtualAddresses
+        for node in configuration.nodes {
+            // A list that is missing or was cut off proves nothing.
+            guard let own: [IPAddress] = core.state.addresses?[node.id], own.count < ConfigurationLimits.nodeAddresses
+            else { return [] }
+            known.formUnion(own + node.addresses)
+        }
+        return configuration.listeners.compactMap { listener in
+            let missing: [Endpoint] = listener.binds.filter {
+                !known.contains($0.address) && !$0.isWildcard && $0.address.hasGlobalScope
+            }
+            guard let first: Endpoint = missing.first else { return nil }
+            let level: Finding.Level = missing.count == listener.places.count ? .critical : .warning
+            return Finding(
+                .addressUnassigned,
+                level,
+                subject: listener.name,
+                "listener \(listener.name) binds \(first.address), which no node has"
+            )
+        }
+    }
+}
+
+extension IPAddress {
+    /// Nodes do not report their loopback and link-local addresses.
+    fileprivate var hasGlobalScope: Bool {
+        let prefixes: [[UInt8]] = family == .v4 ? [[127], [169, 254]] : [[0, 0], [0xFE, 0x80]]
+        return !prefixes.contains { bytes.starts(with: $0) }
+    }
+}
+
+extension NodeCore {
+    /// Why clients would be served worse after a move; nil if they would not.
+    func objection(toMoving unit: ResourceName, to target: NodeID) -> String? {
+        guard var input: PlacementInput = plan?.input, let holder: NodeID = input.current[unit]?.node else {
+            return nil
+        }
+        input.moves[unit] = target
+        guard let ranking: ReadinessRanking = ReadinessRanking(input), ranking.prefers(holder, to: target, for: unit)
+        else { return nil }
+        return ranking.shortfall(of: target, for: unit).map { "\(nodeName(target)) is not ready for \(unit): \($0)" }
+    }
+}

@@ -1,0 +1,134 @@
+import Balancing
+import LoadBalancerModel
+import Primitives
+import ProxyControl
+
+/// Why a node is not known to serve a listener or pool.
+enum ListenerFault: Hashable, Sendable {
+    case notListening(String)
+    /// Its checks reach no server.
+    case noServer(String)
+    case uncertain
+
+    var reason: String? {
+        switch self {
+        case .notListening(let text), .noServer(let text): text
+        case .uncertain: nil
+        }
+    }
+}
+
+/// What a node's proxy serves.
+enum ProxyCondition: Equatable, Sendable {
+    /// It is starting, or has not reported yet.
+    case unknown
+    case down(String)
+    case running([String: ListenerFault], version: ConfigurationVersion)
+}
+
+/// Judges listeners and pools by the proxy's status.
+///
+/// Nodes notice a fault of the servers at different times. So a pool is uncertain from the first failed check, has failed
+/// only once every node has had time for such a check, and stays uncertain until every node can have seen it recover.
+struct ListenerWatch {
+    private struct Record {
+        /// The servers that the cluster and the operator have in rotation.
+        var candidates: [String] = []
+        var changedAt: Instant
+        var downSince: Instant?
+        var uncertainUntil: Instant = .zero
+    }
+
+    /// How much later than this node another one may report the same check.
+    private static let reportDelay: Duration = ProxySupervisor.statusInterval + .milliseconds(500)
+
+    private var records: [String: Record] = [:]
+
+    mutating func judge(
+        _ listeners: [Listener],
+        _ status: [ListenerStatus],
+        failedBinds: [FailedBind],
+        now: Instant
+    ) -> [String: ListenerFault] {
+        let reports: [String: ListenerStatus] = Dictionary(status.map { ($0.name, $0) }) { $1 }
+        let former: [String: Record] = exchange(&records, with: [:])
+        var faults: [String: ListenerFault] = [:]
+        for listener in listeners {
+            guard let report: ListenerStatus = reports[listener.name], report.servers.count == listener.servers.count
+            else {
+                faults[listener.name] = .uncertain
+                continue
+            }
+            var record: Record = former[listener.name] ?? Record(changedAt: now)
+            let pool: ListenerFault? = Self.judgeServers(of: listener, report.servers, &record, now: now)
+            records[listener.name] = record
+            faults[listener.name] = listener.failure(report, failedBinds).map(ListenerFault.notListening) ?? pool
+        }
+        return faults
+    }
+
+    private static func judgeServers(
+        of listener: Listener,
+        _ reports: [ServerReport],
+        _ record: inout Record,
+        now: Instant
+    ) -> ListenerFault? {
+        let candidates: [(server: Server, report: ServerReport)] = zip(listener.servers, reports).filter {
+            $0.state == .ready && $0.weight > 0 && $1.node == .available
+        }
+        let names: [String] = candidates.map(\.server.name)
+        if names != record.candidates { (record.candidates, record.changedAt) = (names, now) }
+        let isServed: Bool = zip(listener.servers, reports).contains {
+            $1.status == .up && $0.weight > 0 && ($0.check == nil || $1.lastCheck?.result.isPass == true)
+        }
+        if isServed || listener.servers.isEmpty {
+            record.downSince = nil
+            return now < record.uncertainUntil ? .uncertain : nil
+        }
+        guard !reports.contains(where: { $0.status == .up }) else {
+            record.downSince = nil
+            return .uncertain
+        }
+        let round: Duration = listener.servers.map { checkRound(of: $0, in: listener) }.max() ?? .zero
+        record.uncertainUntil = now + round
+        guard !candidates.isEmpty, candidates.allSatisfy({ $1.status == .down && $1.lastCheck?.result.isPass != true })
+        else {
+            record.downSince = nil
+            return .uncertain
+        }
+        let since: Instant = record.downSince ?? now
+        record.downSince = since
+        let wait: Duration = candidates.map { confirmation(of: $0, $1, in: listener) }.max() ?? .zero
+        guard now >= since + wait, now >= record.changedAt + round else { return .uncertain }
+        return .noServer("it reaches no server of \(listener.name)")
+    }
+
+    /// The time in which every node checks a server and reports the result.
+    private static func checkRound(of server: Server, in listener: Listener) -> Duration {
+        let check: ServerCheck = server.check ?? ServerCheck()
+        let interval: Duration = max(check.inter, check.downInter ?? 0, server.agent?.inter ?? 0).duration
+        let timeout: Duration = check.inter.duration + (listener.timeouts.check?.duration ?? .zero)
+        return interval * max(1, listener.passiveCheckFactor ?? 1) + timeout + reportDelay
+    }
+
+    /// How long a server must have been down here until every node has reported a failed check of it.
+    private static func confirmation(of server: Server, _ report: ServerReport, in listener: Listener) -> Duration {
+        // A server that answers is reached; it may be handing its role to another one.
+        guard let check: ServerCheck = server.check, server.observe == nil,
+            let result: CheckResult = report.lastCheck?.result,
+            result != .wrongStatus, result != .invalidResponse
+        else { return checkRound(of: server, in: listener) }
+        let sinceFirstFailure: Duration = (check.fastInter ?? check.inter).duration * (check.fall - 1)
+        return max(
+            .zero,
+            check.inter.duration * max(1, listener.passiveCheckFactor ?? 1) + reportDelay - sinceFirstFailure
+        )
+    }
+}
+
+extension Listener {
+    /// Why it does not accept all of its clients; nil if it does.
+    func failure(_ status: ListenerStatus?, _ failedBinds: [FailedBind]) -> String? {
+        failedBinds.first { places.contains($0.place) }.map { "\($0.place): \($0.reason)" } ?? status?.failure
+    }
+}

@@ -1,0 +1,70 @@
+import Cryptography
+import LoadBalancerModel
+import Primitives
+import ProxyControl
+import ReplicatedState
+
+/// What the proxy's supervisor shares with the other threads of the agent.
+struct ProxyState {
+    /// How long a proxy may take to restart before its node counts as not serving.
+    private static let restartGrace: Duration = .milliseconds(800)
+
+    var wanted: ProxyView?
+    /// The configuration that `wanted` was made from.
+    var version: ConfigurationVersion = 0
+    /// The newest view that the proxy has answered.
+    var delivered: ProxyView?
+    /// The log entries that `wanted` and `delivered` were made from.
+    var index: (wanted: UInt64, delivered: UInt64) = (0, 0)
+    /// The source of the session ticket keys.
+    var secret: SecretBytes?
+    var generation: UInt64 = 0
+    var status: ProxyStatus?
+    var failedBinds: [FailedBind] = []
+    var refusal: String?
+    /// The certificates and keys that cannot be used.
+    var faults: [String] = []
+    var expiries: [CertificateExpiry] = []
+    var isRunning: Bool = false
+    var isClosed: Bool = false
+    var hasEnded: Bool = false
+    var restarts: RestartPace = RestartPace()
+    /// The reason for the last restart.
+    var lastFault: String = ""
+    var handover: HandoverStatus = HandoverStatus()
+    /// What the running proxy serves, by its last status.
+    var judged: ProxyCondition = .unknown
+    /// When the proxy failed, until its successor has taken a plan.
+    var failedAt: Instant?
+
+    mutating func noteFailure(now: Instant) { (isRunning, judged, failedAt) = (false, .unknown, failedAt ?? now) }
+
+    func condition(now: Instant) -> ProxyCondition {
+        guard let failedAt, now >= failedAt + Self.restartGrace else { return judged }
+        return .down("haven-proxy is not running")
+    }
+
+    mutating func findings(now: Instant, wallClock: Int64) -> [Finding] {
+        var result: [Finding] = []
+        if !isRunning { result.append(Finding(.proxyDown, "haven-proxy is not running", cause: lastFault)) }
+        if let refusal { result.append(Finding(.proxyDown, "haven-proxy rejected the listeners: \(refusal)")) }
+        result += faults.map { Finding(.certificateUnusable, "haven-proxy: \($0)") }
+        result += Set(status?.listeners.flatMap { $0.logFaults ?? [] } ?? []).sorted().map { Finding(.logFailing, $0) }
+        for expiry in expiries {
+            guard let text: String = expiry.warning(at: wallClock / 1000) else { continue }
+            result.append(Finding(.certificateExpiring, subject: expiry.path, text))
+        }
+        result += failedBinds.map {
+            Finding(.bindFailed, subject: "\($0.place)", "cannot listen on \($0.place): \($0.reason)")
+        }
+        result += handover.warnings.map { Finding(.proxyUpgradePending, $0) }
+        let count: Int = restarts.count(now: now)
+        if count > 0, isRunning {
+            let times: String = count == 1 ? "once" : "\(count) times"
+            result.append(
+                Finding(.proxyRestarted, "haven-proxy was restarted \(times) within 10 minutes: \(lastFault)")
+            )
+        }
+        return result
+    }
+}

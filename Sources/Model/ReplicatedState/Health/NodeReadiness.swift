@@ -1,0 +1,58 @@
+public import Primitives
+
+/// What a node reports about its own health; protocol level 4.
+public struct HealthReport: Hashable, Codable, Sendable {
+    /// The most findings of one node.
+    public static let mostFindings: Int = 32
+
+    /// The faults that only this node can see.
+    public var findings: [Finding] = []
+    /// What it could serve.
+    public var readiness: NodeReadiness = NodeReadiness()
+
+    /// Nothing is known yet.
+    public init() {}
+}
+
+/// Whether a node could serve the listeners of each virtual IP, and whether it passes the node checks.
+public struct NodeReadiness: Hashable, Codable, Sendable {
+    /// The listeners, pools or checks that are not known to work; a name is in at most one set.
+    public struct Faults: Hashable, Codable, Sendable {
+        /// Those that have failed for so long that the other nodes would have noticed a shared fault.
+        public var failed: Set<String> = []
+        /// Those that failed recently.
+        public var recovering: Set<String> = []
+        /// Those that have not been checked yet, or have begun to fail.
+        public var uncertain: Set<String> = []
+        /// Why the first one failed; it has no parameter, and no output of a server or command.
+        public var reason: String?
+
+        /// All three sets together.
+        public var all: Set<String> { failed.union(recovering).union(uncertain) }
+
+        /// Everything works.
+        public init() {}
+    }
+
+    /// The configuration that `listeners` is about; nil until the proxy has reported.
+    public var version: ConfigurationVersion?
+    /// By virtual IP; one without faults is left out.
+    public var listeners: [ResourceName: Faults] = [:]
+    /// The node checks.
+    public var checks: Faults = Faults()
+
+    /// Whether anything can count against the node.
+    public var isImpaired: Bool {
+        ([checks] + listeners.values).contains { !$0.failed.isEmpty || !$0.recovering.isEmpty }
+    }
+
+    /// Nothing is known yet.
+    public init() {}
+
+    /// Names a few listeners or checks, as in `api, images and 3 more`.
+    public static func list(_ names: Set<String>) -> String {
+        let shown: Int = 3
+        return names.sorted().prefix(shown).joined(separator: ", ")
+            + (names.count > shown ? " and \(names.count - shown) more" : "")
+    }
+}
