@@ -101,5 +101,5 @@ function nodeCard({ node, links, devices, resources, problems, level }, cluster)
         ? h('span.muted', null, isCertain ? 'nothing' : 'unknown')
         : names.slice(0, RESOURCES_PER_CARD).join(', ') + (others > 0 ? ` and ${others} more` : ''))),
     problems.length > 0 && h('div.problems', null,
-      bounded(`node problems ${node.name}`, problems, 2, ({ level, message }) => problemRow({ level, message }))));
+      bounded(`node problems ${node.name}`, problems, 1, ({ level, message }) => problemRow({ level, message }))));
 }
