@@ -44,9 +44,9 @@ extension ClusterDocument {
     }
 
     private func diagnostic(forUnmatched location: SecretLocation) -> Diagnostic {
-        // The second word of an owner, or the third of "fence device NAME", is the object's name.
-        let name: Substring? = location.owner.split(separator: " ").dropFirst(location.section == .fenceDevices ? 2 : 1)
-            .first
+        // An owner ends in the object's name, except for "alert NAME recipient NAME".
+        let words: [Substring] = location.owner.split(separator: " ")
+        let name: Substring? = location.section == .alerts ? words.dropFirst().first : words.last
         let index: Int? = configuration.identifiers(in: location.section).firstIndex { $0[...] == name }
         return Diagnostic(
             places.position(of: ConfigurationPlace(location.section, index: index, field: location.name, label: "")),

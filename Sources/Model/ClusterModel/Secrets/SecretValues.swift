@@ -9,9 +9,6 @@ extension Redactor {
 
     /// Creates the redactor for the output of a fence agent.
     public init(_ device: FenceDevice) { self.init(secrets: SecretTraversal.values(in: device) { $0.visit(&$1) }) }
-
-    /// Creates the redactor for the output of a command.
-    public init(command: [String]) { self.init(.process(ProcessSpecification(command: command))) }
 }
 
 extension ClusterConfiguration {
