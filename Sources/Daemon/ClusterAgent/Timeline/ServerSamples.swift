@@ -79,13 +79,15 @@ struct ServerSamples {
             return true
         }
         sample.isPlanned = node?.standby == true || condition == .stopped
+        let hasLasted: Bool = abs(context.time - sample.since) >= Self.settleTime
         if condition == .lost, let node, !causes.hasLeft(node.name) {
             sample.cause = causes.loss(of: node.name)
-            return sample.cause != nil || abs(context.time - sample.since) >= Self.settleTime
+            return sample.cause != nil || hasLasted
         }
         if sample.isPlanned {
             sample.cause = sample.node.flatMap(causes.standby(of:)) ?? causes.current(at: context.time)
-            return true
+            // After its drain, a healthy server is down until its next check.
+            return condition != .standby || hasLasted
         }
         return condition == .lost || withdrawnAt[[sample.listener, sample.server]] == nil
     }

@@ -67,7 +67,11 @@ struct AlertGroupingTests {
     func `A standby raises no warning`(stopsServices: Bool) {
         var site = AlertSite()
         site.configure { $0.nodes[2].standby = true }
-        site.third = stopsServices ? (.down, .standby) : (.drain, .draining)
+        site.third = (.drain, .draining)
+        site.run(seconds: 1)
+        site.third = (.down, .standby)
+        site.run(seconds: 2)
+        if !stopsServices { site.third = (.drain, .standby) }
         site.run(seconds: 70)
         site.configure { $0.nodes[2].standby = false }
         site.third = (.down, .available)
