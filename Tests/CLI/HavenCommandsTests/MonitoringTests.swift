@@ -109,4 +109,20 @@ struct MonitoringTests {
         #expect(cluster.run("resource status Nothing").code == 1)
         #expect(cluster.run("stonith status").output.hasPrefix("Fence devices:\n  ipmi1 "))
     }
+
+    @Test
+    func `The status ends with the worst problems, and the brief one fits a screen`() {
+        var view = exampleStatus()
+        view.resources += (1...100).map {
+            ResourceView(name: "r\($0)", agentName: "x", enabled: true, state: .started, node: "a")
+        }
+        view.add((1...100).map { Finding(.init(rawValue: "c\($0 % 20)"), "fault \($0)") })
+        view.add([Finding(.addressUnassigned, .critical, "the outage")])
+        cluster.answer = { $0 == .status ? .status(view) : nil }
+        let brief = cluster.run("status --brief").output
+        #expect(
+            brief.count(where: \.isNewline) < 40 && brief.contains("Health: CRITICAL") && brief.contains("the outage")
+        )
+        #expect(cluster.run("status").output.split(separator: "\n").suffix(24).contains { $0.contains("the outage") })
+    }
 }

@@ -146,4 +146,26 @@ struct ClusterHealthTests {
     func `The summary names at most five problems`() throws {
         #expect(try verdict { $0.faults = (1...8).map(String.init) } == "1 1; 2; 3; 4; 5; and 3 more")
     }
+
+    @Test
+    func `A lost node is one problem, whatever its servers and links`() throws {
+        let text = try verdict {
+            $0.nodes[1].state = .fenced
+            ($0.listeners[0].servers[1].health, $0.listeners[0].servers[1].isNodeLost) = (.down, true)
+            $0.add([Finding(.linkDown, subject: "b", "link 0 to b is down")])
+        }
+        #expect(text == "1 node b is OFFLINE (fenced)")
+    }
+
+    @Test
+    func `A problem has a code, a cause and a remedy`() throws {
+        var view = try healthy()
+        view.listeners[0].failure = "in use"
+        let problem = try #require(ClusterHealth(view).problems.first)
+        #expect(
+            [problem.code.rawValue, problem.cause, problem.remedy] == [
+                "not-listening", "in use", "see haven lb status web",
+            ]
+        )
+    }
 }

@@ -27,7 +27,7 @@ struct HealthFindings {
         problems += reported.filter { finding in
             switch finding.code {
             case .linkDown, .nodeWithoutLease: finding.subject.map(online.contains) == true
-            case .notListening, .noServerUp: !outages.contains(finding.subject)
+            case .notListening, .noServerUp, .clientsFailing: !outages.contains(finding.subject)
             default: true
             }
         }

@@ -33,6 +33,7 @@ extension AgentLoop {
         (health.proxy, health.checks, health.nextReport) = (condition, checks, now + HealthSampler.interval)
         var report: HealthReport = HealthReport()
         report.findings = localFindings
+        report.boundAddresses = addresses.present(among: core.state.unlistedBindAddresses)
         report.readiness = health.tracker.readiness(
             condition,
             checks: checks,
@@ -60,7 +61,7 @@ extension AgentLoop {
         return Array(all.prefix(HealthReport.mostFindings))
     }
 
-    /// The failed listeners whose clients come to this node's own addresses, so that no failover helps them.
+    /// The outages that no failover ends: on this node's own addresses, or unseen by health checks.
     private var directOutages: [Finding] {
         let planned: [PlannedListener] = proxy.planned
         let faults: [String: ListenerFault] = health.proxy.faults(of: planned)
@@ -75,9 +76,12 @@ extension AgentLoop {
             case .notListening(let reason):
                 Finding(.notListening, .critical, subject: name, "\(name) is not listening", cause: reason)
             case .noServer: Finding(.noServerUp, .critical, subject: name, "\(name) has no server up")
-            case .uncertain, nil: nil
+            case .uncertain, .clientsFail, nil: nil
             }
         }
-        return Array(outages.prefix(HealthReport.mostFindings / 2))
+        let unreached: [Finding] = faults.filter { $0.value == .clientsFail }.keys.sorted().map {
+            Finding(.clientsFailing, .critical, subject: $0, "the clients of \($0) reach no server")
+        }
+        return Array((outages + unreached).prefix(HealthReport.mostFindings / 2))
     }
 }

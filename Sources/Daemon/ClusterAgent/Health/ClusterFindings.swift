@@ -1,5 +1,4 @@
 import ClusterModel
-import ConfigurationSchema
 import Consensus
 import LoadBalancerModel
 import NodeCore
@@ -97,17 +96,13 @@ struct ClusterFindings {
     }
 
     private var unassignedAddresses: [Finding] {
-        var known: Set<IPAddress> = configuration.virtualAddresses
-        for node in configuration.nodes {
-            // A list that is missing or was cut off proves nothing.
-            guard let own: [IPAddress] = core.state.addresses?[node.id], own.count < ConfigurationLimits.nodeAddresses
-            else { return [] }
-            known.formUnion(own + node.addresses)
+        var absent: Set<IPAddress> = core.state.unlistedBindAddresses
+        for node in configuration.nodes where !absent.isEmpty && core.isHeard(node.id) {
+            guard let health: HealthReport = core.reports[node.id]?.health else { return [] }
+            absent.subtract(health.boundAddresses)
         }
         return configuration.listeners.compactMap { listener in
-            let missing: [Endpoint] = listener.binds.filter {
-                !known.contains($0.address) && !$0.isWildcard && $0.address.hasGlobalScope
-            }
+            let missing: [Endpoint] = listener.binds.filter { absent.contains($0.address) }
             guard let first: Endpoint = missing.first else { return nil }
             let level: Finding.Level = missing.count == listener.places.count ? .critical : .warning
             return Finding(
@@ -120,11 +115,15 @@ struct ClusterFindings {
     }
 }
 
-extension IPAddress {
-    /// Nodes do not report their loopback and link-local addresses.
-    fileprivate var hasGlobalScope: Bool {
-        let prefixes: [[UInt8]] = family == .v4 ? [[127], [169, 254]] : [[0, 0], [0xFE, 0x80]]
-        return !prefixes.contains { bytes.starts(with: $0) }
+extension ClusterState {
+    /// The addresses of listeners that are neither virtual IPs nor recorded as a node's own.
+    var unlistedBindAddresses: Set<IPAddress> {
+        let bound: Set<IPAddress> = Set(configuration.listeners.flatMap(\.binds).map(\.address))
+        let own: [IPAddress] = configuration.nodes.flatMap { $0.addresses + (addresses?[$0.id] ?? []) }
+        // Wildcard and loopback addresses need no interface.
+        return bound.subtracting(configuration.virtualAddresses).subtracting(own).filter {
+            $0.bytes.first != 0 && $0.bytes.first != 127
+        }
     }
 }
 

@@ -8,12 +8,15 @@ enum ListenerFault: Hashable, Sendable {
     case notListening(String)
     /// Its checks reach no server.
     case noServer(String)
+    /// Its clients reach no server, although no check says so. Other nodes have no clients to compare with.
+    case clientsFail
     case uncertain
 
+    /// Nil unless the fault counts for placement.
     var reason: String? {
         switch self {
         case .notListening(let text), .noServer(let text): text
-        case .uncertain: nil
+        case .uncertain, .clientsFail: nil
         }
     }
 }
@@ -37,6 +40,7 @@ struct ListenerWatch {
         var changedAt: Instant
         var downSince: Instant?
         var uncertainUntil: Instant = .zero
+        var connections: ConnectionStreak = ConnectionStreak()
     }
 
     /// How much later than this node another one may report the same check.
@@ -60,7 +64,8 @@ struct ListenerWatch {
                 continue
             }
             var record: Record = former[listener.name] ?? Record(changedAt: now)
-            let pool: ListenerFault? = Self.judgeServers(of: listener, report.servers, &record, now: now)
+            var pool: ListenerFault? = Self.judgeServers(of: listener, report.servers, &record, now: now)
+            if record.connections.keepFailing(report.servers, now: now), pool?.reason == nil { pool = .clientsFail }
             records[listener.name] = record
             faults[listener.name] = listener.failure(report, failedBinds).map(ListenerFault.notListening) ?? pool
         }
@@ -123,6 +128,30 @@ struct ListenerWatch {
             .zero,
             check.inter.duration * max(1, listener.passiveCheckFactor ?? 1) + reportDelay - sinceFirstFailure
         )
+    }
+}
+
+/// Detects that every connection to the servers of a pool fails.
+private struct ConnectionStreak {
+    /// How many readings of the status must show new failures and no success.
+    private static let leastReadings: Int = 3
+    /// How long that counts without a further failure.
+    private static let memory: Duration = .seconds(30)
+
+    private var totals: (succeeded: UInt64, failed: UInt64) = (0, 0)
+    private var readings: Int = 0
+    private var end: Instant = .zero
+
+    mutating func keepFailing(_ servers: [ServerReport], now: Instant) -> Bool {
+        let succeeded: UInt64 = servers.reduce(0) { $0 &+ $1.requests }
+        let failed: UInt64 = servers.reduce(0) { $0 &+ $1.connectFailures &+ $1.handshakeFailures }
+        // Once the checks have noticed, they also decide when it is over.
+        if succeeded != totals.succeeded || now >= end || !servers.contains(where: { $0.status == .up }) {
+            readings = 0
+        }
+        if succeeded == totals.succeeded, failed > totals.failed { (readings, end) = (readings + 1, now + Self.memory) }
+        totals = (succeeded, failed)
+        return readings >= Self.leastReadings
     }
 }
 

@@ -60,7 +60,7 @@ struct ReadinessTracker {
         case .running(_, let version): result.version = version
         }
         let faults: [String: ListenerFault] = proxy.faults(of: planned)
-        let recovering: Set<String> = listeners.update(Set(faults.filter { $0.value != .uncertain }.keys), now: now)
+        let recovering: Set<String> = listeners.update(Set(faults.filter { $0.value.reason != nil }.keys), now: now)
         if faults.isEmpty, recovering.isEmpty { return result }
         let addresses: [(ResourceName, IPAddress)] = resources.compactMap { resource in
             AddressCheck.virtualAddress(resource).map { (resource.name, $0) }

@@ -90,6 +90,8 @@ final class OperationDesk {
         return configured.union(inherited.remaining).subtracting(unclaimed.all)
     }
 
+    var presentAddresses: Set<IPAddress> { dropper.present() }
+
     /// An earlier agent of this boot may have left these addresses on the interfaces.
     func inherit(_ addresses: Set<IPAddress>) { inherited = InheritedAddresses(addresses) }
 

@@ -43,6 +43,11 @@ final class VirtualIPMonitor {
         }
     }
 
+    /// Those of some addresses that are on an interface.
+    func present(among wanted: Set<IPAddress>) -> [IPAddress] {
+        wanted.isEmpty ? [] : operations.presentAddresses.intersection(wanted).sorted()
+    }
+
     /// Sends all connections again, for a peer with a new session.
     func resendConnections() { operations.runner.resendConnections() }
 

@@ -48,6 +48,8 @@ extension Finding.Code {
     public static let noServers: Self = Self(rawValue: "no-servers")
     /// No server of a listener or pool takes clients.
     public static let noServerUp: Self = Self(rawValue: "no-server-up")
+    /// Every recent connection to the servers of a pool has failed, although no check has.
+    public static let clientsFailing: Self = Self(rawValue: "clients-failing")
     /// Some servers on online nodes, or outside the cluster, are down.
     public static let serversDown: Self = Self(rawValue: "servers-down")
     /// A node could not serve listeners that the holder of their virtual IP serves.
@@ -117,6 +119,7 @@ extension Finding.Code {
         .addressUnassigned: (.listener, "correct the bind of NAME, or create a virtual IP"),
         .noServers: (.listener, "haven lb server add NAME"),
         .noServerUp: (.listener, "see haven lb status NAME"),
+        .clientsFailing: (.listener, "see haven lb why NAME"),
         .serversDown: (.listener, "see haven lb status NAME"),
         .nodeNotReady: (.node, "see haven why NAME"),
         .nodeCheckFailing: (.node, "repair what NAME checks"),

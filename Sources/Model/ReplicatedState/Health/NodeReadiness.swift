@@ -7,6 +7,8 @@ public struct HealthReport: Hashable, Codable, Sendable {
 
     /// The faults that only this node can see.
     public var findings: [Finding] = []
+    /// The addresses of listeners that it has but does not list as its own, such as those on `lo`.
+    public var boundAddresses: [IPAddress] = []
     /// What it could serve.
     public var readiness: NodeReadiness = NodeReadiness()
 

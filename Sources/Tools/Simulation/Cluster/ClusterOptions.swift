@@ -30,6 +30,8 @@ public struct ClusterOptions: Sendable {
     public var syncTimes: [NodeID: Duration] = [:]
     /// Whether a node may stay away by a full disk when the other faults end.
     var keepsDisksFull: Bool = false
+    /// Whether nodes report their readiness, and half of the carrier faults break a listener instead.
+    public var reportsReadiness: Bool = false
     /// Mistakes to be found.
     package var faults: NodeFaults = NodeFaults()
 

@@ -67,7 +67,7 @@ extension ClusterSimulator {
         note(index, "starts as incarnation \(disk.incarnation)")
         carryOut(effects, index)
         armWake(index)
-        if host.noCarrierUntil > now { reportCarrier(index) }
+        if host.noCarrierUntil > now || options.reportsReadiness { reportCarrier(index) }
         if hasArbiter { queue.insert(.asksArbiter(index, disk.incarnation), at: now) }
         if options.configuration.fenceDevices.contains(where: \.isAskedForHosts) {
             queue.insert(.asksForHosts(index, disk.incarnation), at: now)

@@ -41,7 +41,11 @@ extension ClusterSimulator {
             return spoilRunner(fault, index, until: until)
         case .carrierLoss:
             for machine in machines where machine == node || fault.amount.isMultiple(of: 3) {
-                cutCarrier(of: machine, for: .milliseconds(fault.length))
+                if options.reportsReadiness, fault.amount.isMultiple(of: 2) {
+                    breakListeners(["api\(fault.length % 3)"], on: machine, for: .milliseconds(fault.length))
+                } else {
+                    cutCarrier(of: machine, for: .milliseconds(fault.length))
+                }
             }
         case .configure, .standby, .move, .disable, .maintenance, .cleanup, .leave, .restartResource:
             return operate(fault, node, until: until)
@@ -232,8 +236,8 @@ extension ClusterSimulator {
             host.runner = .init()
             host.diskFullUntil = min(host.diskFullUntil, now)
         }
-        for index in hosts.indices where hosts[index].noCarrierUntil > now {
-            hosts[index].noCarrierUntil = now
+        for index in hosts.indices where hosts[index].noCarrierUntil > now || !hosts[index].unservedUntil.isEmpty {
+            (hosts[index].noCarrierUntil, hosts[index].unservedUntil) = (now, [:])
             reportCarrier(index)
         }
         for index in hosts.indices where hosts[index].knowsDiskFull {

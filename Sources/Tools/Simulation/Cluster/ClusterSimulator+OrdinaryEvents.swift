@@ -24,6 +24,14 @@ extension ClusterSimulator {
         queue.insert(.carrierChanges(index), at: hosts[index].noCarrierUntil)
     }
 
+    /// Keeps a node's proxy from serving some listeners of every virtual IP for a while.
+    public mutating func breakListeners(_ names: [String], on node: NodeID, for duration: Duration) {
+        guard let index: Int = index(of: node) else { return }
+        for name in names { hosts[index].unservedUntil[name] = now + duration.nanoseconds }
+        note(index, "cannot serve \(names) for \(duration.milliseconds) ms")
+        for time in [now, now + duration.nanoseconds] { queue.insert(.carrierChanges(index), at: time) }
+    }
+
     /// Fills a node's disk until `endFaults`.
     ///
     /// The node notices at its next write.
@@ -71,6 +79,15 @@ extension ClusterSimulator {
             }
         }
         feed(index, .obstacles(obstacles))
+        guard options.reportsReadiness else { return }
+        var (health, faults): (HealthReport, NodeReadiness.Faults) = (HealthReport(), NodeReadiness.Faults())
+        faults.failed = Set(hosts[index].unservedUntil.filter { $0.value > now }.keys)
+        health.readiness.version = 0
+        for resource in options.configuration.resources
+        where observer.isAddress(resource.name) && !faults.failed.isEmpty {
+            health.readiness.listeners[resource.name] = faults
+        }
+        feed(index, .health(health))
     }
 
     /// Lets a host's proxy finish the drains that its agent has just learned of.
@@ -107,6 +124,7 @@ extension ClusterOptions {
         var random: SeededGenerator = SeededGenerator(seed: seed ^ 0xD2A1_0027)
         if Int.random(in: 0..<3, using: &random) > 0 { addListener(serving: ["app", Self.copied]) }
         keepsDisksFull = true
+        reportsReadiness = seed >= 5_000_000_000
         ordersClones = Bool.random(using: &random)
         if ordersClones { configuration.orderClones() }
     }

@@ -1,0 +1,118 @@
+import ClusterModel
+import Placement
+import Primitives
+import ReplicatedState
+import Testing
+
+/// `a` and `b` run on the first of three nodes.
+@Suite
+struct ReadinessRankingTests {
+    private var input: PlacementInput
+    private let ids = [NodeID(1), NodeID(2), NodeID(3)]
+
+    init() {
+        let nodes = ids.map { Node(id: $0, name: "n\($0.rawValue)", addresses: []) }
+        input = PlacementInput(configuration: ClusterConfiguration(name: "c", nodes: nodes), nodes: [:])
+        input.readiness = [:]
+        for name in ["a", "b"] {
+            input.configuration.resources.append(Resource(name: name, kind: .process(.init(command: ["x"]))))
+            input.current[name] = CurrentPlace(node: ids[0], active: true)
+        }
+        for id in ids {
+            input.nodes[id] = .available
+            input.readiness?[id] = NodeReadiness()
+            input.readiness?[id]?.version = 5
+        }
+    }
+
+    /// Each node's faults, as in `x ?y ~z|…`: failed, uncertain and recovering; without a resource, those of checks.
+    private mutating func report(_ text: String, for resource: ResourceName?) {
+        for (id, words) in zip(ids, text.split(separator: "|", omittingEmptySubsequences: false)) {
+            var faults = NodeReadiness.Faults()
+            for word in words.split(separator: " ") {
+                let set: WritableKeyPath<NodeReadiness.Faults, Set<String>> =
+                    word.first == "?" ? \.uncertain : word.first == "~" ? \.recovering : \.failed
+                faults[keyPath: set].insert(String(word.suffix(1)))
+            }
+            if let resource {
+                input.readiness?[id]?.listeners[resource] = faults
+            } else {
+                input.readiness?[id]?.checks = faults
+            }
+        }
+    }
+
+    private func node(_ name: ResourceName = "a") -> Int? {
+        PlacementPlan(for: input).node(of: name).map { Int($0.rawValue) }
+    }
+
+    private mutating func prefer(_ node: NodeName, _ score: Score) {
+        input.configuration.locations.append(.init(id: node, resource: "a", node: node, score: score))
+    }
+
+    @Test(arguments: [
+        ("x||", 2), ("x|x|", 3), ("x y|x|", 3), ("x|x|x", 1), ("x|?x|~x", 1), ("x|y|z", 1), ("?x||", 1), ("~x||", 1),
+        ("x ?y|?y|x", 2),
+    ])
+    mutating func `A resource moves only to a node that is known to serve more`(faults: String, expected: Int) {
+        report(faults, for: "a")
+        #expect(node() == expected && node("b") == 1)
+        #expect(PlacementPlan(for: input).leavingUnready == (expected == 1 ? [] : ["a"]))
+    }
+
+    @Test
+    mutating func `Nodes that have not tried the new configuration are no better`() {
+        report("x||", for: "a")
+        input.readiness?[ids[1]]?.version = 4
+        input.readiness?[ids[2]]?.version = nil
+        #expect(node() == 1)
+    }
+
+    @Test
+    mutating func `A pinned resource keeps running, and does not hold back another`() {
+        for name in ["a", "b"] { report("x||", for: name) }
+        for name in ["n2", "n3"] { prefer(name, .minusInfinity) }
+        #expect(node() == 1 && node("b") == 2)
+    }
+
+    @Test(arguments: [1, 2])
+    mutating func `Colocated resources with opposite faults stay where they are`(holder: Int) {
+        input.configuration.colocations = [.init(id: "c", resource: "b", with: "a", score: .infinity)]
+        input.current = input.current.mapValues { [ids] _ in CurrentPlace(node: ids[holder - 1], active: true) }
+        report("x||x", for: "a")
+        report("|y|y", for: "b")
+        #expect(node() == holder && node("b") == holder)
+    }
+
+    @Test(arguments: [("|x|", 1), ("?y|x|", 1), ("?x|x|?x", 1), ("|~x|", 1), ("|?x|", 2)])
+    mutating func `A preferred node gets nothing back until it has recovered`(faults: String, expected: Int) {
+        prefer("n2", .infinity)
+        report(faults, for: "a")
+        #expect(node() == expected)
+    }
+
+    @Test
+    mutating func `An operator may choose a node that has just recovered, and why names the others' faults`() {
+        report("|~x|x", for: "a")
+        input.moves["a"] = ids[1]
+        #expect(node() == 2)
+        #expect(PlacementPlan(for: input).candidates(for: "a")[2].reasons.map(\.text) == ["cannot serve x"])
+    }
+
+    @Test(
+        arguments: [
+            (nil, "c|c|", 3), (nil, "c|c|?c", 1), (50, "c||", 1), (500, "c|c|", 3), (500, "c|?c|c", 1),
+            (500, "?c|c|", 1),
+        ] as [(Int?, String, Int)]
+    )
+    mutating func `A veto always counts, and a weight competes with stickiness`(
+        weight: Int?,
+        faults: String,
+        expected: Int
+    ) {
+        input.configuration.checks = [NodeCheck(name: "c", resources: ["a"])]
+        input.configuration.checks?[0].weight = weight
+        report(faults, for: nil)
+        #expect(node() == expected && node("b") == 1)
+    }
+}

@@ -1,0 +1,100 @@
+import Balancing
+import ClusterModel
+import LoadBalancerModel
+import Primitives
+import ProxyControl
+import ReplicatedState
+import Testing
+
+@testable import ClusterAgent
+
+@Suite
+struct ReadinessTests {
+    private var listener = Listener(name: "api", binds: [Endpoint(address: .unspecified, port: 80)], mode: .http)
+    private var watch = ListenerWatch()
+    private let unreachable = ListenerFault.noServer("it reaches no server of api")
+
+    init() {
+        listener.servers = [Server(name: "a", host: "a", port: 80)]
+        listener.servers[0].check = ServerCheck()
+    }
+
+    private mutating func judge(
+        _ status: ServerStatus,
+        _ result: CheckResult?,
+        at seconds: Int,
+        node: NodeCondition = .available
+    ) -> ListenerFault? {
+        var report = ListenerStatus(name: "api")
+        let check = result.map { CheckReport(result: $0, milliseconds: 1) }
+        report.servers = [ServerReport(name: "a", status: status, node: node, since: 0, lastCheck: check)]
+        return watch.judge([listener], [report], failedBinds: [], now: .zero + .seconds(seconds))["api"]
+    }
+
+    @Test
+    mutating func `A pool is uncertain before it fails and after it recovers`() {
+        let faults = [
+            judge(.up, nil, at: 0), judge(.up, .connected, at: 1), judge(.up, .refused, at: 20),
+            judge(.down, .refused, at: 24),
+            judge(.down, .connected, at: 30), judge(.up, .connected, at: 32), judge(.up, .connected, at: 40),
+        ]
+        #expect(faults == [.uncertain, nil, .uncertain, unreachable, .uncertain, .uncertain, nil])
+    }
+
+    @Test
+    mutating func `With fall 1 the other nodes get time for their check`() {
+        listener.servers[0].check?.fall = 1
+        let faults = [judge(.up, .connected, at: 0)] + [20, 23, 24].map { judge(.down, .refused, at: $0) }
+        #expect(faults == [nil, .uncertain, .uncertain, unreachable])
+    }
+
+    @Test
+    mutating func `The loss of a server's node is no fault of this one`() {
+        let faults = [0, 60].map { judge(.down, .refused, at: $0, node: .lost) }
+        #expect(faults == [.uncertain, .uncertain])
+    }
+
+    @Test
+    func `A prompt restart of the proxy is no failure, and repeated ones add up`() {
+        var state = ProxyState()
+        for time in [0, 500] { state.noteFailure(now: .zero + .milliseconds(time)) }
+        #expect(state.condition(now: .zero + .milliseconds(700)) == .unknown)
+        #expect(state.condition(now: .zero + .seconds(1)) == .down("haven-proxy is not running"))
+    }
+
+    @Test
+    func `A closed frontend takes its pools along, and a repeated failure is remembered for longer`() throws {
+        var (tracker, planned) = (ReadinessTracker(), PlannedListener(listener, virtualBinds: [], nodes: [:]))
+        planned.pools = ["nova"]
+        let resources = try [("v4", "10.0.0.1"), ("v6", "fd00::1")].map { name, text in
+            Resource(name: name, kind: .virtualIP(.init(address: try #require(IPAddress(text)), prefixLength: 24)))
+        }
+        func faults(_ fault: ListenerFault?, at seconds: Int) -> [ResourceName: NodeReadiness.Faults] {
+            let condition = ProxyCondition.running(fault.map { ["api": $0] } ?? [:], version: 1)
+            return tracker.readiness(
+                condition,
+                checks: [:],
+                planned: [planned],
+                resources: resources,
+                now: .zero + .seconds(seconds)
+            ).listeners
+        }
+        #expect(faults(.notListening("no file"), at: 0).mapValues(\.failed) == ["v4": ["api", "nova"]])
+        #expect([1, 5, 7].map { faults(nil, at: $0)["v4"]?.recovering } == [["api"], ["api"], nil])
+        #expect(faults(unreachable, at: 10)["v4"]?.failed == ["api"])
+        #expect([11, 40, 42].map { faults(nil, at: $0)["v4"]?.recovering } == [["api"], ["api"], nil])
+    }
+
+    @Test
+    mutating func `Clients that keep failing are noticed without checks`() {
+        listener.servers[0].check = nil
+        var report = ListenerStatus(name: "api")
+        report.servers = [ServerReport(name: "a", status: .up, node: .available, since: 0, lastCheck: nil)]
+        let faults = (1...4).map { second in
+            report.servers[0].connectFailures += 1
+            if second == 4 { report.servers[0].requests += 1 }
+            return watch.judge([listener], [report], failedBinds: [], now: .zero + .seconds(second))["api"]
+        }
+        #expect(faults == [nil, nil, .clientsFail, nil])
+    }
+}
