@@ -79,7 +79,7 @@ struct ListenerWatch {
         now: Instant
     ) -> ListenerFault? {
         let candidates: [(server: Server, report: ServerReport)] = zip(listener.servers, reports).filter {
-            $0.state == .ready && $0.weight > 0 && $1.node == .available
+            $0.state == .ready && $0.weight > 0 && [.available, .standby, .unresolved].contains($1.node)
         }
         let names: [String] = candidates.map(\.server.name)
         if names != record.candidates { (record.candidates, record.changedAt) = (names, now) }
