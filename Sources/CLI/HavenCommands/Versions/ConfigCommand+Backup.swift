@@ -100,7 +100,7 @@ extension ConfigCommand {
     /// `config restore`.
     struct Restore: AgentCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Replace the configuration with a backup.",
+            abstract: "Replace the configuration with a backup, and add its certificates.",
             discussion: """
                 After the loss of all disks, set up the cluster again first. Without a cluster, this command prints \
                 the haven cluster setup line for the backup. With --force, nodes of the backup that are not in the \
