@@ -76,6 +76,7 @@ struct Operator {
         case .rule(let id, _, _): input.configuration.locationRules?.removeAll { $0.id == id }
         case .banned: input.standingOrders.removeAll { $0.resource == resource }
         case .obstructed: input.obstacles?[resource] = nil
+        case .unready, .nodeCheck: input.readiness = nil
         case .failures, .stopFailed, .startFailed, .mustBeFenced, .staysStopped:
             for unit in input.configuration.unitNames(of: resource) { input.failures[unit] = nil }
         case .standbyAfterFailure(let other): input.failures[other] = nil
