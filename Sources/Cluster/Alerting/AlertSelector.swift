@@ -112,7 +112,7 @@ struct AlertSelector: Sendable {
         if event.server != nil {
             let pool: Listener? = listeners.first { $0.name == event.listener }
             let server: Server? = pool?.servers.first { $0.name == event.server }
-            (node, resource) = (event.node ?? server?.node ?? event.server, server?.resource)
+            (node, resource) = (server?.node ?? event.node ?? event.server, server?.resource)
         } else if notification.kind == .configuration {
             // Its node is only where the command ran.
             node = nil
