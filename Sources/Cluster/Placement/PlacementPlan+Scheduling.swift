@@ -110,11 +110,12 @@ extension PlacementPlan {
         guard let position = positions[resource], let instance = instances[position] else { return [] }
         let home = copy?.node
         let scores = schedule.scores(ofInstance: instance)
+        let ranking: ReadinessRanking? = ReadinessRanking(input)
         return zip(question.nodes, scores).filter { home == nil || $0.0.id == home }.map { node, score in
             var reasons: [PlacementReason] =
                 unavailability(of: node, for: resource) + score.terms.compactMap { reason($0, for: resource) }
             if isFull(node.id, for: resource) { reasons.append(.enoughCopies) }
-            if let text: String = ReadinessRanking(input)?.shortfall(of: node.id, for: resource),
+            if let text: String = ranking?.shortfall(of: node.id, for: resource),
                 !reasons.contains(.obstructed(text))
             {
                 reasons.append(.unready(text))

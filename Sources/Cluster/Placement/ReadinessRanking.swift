@@ -25,11 +25,19 @@ public struct ReadinessRanking {
 
     private let input: PlacementInput
     private let nodes: [NodeID: NodeReadiness]
+    /// The virtual IPs, while a proxy is starting.
+    private let addresses: Set<ResourceName>
 
     /// Nil while nothing counts against any node.
     public init?(_ input: PlacementInput) {
         guard let readiness: [NodeID: NodeReadiness] = input.readiness else { return nil }
         (self.input, nodes) = (input, readiness)
+        let isStarting: Bool = readiness.values.contains { $0.version == nil }
+        addresses = Set(
+            (isStarting ? input.configuration.resources : []).filter {
+                if case .virtualIP = $0.kind { true } else { false }
+            }.map(\.name)
+        )
     }
 
     /// Whether a unit is better off on one node than on another.
@@ -102,7 +110,9 @@ public struct ReadinessRanking {
     func improve(_ first: PlacementPlan, schedule: (PlacementInput) -> PlacementPlan) -> PlacementPlan {
         let units: [ResourceName] = first.decisions.map(\.resource).filter { unit in
             let isMovable: Bool = UnitName.resource(ofCopy: unit) == nil || UnitName.isPromotion(unit)
-            return isMovable && (nodes.values.contains { $0.listeners[unit] != nil } || !vetoes(of: unit).isEmpty)
+            return isMovable
+                && (addresses.contains(unit) || nodes.values.contains { $0.listeners[unit] != nil }
+                    || !vetoes(of: unit).isEmpty)
         }
         var plan: PlacementPlan = first
         var batches: [[ResourceName]] = [units]
@@ -172,14 +182,20 @@ public struct ReadinessRanking {
         guard from != to, let source: NodeReadiness = nodes[from],
             let target: NodeReadiness = nodes[to] ?? (to == holder ? NodeReadiness() : nil)
         else { return 0 }
+        let isTrusted: Bool = from == holder || input.moves[unit] == from
         func gain(_ old: Faults, _ new: Faults) -> Int {
-            let risks: Set<String> = to == holder ? new.failed : new.all
-            let isTrusted: Bool = from == holder || input.moves[unit] == from
-            return old.failed.subtracting(risks).count + (isTrusted ? 0 : old.recovering.subtracting(new.all).count)
+            let risks: Set<String> = to == holder ? new.failed : new.failed.union(new.uncertain)
+            let doubts: Set<String> =
+                isTrusted ? [] : to == holder ? old.recovering.union(old.uncertain) : old.recovering
+            return old.failed.subtracting(risks).count + doubts.subtracting(new.all).count
                 - risks.subtracting(old.all).count
         }
         let checks: [NodeCheck] = vetoes(of: unit)
         let byChecks: Int = gain(source.checks.only(checks), target.checks.only(checks)) * Self.vetoWorth
+        // An address does not leave a working proxy for one that is still starting.
+        if to == holder, !isTrusted, source.version == nil, target.version != nil, addresses.contains(unit) {
+            return byChecks + 1
+        }
         // A node that has not tried the holder's configuration yet may be about to fail in the same way.
         let isKnown: Bool = to == holder || target.version.map { from != holder || $0 >= source.version ?? 0 } == true
         let byListeners: Int = gain(source.listeners[unit] ?? Faults(), target.listeners[unit] ?? Faults())
@@ -188,12 +204,5 @@ public struct ReadinessRanking {
 }
 
 extension NodeReadiness.Faults {
-    fileprivate func only(_ checks: [NodeCheck]) -> Self {
-        let names: [String] = checks.map(\.name)
-        var result: Self = Self()
-        result.failed = failed.intersection(names)
-        result.recovering = recovering.intersection(names)
-        result.uncertain = uncertain.intersection(names)
-        return result
-    }
+    fileprivate func only(_ checks: [NodeCheck]) -> Self { limited(to: checks.map(\.name)) }
 }

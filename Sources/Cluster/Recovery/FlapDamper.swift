@@ -70,6 +70,7 @@ struct FlapDamper: Sendable {
     ) -> PlacementPlan? {
         guard !flapping.isEmpty else { return nil }
         let input: PlacementInput = plan.input
+        let ranking: ReadinessRanking? = ReadinessRanking(input)
         func arrives(_ unit: ResourceName) -> Bool {
             plan.node(of: unit).map { flapping.contains($0) && input.current[unit]?.node != $0 } ?? false
         }
@@ -88,7 +89,7 @@ struct FlapDamper: Sendable {
             let stranded: [ResourceName] = plan.decisions.filter {
                 guard let planned: NodeID = $0.node else { return false }
                 guard let other: NodeID = candidate.node(of: $0.resource) else { return true }
-                return ReadinessRanking(input)?.prefers(planned, to: other, for: $0.resource) == true
+                return ranking?.prefers(planned, to: other, for: $0.resource) == true
             }
             .map(\.resource)
             if stranded.isEmpty { return candidate }

@@ -147,14 +147,13 @@ extension RecoveryCore {
     }
 
     private func readiness(_ state: ClusterState) -> [NodeID: NodeReadiness]? {
-        guard state.protocolLevel >= 4,
-            nodes.values.contains(where: { $0.report?.health?.readiness.isImpaired == true })
-        else { return nil }
+        guard state.protocolLevel >= 4 else { return nil }
         var result: [NodeID: NodeReadiness] = [:]
         for index in nodes.indices where nodes.values[index].present != nil {
             result[nodes.keys[index]] = nodes.values[index].report?.health?.readiness
         }
-        return result
+        let starting: Int = result.values.count { $0.version == nil }
+        return starting > 0 && starting < result.count || result.values.contains(where: \.isImpaired) ? result : nil
     }
 
     private func currentPlaces(_ round: Round) -> [ResourceName: CurrentPlace] {

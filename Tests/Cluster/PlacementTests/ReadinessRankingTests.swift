@@ -51,7 +51,8 @@ struct ReadinessRankingTests {
     }
 
     @Test(arguments: [
-        ("x||", 2), ("x|x|", 3), ("x y|x|", 3), ("x|x|x", 1), ("x|?x|~x", 1), ("x|y|z", 1), ("?x||", 1), ("~x||", 1),
+        ("x||", 2), ("x|x|", 3), ("x y|x|", 3), ("x|x|x", 1), ("x|?x|?x ~x", 1), ("x|?x|~x", 3), ("x|y|z", 1),
+        ("?x||", 1), ("~x||", 1),
         ("x ?y|?y|x", 2),
     ])
     mutating func `A resource moves only to a node that is known to serve more`(faults: String, expected: Int) {
@@ -84,7 +85,7 @@ struct ReadinessRankingTests {
         #expect(node() == holder && node("b") == holder)
     }
 
-    @Test(arguments: [("|x|", 1), ("?y|x|", 1), ("?x|x|?x", 1), ("|~x|", 1), ("|?x|", 2)])
+    @Test(arguments: [("|x|", 1), ("?y|x|", 1), ("?x|x|?x", 1), ("|~x|", 1), ("|?x|", 1), ("x|x|x", 2)])
     mutating func `A preferred node gets nothing back until it has recovered`(faults: String, expected: Int) {
         prefer("n2", .infinity)
         report(faults, for: "a")

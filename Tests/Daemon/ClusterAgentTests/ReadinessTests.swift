@@ -80,9 +80,10 @@ struct ReadinessTests {
             ).listeners
         }
         #expect(faults(.notListening("no file"), at: 0).mapValues(\.failed) == ["v4": ["api", "nova"]])
-        #expect([1, 5, 7].map { faults(nil, at: $0)["v4"]?.recovering } == [["api"], ["api"], nil])
+        #expect([1, 5, 7].map { faults(nil, at: $0)["v4"]?.uncertain } == [["api", "nova"], ["api", "nova"], nil])
         #expect(faults(unreachable, at: 10)["v4"]?.failed == ["api"])
-        #expect([11, 40, 42].map { faults(nil, at: $0)["v4"]?.recovering } == [["api"], ["api"], nil])
+        #expect([11, 100].map { faults(.uncertain, at: $0)["v4"]?.recovering } == [["api"], ["api"]])
+        #expect([111, 140, 142].map { faults(nil, at: $0)["v4"]?.recovering } == [["api"], ["api"], nil])
     }
 
     @Test

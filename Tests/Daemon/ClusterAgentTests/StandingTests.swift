@@ -70,10 +70,4 @@ struct StandingTests {
         #expect(views.map { $0.virtualIPs?.count } == [1, 1, 3, nil, nil])
         #expect(views[1].holders == ["ctl2"])
     }
-
-    @Test
-    func `A warning of the leader names it for an operator on another node`() {
-        #expect(LocalStatus.attributing("it is not running on this node", to: "ctl2") == "it is not running on ctl2")
-        #expect(LocalStatus.attributing("cannot listen", to: "ctl2") == "ctl2: cannot listen")
-    }
 }

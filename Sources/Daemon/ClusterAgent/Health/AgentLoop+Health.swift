@@ -49,10 +49,12 @@ extension AgentLoop {
         let (configuration, name): (ClusterConfiguration, NodeName) = (core.state.configuration, core.nodeName(core.id))
         var own: [Finding] = directOutages + resources.warnings.map { Finding(.leaseUnenforced, $0) }
         for case (let check, .failed(let reason)) in health.checks.sorted(by: { $0.key < $1.key })
-        where configuration.node(core.id)?.standby != true {
+        where configuration.node(core.id)?.standby != true && !isWitness {
             own.append(Finding(.nodeCheckFailing, subject: check, "node check \(check) fails", cause: reason))
         }
-        own += proxy.findings + links.views(configuration).compactMap(\.finding)
+        // A witness need not have the certificates, or reach the servers.
+        if !isWitness { own += proxy.findings }
+        own += links.views(configuration).compactMap(\.finding)
         own += alerts.statistics.warnings.map { Finding(.alertFailing, $0) }
         own += statsSocket.warnings.map { Finding(.statsSocketFailing, $0) }
         var all: [Finding] = own.map { $0.attributed(to: name) }
@@ -61,6 +63,8 @@ extension AgentLoop {
         return Array(all.prefix(HealthReport.mostFindings))
     }
 
+    private var isWitness: Bool { core.state.configuration.node(core.id)?.role.runsResources == false }
+
     /// The outages that no failover ends: on this node's own addresses, or unseen by health checks.
     private var directOutages: [Finding] {
         let planned: [PlannedListener] = proxy.planned
@@ -68,7 +72,7 @@ extension AgentLoop {
         guard !faults.isEmpty else { return [] }
         let virtual: Set<IPAddress> = core.state.configuration.virtualAddresses
         let direct: [PlannedListener] = planned.filter { entry in
-            entry.listener.binds.contains { $0.isWildcard || core.state.owner(of: $0.address) == core.id }
+            entry.listener.binds.contains { $0.isWildcard && !isWitness || core.state.owner(of: $0.address) == core.id }
                 && !entry.listener.binds.contains { virtual.contains(where: $0.accepts) }
         }
         let outages: [Finding] = direct.flatMap(\.reach).compactMap { name in
@@ -79,9 +83,11 @@ extension AgentLoop {
             case .uncertain, .clientsFail, nil: nil
             }
         }
-        let unreached: [Finding] = faults.filter { $0.value == .clientsFail }.keys.sorted().map {
-            Finding(.clientsFailing, .critical, subject: $0, "the clients of \($0) reach no server")
-        }
+        let active: Set<String> = Set(planned.filter(\.getsClients).flatMap(\.reach))
+        let unreached: [Finding] = faults.filter { $0.value == .clientsFail && active.contains($0.key) }.keys.sorted()
+            .map {
+                Finding(.clientsFailing, .critical, subject: $0, "the clients of \($0) reach no server")
+            }
         return Array((outages + unreached).prefix(HealthReport.mostFindings / 2))
     }
 }

@@ -16,18 +16,21 @@ struct ReadinessTracker {
 
         private var records: [String: (hold: Duration, end: Instant?)] = [:]
 
-        /// Takes what fails now, and returns what is recovering.
-        mutating func update(_ failed: Set<String>, now: Instant) -> Set<String> {
+        /// Adds what is recovering; a hold begins only when its subject is seen to work.
+        mutating func update(_ faults: inout NodeReadiness.Faults, now: Instant) {
+            let failed: Set<String> = faults.failed
             records = records.filter { now < ($0.value.end ?? now) + Self.memory }
             for name in failed where records[name] == nil || records[name]?.end != nil {
                 records[name] = (
                     records[name].map { min($0.hold * Self.growth, Self.longestHold) } ?? Self.firstHold, nil
                 )
             }
-            for (name, record) in records where record.end == nil && !failed.contains(name) {
-                records[name]?.end = now + record.hold
+            for (name, record) in records where !failed.contains(name) {
+                let end: Instant = record.end ?? now + record.hold
+                if !faults.uncertain.contains(name) { records[name]?.end = end }
+                if now < end { faults.recovering.insert(name) }
+                if now + record.hold < end + Self.firstHold { faults.uncertain.insert(name) }
             }
-            return Set(records.filter { now < $0.value.end ?? now }.keys)
         }
     }
 
@@ -47,65 +50,47 @@ struct ReadinessTracker {
     ) -> NodeReadiness {
         var result: NodeReadiness = NodeReadiness()
         for case (let name, .failed) in states { result.checks.failed.insert(name) }
-        result.checks.recovering = checks.update(result.checks.failed, now: now)
-        result.checks.uncertain = Set(states.filter { $0.value == .uncertain }.keys).subtracting(
-            result.checks.recovering
-        )
+        result.checks.uncertain = Set(states.filter { $0.value == .uncertain }.keys)
+        checks.update(&result.checks, now: now)
         guard !planned.isEmpty else { return result }
 
         switch proxy {
-        case .unknown: break
+        case .unknown: return result
         // Any configuration that another node serves is better than none.
         case .down: result.version = 0
         case .running(_, let version): result.version = version
         }
         let faults: [String: ListenerFault] = proxy.faults(of: planned)
-        let recovering: Set<String> = listeners.update(Set(faults.filter { $0.value.reason != nil }.keys), now: now)
-        if faults.isEmpty, recovering.isEmpty { return result }
+        var reasons: [String: String] = faults.compactMapValues(\.reason)
+        var (closed, open): ([String: String], Set<String>) = ([:], [])
+        for frontend in faults.isEmpty ? [] : planned {
+            if case .notListening(let text)? = faults[frontend.listener.name] {
+                for pool in frontend.pools ?? [] { closed[pool] = text }
+            } else if !frontend.listener.isPool {
+                open.formUnion(frontend.reach)
+            }
+        }
+        // A pool whose frontends are all closed gets no clients either.
+        for (pool, text) in closed where !open.contains(pool) { reasons[pool] = text }
+        var all: NodeReadiness.Faults = NodeReadiness.Faults()
+        (all.failed, all.uncertain) = (Set(reasons.keys), Set(faults.keys).subtracting(reasons.keys))
+        listeners.update(&all, now: now)
+        let names: Set<String> = all.all
+        if names.isEmpty { return result }
         let addresses: [(ResourceName, IPAddress)] = resources.compactMap { resource in
             AddressCheck.virtualAddress(resource).map { (resource.name, $0) }
         }
         let affected: [PlannedListener] = planned.filter {
-            $0.reach.contains { faults[$0] != nil || recovering.contains($0) }
+            $0.reach.contains(where: names.contains)
         }
         let entrances: [(ResourceName, [PlannedListener])] = addresses.map { name, address in
             (name, affected.filter { $0.listener.binds.contains { $0.accepts(address) } })
         }.filter { !$0.1.isEmpty }
         for (name, frontends) in entrances {
-            result.listeners[name] = Self.faults(
-                behind: frontends,
-                faults,
-                recovering,
-                limit: Self.mostNames / entrances.count
-            )
-        }
-        return result
-    }
-
-    private static func faults(
-        behind frontends: [PlannedListener],
-        _ faults: [String: ListenerFault],
-        _ recovering: Set<String>,
-        limit: Int
-    ) -> NodeReadiness.Faults {
-        var result: NodeReadiness.Faults = NodeReadiness.Faults()
-        var seen: Set<String> = []
-        for frontend in frontends {
-            // The pools behind a closed frontend get no clients either.
-            let closed: String? =
-                if case .notListening(let text)? = faults[frontend.listener.name] { text } else { nil }
-            for name in frontend.reach where seen.count < limit {
-                guard closed != nil || faults[name] != nil || recovering.contains(name), seen.insert(name).inserted
-                else { continue }
-                if let reason: String = closed ?? faults[name]?.reason {
-                    result.failed.insert(name)
-                    result.reason = result.reason ?? String(reason.prefix(longestReason))
-                } else if recovering.contains(name) {
-                    result.recovering.insert(name)
-                } else {
-                    result.uncertain.insert(name)
-                }
-            }
+            let reached: [String] = frontends.flatMap(\.reach).filter(names.contains)
+            var part: NodeReadiness.Faults = all.limited(to: Array(reached.prefix(Self.mostNames / entrances.count)))
+            part.reason = reached.compactMap { reasons[$0] }.first.map { String($0.prefix(Self.longestReason)) }
+            result.listeners[name] = part
         }
         return result
     }
@@ -124,4 +109,7 @@ extension ProxyCondition {
 extension PlannedListener {
     /// Its own name, and those of the pools that it routes to.
     var reach: [String] { [listener.name] + (pools ?? []) }
+
+    /// Whether it has a bind that is not a virtual IP on another node.
+    var getsClients: Bool { listener.places.count > awayBinds?.count ?? 0 }
 }

@@ -52,7 +52,12 @@ struct ProxyState {
         result += Set(status?.listeners.flatMap { $0.logFaults ?? [] } ?? []).sorted().map { Finding(.logFailing, $0) }
         for expiry in expiries {
             guard let text: String = expiry.warning(at: wallClock / 1000) else { continue }
-            result.append(Finding(.certificateExpiring, subject: expiry.path, text))
+            let failsClients: Bool =
+                expiry.notAfter < wallClock / 1000
+                && wanted?.listeners.contains { $0.getsClients && !$0.listener.tlsInUse.isEmpty } == true
+            result.append(
+                Finding(.certificateExpiring, failsClients ? .critical : .warning, subject: expiry.path, text)
+            )
         }
         result += failedBinds.map {
             Finding(.bindFailed, subject: "\($0.place)", "cannot listen on \($0.place): \($0.reason)")

@@ -307,12 +307,16 @@ final class ProxySupervisor: Sendable {
 
     private func judge(_ applied: [PlannedListener], version: ConfigurationVersion, by watch: inout ListenerWatch) {
         let state: ProxyState = shared.withLock { $0 }
-        let faults: [String: ListenerFault] = watch.judge(
+        var faults: [String: ListenerFault] = watch.judge(
             applied.map(\.listener),
             state.status?.listeners ?? [],
             failedBinds: state.failedBinds,
             now: Clock.monotonic()
         )
+        if state.refusal != nil {
+            let missing: Set<String> = Set(faults.keys).subtracting(state.status?.listeners.map(\.name) ?? [])
+            for name in missing { faults[name] = .notListening("haven-proxy rejected the listeners") }
+        }
         shared.withLock { ($0.judged, $0.failedAt) = (.running(faults, version: version), nil) }
     }
 

@@ -18,13 +18,13 @@ public struct HealthReport: Hashable, Codable, Sendable {
 
 /// Whether a node could serve the listeners of each virtual IP, and whether it passes the node checks.
 public struct NodeReadiness: Hashable, Codable, Sendable {
-    /// The listeners, pools or checks that are not known to work; a name is in at most one set.
+    /// The listeners, pools or checks that are not known to work.
     public struct Faults: Hashable, Codable, Sendable {
         /// Those that have failed for so long that the other nodes would have noticed a shared fault.
         public var failed: Set<String> = []
-        /// Those that failed recently.
+        /// Those that failed recently, so that nothing returns to the node without need.
         public var recovering: Set<String> = []
-        /// Those that have not been checked yet, or have begun to fail.
+        /// Those that have not been checked yet, have begun to fail, or have only just recovered.
         public var uncertain: Set<String> = []
         /// Why the first one failed; it has no parameter, and no output of a server or command.
         public var reason: String?
@@ -34,6 +34,15 @@ public struct NodeReadiness: Hashable, Codable, Sendable {
 
         /// Everything works.
         public init() {}
+
+        /// The part that is about some names, without a reason.
+        public func limited(to names: [String]) -> Faults {
+            var result: Faults = Faults()
+            result.failed = failed.intersection(names)
+            result.recovering = recovering.intersection(names)
+            result.uncertain = uncertain.intersection(names)
+            return result
+        }
     }
 
     /// The configuration that `listeners` is about; nil until the proxy has reported.
@@ -44,9 +53,7 @@ public struct NodeReadiness: Hashable, Codable, Sendable {
     public var checks: Faults = Faults()
 
     /// Whether anything can count against the node.
-    public var isImpaired: Bool {
-        ([checks] + listeners.values).contains { !$0.failed.isEmpty || !$0.recovering.isEmpty }
-    }
+    public var isImpaired: Bool { !listeners.isEmpty || checks != Faults() }
 
     /// Nothing is known yet.
     public init() {}
