@@ -50,10 +50,13 @@ public struct AlertRoute: Hashable, Sendable {
     var retries: Int { meta.retries ?? (path == nil ? AlertMeta.defaultWebhookRetries : AlertMeta.defaultAgentRetries) }
     var isEnabled: Bool { meta.enabled ?? true }
     var isGrouping: Bool { meta.group ?? true }
+    /// An agent has one service for each alert, and must see each service recover.
+    var joinsAlerts: Bool { meta.group ?? (path == nil) }
 
     /// Whether the alert about an event's cause stands for the event; an agent gets all that Pacemaker would send.
     func omits(_ notification: AlertNotification) -> Bool {
-        isGrouping && notification.event.followsMembership && (meta.kinds ?? AlertMeta.defaultKinds).contains(.node)
+        isGrouping && notification.event.followsMembership
+            && (meta.kinds ?? AlertMeta.defaultKinds).contains(notification.event.followsQuorumLoss ? .quorum : .node)
             && (path == nil || notification.kind == .server)
     }
 

@@ -53,7 +53,7 @@ struct AlertSelector: Sendable {
 
     /// The alerts for events that arrived together.
     mutating func select(_ arrivals: [TimelineArrival], now: Instant) -> [Selection] {
-        let grouping: Set<AlertRoute.Key> = Set(routes.filter { hasCauses && $0.isGrouping }.map(\.key))
+        let grouping: Set<AlertRoute.Key> = Set(routes.filter { hasCauses && $0.joinsAlerts }.map(\.key))
         var result: [Selection] = []
         var groups: [AlertGroup: (index: Int, others: [AlertNotification])] = [:]
         for arrival in arrivals {

@@ -94,6 +94,9 @@ public struct TimelineEvent: Hashable, Codable, Sendable {
     /// Whether its cause is a change of membership or quorum, which has an alert of its own.
     public var followsMembership: Bool { cause.map { EventSubject(id: $0).category == .cluster } ?? false }
 
+    /// Whether its cause is a loss of quorum.
+    public var followsQuorumLoss: Bool { cause?.hasPrefix("\(EventCategory.cluster)/quorum/") == true }
+
     /// The message, followed by the reason if there is one.
     public var text: String { reason.map { "\(message): \($0)" } ?? message }
 

@@ -16,11 +16,15 @@ struct FindingSamples {
     /// Longer than a returning node takes to become ready.
     private static let warningDelay: Duration = .seconds(15)
 
+    /// Maintenance would silence the alert for good, so a problem waits for its end.
+    private static let maintenanceDelay: Duration = .seconds(365 * 86_400)
+
+    private let configuration: ClusterConfiguration
     private let hasAlertmanager: Bool
     private let isNodeStarting: Bool
 
     init(_ context: TimelineContext, causes: CauseTracker) {
-        let configuration: ClusterConfiguration = context.state.configuration
+        configuration = context.state.configuration
         hasAlertmanager = configuration.alerts?.contains(where: \.isAlertmanager) == true
         isNodeStarting = configuration.nodes.contains { causes.comeback(of: $0.name, at: context.time) != nil }
     }
@@ -51,6 +55,11 @@ struct FindingSamples {
                 remedy: finding.remedy
             )
             event.problem?.isHidden = isAnnounced ? true : nil
+            if configuration.properties.maintenanceMode
+                || event.node.flatMap(configuration.node(named:))?.maintenance == true
+            {
+                return .init(event, delay: Self.maintenanceDelay)
+            }
             if code == "servers-down", isNodeStarting { return .init(event, delay: .milliseconds(CauseTracker.window)) }
             return .init(event, delay: finding.level == .critical || isAnnounced ? Self.urgentDelay : Self.warningDelay)
         }

@@ -78,7 +78,11 @@ struct ServerSamples {
             sample.cause = move ?? sample.node.flatMap { causes.comeback(of: $0, at: context.time) }
             return true
         }
-        sample.isPlanned = node?.standby == true || condition == .stopped
+        let units: [ResourceName] = server.resource.map(context.state.configuration.unitNames) ?? []
+        let hasFailed: Bool = units.contains {
+            context.state.failures[$0]?.keys.contains { $0 == node?.id ?? $0 } == true
+        }
+        sample.isPlanned = node?.standby == true || condition == .stopped && !hasFailed
         let hasLasted: Bool = abs(context.time - sample.since) >= Self.settleTime
         if condition == .lost, let node, !causes.hasLeft(node.name) {
             sample.cause = causes.loss(of: node.name)
@@ -89,7 +93,7 @@ struct ServerSamples {
             // After its drain, a healthy server is down until its next check.
             return condition != .standby || hasLasted
         }
-        return condition == .lost || withdrawnAt[[sample.listener, sample.server]] == nil
+        return condition.isGone || withdrawnAt[[sample.listener, sample.server]] == nil
     }
 
     /// Nil while the proxy knows nothing of the server's health, or an operator has taken it out.
