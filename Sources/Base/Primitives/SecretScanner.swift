@@ -95,7 +95,12 @@ public struct SecretScanner: Sendable {
 
     /// The password in `user:password@host`; with several hosts, as in oslo's `transport_url`, all up to the last.
     private static func password(inAuthority text: Bytes) -> Bytes? {
-        let authority: Bytes = text.prefix { !" \t\"/".utf8.contains($0) }
+        var authority: Bytes = text.prefix { !" \t\"/".utf8.contains($0) }
+        // What follows the colon is no port, so it is a password with a slash, as base64 has.
+        let afterColon: Bytes = authority.drop { $0 != UInt8(ascii: ":") }.dropFirst()
+        if !authority.contains(where: "@[".utf8.contains), afterColon.contains(where: { !(0x30...0x39).contains($0) }) {
+            authority = text.prefix { !" \t\"".utf8.contains($0) }
+        }
         guard let end: Int = authority.lastIndex(of: UInt8(ascii: "@")) else { return nil }
         return authority[..<end].firstIndex(of: UInt8(ascii: ":")).map { authority[($0 + 1)..<end] }
     }

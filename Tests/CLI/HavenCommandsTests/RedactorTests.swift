@@ -13,6 +13,7 @@ struct RedactorTests {
         (#"  "api-key" : "abc","#, #"  "api-key" : "****","#),
         (#""reason" : "bad password=\"a b\" given","#, #""reason" : "bad password=\"****\" given","#),
         ("run --os-password abc --verbose", "run --os-password **** --verbose"),
+        ("mysql://nova:ab/cd@db/nova", "mysql://nova:****@db/nova"),
         ("mysql+pymysql://nova:p@ss@db/nova", "mysql+pymysql://nova:****@db/nova"),
         ("GET /v3?token=abc&page=2", "GET /v3?token=****&page=2"),
         ("sent Bearer eyJhbGci.x again", "sent Bearer **** again"),

@@ -65,7 +65,7 @@ struct NodeReportPart: Codable {
         return Redactor(secrets: values, scanner: SecretScanner(isGreedy: true))
     }
 
-    /// Also leaves out rule files and what checks send, which may hold credentials in any form.
+    /// Also leaves out rule files, the arguments of scripts and what checks send, which may hold credentials in any form.
     private static func shareable(_ configuration: ClusterConfiguration) -> ClusterConfiguration {
         var result: ClusterConfiguration = configuration.maskingAllSecrets()
         for (index, listener) in configuration.listeners.enumerated() {
@@ -78,6 +78,17 @@ struct NodeReportPart: Codable {
                 }
             }
             result.listeners[index].serviceCheck = .script(masked)
+        }
+        func program(_ command: [String]) -> [String] {
+            command.prefix(1) + command.dropFirst().map { _ in Secret.masked.exposed }
+        }
+        for (index, check) in (result.checks ?? []).enumerated() {
+            result.checks?[index].command = check.command.map(program)
+        }
+        for (index, script) in (result.notifyScripts ?? []).enumerated() {
+            for field in [\NotifyScript.command, \.master, \.backup, \.fault, \.stop] {
+                result.notifyScripts?[index][keyPath: field] = script[keyPath: field].map(program)
+            }
         }
         result.ruleFiles = configuration.ruleFiles?.map { file in
             RuleFile(path: file.path, content: "(\(file.content.utf8.count) bytes left out)")
