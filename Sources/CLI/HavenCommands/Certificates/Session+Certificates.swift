@@ -16,6 +16,13 @@ extension Session {
                 if current.chain != certificate.chain {
                     printError("note: \(name) differs from the backup's, and is kept")
                 }
+            } else if let file: CertificateView = known.first(where: { $0.path == certificate.path }),
+                CertificateSummary(file).notAfter ?? 0 > CertificateSummary(CertificateView(certificate, usedBy: []))
+                    .notAfter ?? 0, !isExpired
+            {
+                printError(
+                    "warning: \(name) in the backup is older than this node's file, and is left out; see haven lb cert load"
+                )
             } else if isExpired, host.isFile(certificate.path) {
                 printError("warning: \(name) in the backup has expired; each node uses its own file instead")
             } else {
