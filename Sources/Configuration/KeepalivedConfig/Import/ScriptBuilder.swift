@@ -155,6 +155,15 @@ struct ScriptBuilder {
                     remedy
                 )
             } else {
+                if replacesHAProxy, command.content == nil {
+                    report.add(
+                        .warning,
+                        line.origin,
+                        line.keyword,
+                        "the script was not read",
+                        "make sure that it does not start HAProxy"
+                    )
+                }
                 script[keyPath: field] = command.words
                 script.user = user
             }

@@ -25,7 +25,7 @@ struct ScriptCommand {
 
     let words: [String]
     /// The script's text, if it could be read.
-    private let content: String?
+    let content: String?
 
     init?(_ line: Statement, main: String, read: KeepalivedIncludes, report: inout Report) {
         let text: String = line.arguments.first ?? ""
