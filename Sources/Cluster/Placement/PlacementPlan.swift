@@ -13,7 +13,7 @@ public struct PlacementPlan: Sendable {
     let positions: [ResourceName: Int]
     /// For each decision the schedule's instance that it is about; nil for none.
     let instances: [Int?]
-    /// The resources that leave their node because another one serves more.
+    /// The resources that leave their node because another one serves more, and those that move with them.
     public internal(set) var leavingUnready: Set<ResourceName> = []
 
     /// The decision for a unit; nil when it is not configured, or cloned.

@@ -140,6 +140,10 @@ public struct ReadinessRanking {
                 return prefers(to, to: from, for: unit)
             }
         )
+        // What moves along must not delay them with its own drain.
+        func route(_ unit: ResourceName) -> [NodeID?] { [input.current[unit]?.node, plan.node(of: unit)] }
+        let routes: Set<[NodeID?]> = Set(plan.leavingUnready.map(route))
+        if !routes.isEmpty { plan.leavingUnready = Set(input.current.keys.filter { routes.contains(route($0)) }) }
         return plan
     }
 

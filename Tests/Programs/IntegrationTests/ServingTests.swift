@@ -35,6 +35,7 @@ extension IntegrationTests {
             try cluster.waitUntil("ctl3 has the address", on: "ctl1") { $0.place(of: "VirtualIP") == "ctl3" }
             try expectVerdict("WARNING", "ctl2 could not serve api")
             #expect(try cluster.shell("ctl1", "haven why VirtualIP").contains("cannot serve api (/run/a.pem"))
+            #expect(try cluster.shell("ctl1", "haven history").contains("VirtualIP cannot run on ctl2"))
             #expect(try cluster.refused(1, "ctl1", "resource", "move", "VirtualIP", "ctl1").contains("is not ready"))
 
             try cluster.haven("ctl1", "resource", "delete", "VirtualIP", "--force")

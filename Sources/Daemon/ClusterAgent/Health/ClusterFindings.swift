@@ -66,18 +66,29 @@ struct ClusterFindings {
             let text: String = "node \(node.name) has no lease and cannot take over"
             return [Finding(.nodeWithoutLease, subject: node.name, node: node.name, text, cause: cause)]
         }
-        guard node.role.runsResources, !node.standby, let own: NodeReadiness = core.reports[node.id]?.health?.readiness
+        guard node.role.runsResources, !node.standby, let own: HealthReport = core.reports[node.id]?.health,
+            !own.findings.contains(where: { $0.code == .proxyDown })
         else { return [] }
-        return own.listeners.sorted { $0.key < $1.key }.compactMap { resource, faults in
-            guard let holder: NodeID = core.state.assignments[resource]?.node else { return nil }
+        var unserved: [ResourceName: Set<String>] = [:]
+        for (resource, faults) in own.readiness.listeners {
+            guard let holder: NodeID = core.state.assignments[resource]?.node else { continue }
             let names: Set<String> = faults.failed.subtracting(
                 core.reports[holder]?.health?.readiness.listeners[resource]?.all ?? []
             )
-            if names.isEmpty { return nil }
-            let text: String =
-                "\(node.name) could not serve \(NodeReadiness.list(names)) after a failover of \(resource)"
-            return Finding(.nodeNotReady, subject: resource, node: node.name, text, cause: faults.reason)
+            if !names.isEmpty { unserved[resource] = names }
         }
+        guard let first: ResourceName = unserved.keys.min() else { return [] }
+        let text: String =
+            "\(node.name) could not serve \(NodeReadiness.list(Set(unserved.values.joined()))) after a failover"
+        return [
+            Finding(
+                .nodeNotReady,
+                subject: node.name,
+                node: node.name,
+                text,
+                cause: own.readiness.listeners[first]?.reason
+            )
+        ]
     }
 
     private var unfenceable: [Finding] {

@@ -34,6 +34,14 @@ struct LocalEvents {
             return []
         case .operationEnded(let resource, let operation, let outcome, let exitCode):
             event = resources.ended(operation, of: resource, outcome, exitCode: exitCode, time: time)
+        case .unready(let unit, let assignment, let reason):
+            let configuration: ClusterConfiguration = context.state.configuration
+            event = ResourceEvents(node: configuration.name(of: assignment.node), origin: name).obstructed(
+                ResourceEvents.Unit(unit, configuration.resource(named: unit)),
+                reason: reason,
+                occurrence: "unready.\(assignment.epoch)",
+                time: time
+            )
         case .virtualIPsSuspended: return resources.suspended(time: time)
         case .report(let report):
             return resources.reported(report, configuration: context.state.configuration, time: time)

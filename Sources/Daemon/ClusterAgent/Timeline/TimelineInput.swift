@@ -20,6 +20,8 @@ enum Happening: Sendable {
     case operationBegan(Operation)
     case operationEnded(ResourceName, operation: UInt64, OperationOutcome, exitCode: Int32?)
     case virtualIPsSuspended
+    /// The leader moves a resource away from a node that is not ready for it.
+    case unready(ResourceName, Assignment, reason: String)
     /// This node's own report has changed.
     case report(NodeReport)
     /// The leader's view of all nodes, or this node's own departure.

@@ -5,6 +5,7 @@ import Consensus
 import LinuxIO
 import Logging
 import NodeCore
+import Placement
 import Primitives
 import Recovery
 import ReplicatedState
@@ -25,6 +26,7 @@ final class TimelineRecorder {
     /// The start or stop in progress of each resource; monitors that pass do not wake the worker.
     private var transitions: [ResourceName: UInt64] = [:]
     private var reportSequence: UInt64?
+    private var plansSeen: UInt64 = 0
     private var nextTick: Instant = .zero
 
     init(_ parts: AgentParts, feed: TimelineFeed) {
@@ -55,6 +57,7 @@ final class TimelineRecorder {
             reportSequence = sequence
             if let report: NodeReport = core.reports[core.id] { record(.report(report), core: core) }
         }
+        if exchange(&plansSeen, with: core.plansMade) != core.plansMade { observePlan(of: core) }
         for effect in effects {
             switch effect {
             case .run(let operation) where [.start, .stop, .kill].contains(operation.kind) && !operation.leavesRunning:
@@ -137,6 +140,19 @@ final class TimelineRecorder {
                 record(.quorumFenceFailed(target.node, target.incarnation, reason: reason), core: core)
             }
         default: break
+        }
+    }
+
+    /// Only the leader knows whether a node's fault is shared, or is the reason for a failover.
+    private func observePlan(of core: NodeCore) {
+        guard let plan: PlacementPlan = core.plan, !plan.leavingUnready.isEmpty,
+            let ranking: ReadinessRanking = ReadinessRanking(plan.input)
+        else { return }
+        for unit in plan.leavingUnready.sorted() {
+            guard let given: Assignment = core.state.assignments[unit],
+                let reason: String = ranking.shortfall(of: given.node, for: unit)
+            else { continue }
+            record(.unready(unit, given, reason: reason), core: core)
         }
     }
 

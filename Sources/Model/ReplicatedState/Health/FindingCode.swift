@@ -121,7 +121,7 @@ extension Finding.Code {
         .noServerUp: (.listener, "see haven lb status NAME"),
         .clientsFailing: (.listener, "see haven lb why NAME"),
         .serversDown: (.listener, "see haven lb status NAME"),
-        .nodeNotReady: (.node, "see haven why NAME"),
+        .nodeNotReady: (.node, "see haven lb status --node NAME"),
         .nodeCheckFailing: (.node, "repair what NAME checks"),
         .cannotRun: (.agent, "see haven why NAME"),
         .nodeUnhealthy: (.agent, "see haven node health"),
