@@ -37,6 +37,9 @@ struct ProxyState {
     /// When the proxy failed, until its successor has taken a plan.
     var failedAt: Instant?
 
+    /// What the proxy is to serve, read together.
+    var demand: (ProxyView?, ConfigurationVersion, UInt64, SecretBytes?) { (wanted, version, index.wanted, secret) }
+
     mutating func noteFailure(now: Instant) { (isRunning, judged, failedAt) = (false, .unknown, failedAt ?? now) }
 
     func condition(now: Instant) -> ProxyCondition {
@@ -56,7 +59,13 @@ struct ProxyState {
                 expiry.notAfter < wallClock / 1000
                 && wanted?.listeners.contains { $0.getsClients && !$0.listener.tlsInUse.isEmpty } == true
             result.append(
-                Finding(.certificateExpiring, failsClients ? .critical : .warning, subject: expiry.path, text)
+                Finding(
+                    .certificateExpiring,
+                    failsClients ? .critical : .warning,
+                    subject: expiry.path,
+                    text,
+                    remedy: expiry.remedy
+                )
             )
         }
         result += failedBinds.map {

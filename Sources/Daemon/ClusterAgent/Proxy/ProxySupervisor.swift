@@ -243,11 +243,9 @@ final class ProxySupervisor: Sendable {
         var seenWithdrawn: Set<ServerKey> = []
         var files = CertificateFiles()
         var watch: ListenerWatch = ListenerWatch()
-        var nextLook = Clock.monotonic()
+        var (nextLook, nextStatus, nextHeartbeat): (Instant, Instant, Instant) = (.zero, .zero, .zero)
         var seenNames = names.version
-        var nextStatus = Clock.monotonic()
         var reading = StatusReading(remembers: true)
-        var nextHeartbeat = Clock.monotonic()
         // An agent that has just started knows nothing of what its proxy knows.
         var isUnheard = known == nil && client.hello.generation != 0
         while !isClosed {
@@ -255,7 +253,7 @@ final class ProxySupervisor: Sendable {
                 try client.heartbeat(patience: Self.hangPatience, busyPatience: Self.busyPatience)
                 nextHeartbeat = Clock.monotonic() + Self.heartbeatInterval
             }
-            let (view, version, index, secret) = shared.withLock { ($0.wanted, $0.version, $0.index.wanted, $0.secret) }
+            let (view, version, index, secret) = shared.withLock { $0.demand }
             if let view { drains.follow(view.drains, now: Clock.monotonic()) }
             let withdrawn: Set<ServerKey> = drains.withdrawn
             let isDue: Bool = Clock.monotonic() >= nextLook || names.version != seenNames || withdrawn != seenWithdrawn
@@ -297,8 +295,8 @@ final class ProxySupervisor: Sendable {
                 }
                 handover.tend(applied, shared.withLock { $0.status }, plan)
                 shared.withLock { $0.handover = handover.news }
+                try drains.advance(client, leaving: handover.leavingClients)
             }
-            if applied != nil { try drains.advance(client, leaving: handover.leavingClients) }
             let pause: Double = applied == nil ? Self.lookInterval : drains.pause(atMost: Self.lookInterval)
             _ = signal.wait(timeout: .now() + (reading.isOpen || drains.withdrawn != withdrawn ? 0 : pause))
         }
