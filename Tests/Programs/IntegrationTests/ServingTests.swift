@@ -23,7 +23,7 @@ extension IntegrationTests {
             try cluster.haven("ctl1", "resource", "move", "VirtualIP", "ctl2", "--wait")
             try cluster.shell(
                 "ctl1",
-                "haven lb listener create api bind=\(address):443 mode=http monitor-uri=/ crt=/run/a.pem --force"
+                "haven lb listener create api bind=\(address):443 mode=http monitor-uri=/ crt=/run/a.pem"
             )
             try expectVerdict("CRITICAL", "[not-listening] listener api")
             #expect(try cluster.owners(of: address) == ["ctl2"])

@@ -55,9 +55,7 @@ struct StatusCommand: AgentCommand {
         if full || hideInactive, check || watch {
             throw ValidationError("--full and --hide-inactive cannot be combined with --check or --watch")
         }
-        if brief, check || watch || full || json || hideInactive {
-            throw ValidationError("--brief can only be combined with --timeout")
-        }
+
         if interval != nil, !watch { throw ValidationError("--interval requires --watch") }
         for (name, text, least) in [("interval", interval, "100ms"), ("timeout", timeout, "1s")] {
             guard let text, let shortest: Duration = Self.duration(least) else { continue }
@@ -90,7 +88,7 @@ struct StatusCommand: AgentCommand {
         let health: ClusterHealth = ClusterHealth(
             StatusReading.asClientsSeeIt(view, session.bounded(by: Self.holderTimeout))
         )
-        if brief { return session.printStatus(StatusText.briefText(view, health: health)) }
+        if brief, !full { return session.printStatus(StatusText.briefText(view, health: health)) }
         let facts: ClusterFacts? = full ? try agent.query(.facts) : nil
         session.printStatus(StatusText.text(view, health: health, facts: facts, hidesInactive: hideInactive))
     }

@@ -102,7 +102,6 @@ enum PcsSpellings {
         ("stonith describe", ["--full"]),
         ("stonith check", ["--strict", "--full", "--force"]),
         ("stonith level", ["--force"]),
-        ("status", ["--brief"]),
         ("cluster setup", ["--force", "--overwrite", "--no-keys-sync", "--no-cluster-uuid"]),
         ("cluster stop", ["--force"]),
         ("cluster destroy", ["--force", "--yes"]),

@@ -238,8 +238,7 @@ final class ProxySupervisor: Sendable {
         _ handover: ProxyHandover
     ) throws -> (ProxyClient, [PlannedListener]?) {
         var applied = known
-        var seen: ProxyView?
-        var sentFeed: ClusterFeed?
+        var (seen, sentFeed): (ProxyView?, ClusterFeed?) = (nil, nil)
         var seenWithdrawn: Set<ServerKey> = []
         var files = CertificateFiles()
         var watch: ListenerWatch = ListenerWatch()

@@ -124,7 +124,7 @@ struct PcsClusterTests {
         ("cluster corosync", "cluster config"),
         ("resource help", "resource --help"), ("stonith history show", "stonith history"),
         ("resource help create", "resource create --help"), ("resource show d", "stonith config d"),
-        ("resource list dummy", "resource list Dummy"), ("status --brief", "status"),
+        ("resource list dummy", "resource list Dummy"), ("status --brief --json", "status --json"),
     ])
     func `A spelling of pcs prints what Haven's prints`(pcs: String, haven: String) {
         cluster.script("resource create a Dummy --group g\nstonith create d fence_apc pcmk_host_list=ctl1")
