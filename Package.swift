@@ -244,8 +244,9 @@ targets += group(
         pure("Timeline", ["Primitives"]),
         // Which events become alerts, who delivers them, and what agents and webhooks receive.
         pure("Alerting", ["ClusterModel", "LoadBalancerModel", "Primitives", "Timeline"]),
-        // The tie-breaker check of a two-node cluster.
+        // When a node check has failed, and which notify scripts are due.
         pure("NodeChecks", ["ClusterModel", "Primitives"]),
+        // The tie-breaker check of a two-node cluster.
         pure("Arbiter", ["Bytes", "ClusterModel", "ConfigurationSchema", "Primitives"]),
         pure("TransportCore", ["Bytes", "ClusterModel", "FaultInjection", "Primitives"]),
         shell("SealedTransport", ["Bytes", "ClusterModel", "Cryptography", "Primitives", "TransportCore"]),

@@ -201,3 +201,8 @@ public struct Endpoint: Hashable, Codable, Sendable, CustomStringConvertible {
         address.family == .v4 ? "\(address):\(port)" : "[\(address)]:\(port)"
     }
 }
+
+extension IPAddress {
+    /// Whether it is `0.0.0.0` or `::`, the wildcard of a bind.
+    public var isUnspecified: Bool { bytes.allSatisfy { $0 == 0 } }
+}

@@ -25,14 +25,13 @@ extension AlertNotification {
         (result.count, result.services) = (all.count, all.prefix(AlertLimits.groupedServices).map(\.service))
         result.event.id += "+\(others.count)"
         if event.problem != nil { all.removeFirst() }
-        let names: [String] = all.prefix(AlertLimits.namedServices).map { alert in
+        let names: [String] = all.map { alert in
             guard let node: NodeName = alert.event.node, node != event.node, node != alert.service else {
                 return alert.service
             }
             return "\(alert.service) on \(node)"
         }
-        let list: String =
-            names.joined(separator: ", ") + (all.count > names.count ? " and \(all.count - names.count) more" : "")
+        let list: String = names.listed(atMost: AlertLimits.namedServices)
         if event.problem != nil {
             result.event.message += " (likewise \(list))"
         } else {

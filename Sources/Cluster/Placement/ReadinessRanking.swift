@@ -33,11 +33,7 @@ public struct ReadinessRanking {
         guard let readiness: [NodeID: NodeReadiness] = input.readiness else { return nil }
         (self.input, nodes) = (input, readiness)
         let isStarting: Bool = readiness.values.contains { $0.version == nil }
-        addresses = Set(
-            (isStarting ? input.configuration.resources : []).filter {
-                if case .virtualIP = $0.kind { true } else { false }
-            }.map(\.name)
-        )
+        addresses = isStarting ? Set(input.configuration.resources.filter(\.isAddress).map(\.name)) : []
     }
 
     /// Whether a unit is better off on one node than on another.
@@ -51,15 +47,15 @@ public struct ReadinessRanking {
         let checks: Faults = readiness.checks.only(input.configuration.nodeChecks(of: UnitName.configured(unit)))
         let listeners: Faults = readiness.listeners[unit] ?? Faults()
         var parts: [String] = []
-        if !checks.failed.isEmpty { parts.append("node check \(NodeReadiness.list(checks.failed)) fails") }
+        if !checks.failed.isEmpty { parts.append("node check \(checks.failed.sorted().listed()) fails") }
         if !listeners.failed.isEmpty {
             parts.append(
-                "cannot serve \(NodeReadiness.list(listeners.failed))" + (listeners.reason.map { " (\($0))" } ?? "")
+                "cannot serve \(listeners.failed.sorted().listed())" + (listeners.reason.map { " (\($0))" } ?? "")
             )
         }
         if !parts.isEmpty { return parts.joined(separator: "; ") }
         let recent: Set<String> = checks.recovering.union(listeners.recovering)
-        return recent.isEmpty ? nil : "\(NodeReadiness.list(recent)) failed there recently"
+        return recent.isEmpty ? nil : "\(recent.sorted().listed()) failed there recently"
     }
 
     /// Rewards the nodes that pass a check which another one fails; a penalty could make a score negative, which bans.

@@ -63,10 +63,6 @@ extension ClusterConfiguration {
 }
 
 extension Resource {
-    var isAddress: Bool {
-        if case .virtualIP = kind { true } else { false }
-    }
-
     /// Whether an agent of protocol level 3 can take this unit over after its restart.
     var isAdoptableAtLevel3: Bool { copy.map { $0.promoted == nil && $0.perNode == nil && !$0.notify } ?? true }
 }

@@ -69,6 +69,6 @@ struct ConnectionHolds: ~Copyable {
 extension Endpoint {
     /// Whether a socket bound here gets connections to that address.
     public func receives(_ destination: IPAddress) -> Bool {
-        address == destination || address.bytes.allSatisfy { $0 == 0 }
+        address == destination || address.isUnspecified
     }
 }

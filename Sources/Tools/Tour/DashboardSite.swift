@@ -53,7 +53,7 @@ public struct DashboardSite: Hashable, Sendable {
                 let path: String = rules.service == .dashboard ? rules.statsURI ?? "/" : rules.statsPrefix
             else { return [] }
             return listener.binds.compactMap { bind in
-                let isWildcard: Bool = bind.address.bytes.allSatisfy { $0 == 0 }
+                let isWildcard: Bool = bind.address.isUnspecified
                 let address: IPAddress? =
                     isWildcard ? virtualIPs.first { $0.family == bind.address.family } : bind.address
                 guard let address, address.bytes.first != 127, address.description != "::1" else { return nil }

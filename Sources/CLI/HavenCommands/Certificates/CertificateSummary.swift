@@ -1,12 +1,10 @@
 import AdminAPI
 import Certificates
 import LinuxIO
+import Primitives
 
 /// A certificate as `lb cert` prints it; times are in milliseconds since 1970.
 struct CertificateSummary: Encodable {
-    /// The most names or users in a line of the list.
-    private static let mostListed: Int = 3
-
     let path: String
     let stored: Bool
     let usedBy: [String]
@@ -62,8 +60,5 @@ struct CertificateSummary: Encodable {
 
     private var source: String { stored ? "stored in the cluster" : "file on this node" }
 
-    private static func short(_ items: [String]) -> String? {
-        let rest: String = items.count > mostListed ? " and \(items.count - mostListed) more" : ""
-        return items.isEmpty ? nil : items.prefix(mostListed).joined(separator: ", ") + rest
-    }
+    private static func short(_ items: [String]) -> String? { items.isEmpty ? nil : items.listed() }
 }

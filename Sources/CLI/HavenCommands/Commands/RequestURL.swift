@@ -111,7 +111,7 @@ struct RequestURL {
         guard exact.isEmpty else { return exact }
         return binds.compactMap { bind in
             let own: IPAddress = bind.endpoint.address
-            guard own.bytes.allSatisfy({ $0 == 0 }),
+            guard own.isUnspecified,
                 let address: IPAddress = addresses.first(where: { $0.family == own.family })
             else { return nil }
             let endpoint: Endpoint = Endpoint(address: address, port: bind.endpoint.port)

@@ -126,14 +126,13 @@ struct CombinedImport {
         }
         let knowsVirtualIPs: Bool = inputs.cib != nil || !inputs.keepalived.isEmpty
         for (address, proxies) in users.sorted(by: { $0.key < $1.key }) {
-            let names: String = proxies.prefix(3).map(\.name).joined(separator: ", ")
-            let others: String = proxies.count > 3 ? " and \(proxies.count - 3) more" : ""
+            let names: String = proxies.map(\.name).listed()
             findings.append(
                 ImportFinding(
                     kind: .warning,
                     file: proxies[0].file,
                     lines: [proxies[0].line],
-                    element: "bind address \(address) of \(names)\(others)",
+                    element: "bind address \(address) of \(names)",
                     reason: knowsVirtualIPs
                         ? "it is not a virtual IP, so only the node that has it gets connections"
                         : "no input makes it a virtual IP",

@@ -1,4 +1,5 @@
 import AdminAPI
+import Primitives
 import ReplicatedState
 
 /// The verdict and the problems of `haven status`, within one screen however many there are.
@@ -36,7 +37,7 @@ enum HealthText {
             let names: Set<String> = Set(group.dropFirst(shown.count).compactMap { $0.subject ?? $0.node })
             lines.append(
                 "    and \(group.count - shown.count) like these"
-                    + (names.isEmpty ? "" : ": \(NodeReadiness.list(names))")
+                    + (names.isEmpty ? "" : ": \(names.sorted().listed())")
             )
         }
         return lines + (group.first?.remedy.map { ["    -> \($0)"] } ?? [])

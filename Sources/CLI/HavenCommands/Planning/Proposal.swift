@@ -104,8 +104,7 @@ struct Proposal {
         for warning in document.warnings(applying: wanted, to: current) { session.printError("warning: \(warning)") }
         try self.init(wanted, basedOn: (current, version), source: file, document: document)
         let known: Set<ExternalDependency> = Set(ExternalDependency.tlsFiles(of: current))
-        for needed in ExternalDependency.tlsFiles(of: merged) where !known.contains(needed) {
-            guard needed.isMissing(on: session.host, stored: session.storedCertificatePaths()) else { continue }
+        for needed in session.missing(ExternalDependency.tlsFiles(of: merged).filter { !known.contains($0) }) {
             session.printError("warning: the TLS file \(needed.name) was not found on this node; every node needs it")
         }
         agentState = document.agentState

@@ -86,7 +86,7 @@ struct NodeReportPart: Codable {
             result.checks?[index].command = check.command.map(program)
         }
         for (index, script) in (result.notifyScripts ?? []).enumerated() {
-            for field in [\NotifyScript.command, \.master, \.backup, \.fault, \.stop] {
+            for (_, field) in NotifyScript.commandFields {
                 result.notifyScripts?[index][keyPath: field] = script[keyPath: field].map(program)
             }
         }

@@ -29,9 +29,10 @@ struct BackupRestoration {
         try client.awaitProtocolLevel()
         try client.requireLeader()
         let certificates: [StoredCertificate] = backup.certificates ?? []
-        let missing: [ExternalDependency] = ExternalDependency.all(of: fitted.configuration).filter { dependency in
-            dependency.isMissing(on: session.host, stored: certificates.map(\.path) + session.storedCertificatePaths())
-        }
+        let missing: [ExternalDependency] = session.missing(
+            ExternalDependency.all(of: fitted.configuration),
+            expected: certificates.map(\.path)
+        )
         let title: String = "warning: not in the backup, and missing on this node:"
         for line in ExternalDependency.lines(missing, title: title) { session.printError(line) }
         if try options.carryOut(fitted.configuration, basedOn: base, source: file, session) {

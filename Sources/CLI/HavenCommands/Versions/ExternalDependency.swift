@@ -11,12 +11,11 @@ struct ExternalDependency: Encodable, Hashable {
 
     private static let tlsFile: String = "TLS file"
 
-    /// Whether it is a path that leads to no file, directory or stored certificate.
+    /// Whether it is a path that leads to no file or directory.
     ///
     /// A path with a node's name is not checked.
-    func isMissing(on host: HostAccess, stored: @autoclosure () -> [String] = []) -> Bool {
+    func isMissing(on host: HostAccess) -> Bool {
         name.hasPrefix("/") && !TLSPath.isPerNode(name) && !host.isFile(name) && host.entries(name) == nil
-            && !stored().contains { TLSPath.covers(name, file: $0) }
     }
 
     /// The certificates, keys and revocation lists.

@@ -72,7 +72,9 @@ extension AgentLoop {
         guard !faults.isEmpty else { return [] }
         let virtual: Set<IPAddress> = core.state.configuration.virtualAddresses
         let direct: [PlannedListener] = planned.filter { entry in
-            entry.listener.binds.contains { $0.isWildcard && !isWitness || core.state.owner(of: $0.address) == core.id }
+            entry.listener.binds.contains {
+                $0.address.isUnspecified && !isWitness || core.state.owner(of: $0.address) == core.id
+            }
                 && !entry.listener.binds.contains { virtual.contains(where: $0.accepts) }
         }
         let outages: [Finding] = direct.flatMap(\.reach).compactMap { name in

@@ -79,7 +79,7 @@ struct ClusterFindings {
         }
         guard let first: ResourceName = unserved.keys.min() else { return [] }
         let text: String =
-            "\(node.name) could not serve \(NodeReadiness.list(Set(unserved.values.joined()))) after a failover"
+            "\(node.name) could not serve \(Set(unserved.values.joined()).sorted().listed()) after a failover"
         return [
             Finding(
                 .nodeNotReady,
@@ -101,7 +101,7 @@ struct ClusterFindings {
                     && unit.requires ?? unit.kind.defaultRequirement == .fencing
             }.map(\.name)
             if stuck.isEmpty { return nil }
-            let text: String = "\(NodeReadiness.list(Set(stuck))) could not fail over from \(node.name)"
+            let text: String = "\(stuck.sorted().listed()) could not fail over from \(node.name)"
             return Finding(.noFenceDevice, subject: node.name, node: node.name, text, cause: "no device can fence it")
         }
     }

@@ -83,25 +83,23 @@ struct ListenerWatch {
         }
         let names: [String] = candidates.map(\.server.name)
         if names != record.candidates { (record.candidates, record.changedAt) = (names, now) }
+        // Every outcome but "all servers down" ends the period.
+        let since: Instant = record.downSince.take() ?? now
         let isServed: Bool = zip(listener.servers, reports).contains {
             $1.status == .up && $0.weight > 0 && ($0.check == nil || $1.lastCheck?.result.isPass == true)
         }
         if isServed || listener.servers.isEmpty {
-            record.downSince = nil
             return now < record.uncertainUntil ? .uncertain : nil
         }
         guard !reports.contains(where: { $0.status == .up }) else {
-            record.downSince = nil
             return .uncertain
         }
         let round: Duration = listener.servers.map { checkRound(of: $0, in: listener) }.max() ?? .zero
         record.uncertainUntil = now + round
         guard !candidates.isEmpty, candidates.allSatisfy({ $1.status == .down && $1.lastCheck?.result.isPass != true })
         else {
-            record.downSince = nil
             return .uncertain
         }
-        let since: Instant = record.downSince ?? now
         record.downSince = since
         let wait: Duration = candidates.map { confirmation(of: $0, $1, in: listener) }.max() ?? .zero
         guard now >= since + wait, now >= record.changedAt + round else { return .uncertain }

@@ -29,8 +29,8 @@ extension ListenerView {
 }
 
 extension Endpoint {
-    var isWildcard: Bool { address.bytes.allSatisfy { $0 == 0 } }
-
     /// Whether a bind to this endpoint gets the clients of an address.
-    func accepts(_ other: IPAddress) -> Bool { address == other || address.family == other.family && isWildcard }
+    func accepts(_ other: IPAddress) -> Bool {
+        address == other || address.family == other.family && address.isUnspecified
+    }
 }

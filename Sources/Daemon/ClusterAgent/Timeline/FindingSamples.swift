@@ -6,10 +6,10 @@ import Timeline
 /// Decides which findings become problems in the timeline, and how long each must last for that.
 struct FindingSamples {
     /// Transient states, and those that a leader cannot or need not report.
-    private static let ignored: Set<String> = ["node-suspect", "no-quorum", "resource-changing", "maintenance-mode"]
+    private static let ignored: Set<Finding.Code> = [.nodeSuspect, .noQuorum, .resourceChanging, .maintenanceMode]
     /// Other events report these, but Alertmanager needs their state.
-    private static let announced: Set<String> = [
-        "node-offline", "servers-down", "resource-failed", "fence-failing", "alert-failing",
+    private static let announced: Set<Finding.Code> = [
+        .nodeOffline, .serversDown, .resourceFailed, .fenceFailing, .alertFailing,
     ]
     /// Longer than an ordinary move or failover.
     private static let urgentDelay: Duration = .seconds(5)
@@ -31,7 +31,7 @@ struct FindingSamples {
 
     func samples(of findings: [Finding]) -> [ProblemWatch.Sample] {
         findings.compactMap { finding in
-            let code: String = finding.code.rawValue
+            let code: Finding.Code = finding.code
             let isAnnounced: Bool = Self.announced.contains(code)
             guard [.warning, .critical].contains(finding.level), !Self.ignored.contains(code),
                 hasAlertmanager || !isAnnounced
@@ -49,7 +49,7 @@ struct FindingSamples {
             event.listener = finding.kind == .listener ? finding.subject : nil
             event.reason = finding.cause
             event.problem = TimelineEvent.Problem(
-                code: code,
+                code: code.rawValue,
                 kind: finding.kind.rawValue,
                 subject: finding.subject,
                 remedy: finding.remedy
@@ -60,7 +60,7 @@ struct FindingSamples {
             {
                 return .init(event, delay: Self.maintenanceDelay)
             }
-            if code == "servers-down", isNodeStarting { return .init(event, delay: .milliseconds(CauseTracker.window)) }
+            if code == .serversDown, isNodeStarting { return .init(event, delay: .milliseconds(CauseTracker.window)) }
             return .init(event, delay: finding.level == .critical || isAnnounced ? Self.urgentDelay : Self.warningDelay)
         }
     }

@@ -15,6 +15,11 @@ public struct NotifyScript: Hashable, Codable, Sendable {
     /// The location score that stands for one step of VRRP priority.
     public static let scorePerPriority: Int = 100
 
+    /// The options that hold a command, by name.
+    public static var commandFields: KeyValuePairs<String, WritableKeyPath<NotifyScript, [String]?>> {
+        ["command": \.command, "master": \.master, "backup": \.backup, "fault": \.fault, "stop": \.stop]
+    }
+
     /// Its unique name, which `command` gets as an argument.
     public var name: String
     /// The resources and groups whose state it follows.
@@ -43,7 +48,7 @@ public struct NotifyScript: Hashable, Codable, Sendable {
     }
 
     /// All commands that are set.
-    public var commands: [[String]] { [command, master, backup, fault, stop].compactMap(\.self) }
+    public var commands: [[String]] { Self.commandFields.compactMap { self[keyPath: $0.value] } }
 }
 
 /// The state of resources on one node, with keepalived's names.

@@ -230,3 +230,10 @@ public struct OCFSpecification: Hashable, Codable, Sendable {
         self.parameters = parameters
     }
 }
+
+extension Resource {
+    /// Whether it is a virtual IP.
+    public var isAddress: Bool {
+        if case .virtualIP = kind { true } else { false }
+    }
+}

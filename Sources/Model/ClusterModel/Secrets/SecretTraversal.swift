@@ -78,10 +78,7 @@ struct SecretTraversal {
 
     private func visit(_ script: inout NotifyScript) {
         let owner: String = "notify script \(script.name)"
-        let fields: KeyValuePairs<String, WritableKeyPath<NotifyScript, [String]?>> = [
-            "command": \.command, "master": \.master, "backup": \.backup, "fault": \.fault, "stop": \.stop,
-        ]
-        for (name, field) in fields {
+        for (name, field) in NotifyScript.commandFields {
             script[keyPath: field].update { visit(command: &$0, at: SecretLocation(.notifyScripts, owner, name)) }
         }
     }

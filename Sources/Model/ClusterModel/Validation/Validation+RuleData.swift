@@ -64,7 +64,7 @@ extension ClusterConfiguration {
             let place: ConfigurationPlace = target.place(at: index).at("stick")
             for entrance in entrances where entrance.name != target.name {
                 let isElsewhere: Bool = entrance.binds.contains { bind in
-                    bind.address != first || bind.address.bytes.allSatisfy { $0 == 0 }
+                    bind.address != first || bind.address.isUnspecified
                 }
                 guard isElsewhere || entrance.localBinds != nil else { continue }
                 let text: String =

@@ -136,7 +136,7 @@ extension ListeningPlace {
     /// For `[::]:PORT`, the IPv4 wildcard with the same port.
     var ipv4Twin: Endpoint? {
         guard case .network(let endpoint) = self, endpoint.address.family == .v6,
-            endpoint.address.bytes.allSatisfy({ $0 == 0 })
+            endpoint.address.isUnspecified
         else { return nil }
         return Endpoint(address: .unspecified, port: endpoint.port)
     }

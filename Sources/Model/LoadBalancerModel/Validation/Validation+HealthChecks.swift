@@ -130,7 +130,7 @@ extension Findings {
     /// What a server says about its health beside the plain check.
     mutating func checkHealth(_ server: Server, of listener: Listener, _ place: ConfigurationPlace) {
         if let check = server.check {
-            if let address = check.address, address.bytes.allSatisfy({ $0 == 0 }) {
+            if let address = check.address, address.isUnspecified {
                 add(place.at("addr"), "\(address) is the unspecified address")
             }
             if server.track != nil {

@@ -80,7 +80,7 @@ extension Findings {
                 if !host.isHostName || server.endpoint.port == 0 {
                     add(own.at("address"), "\"\(server.placeText)\" is not a valid host name and port")
                 }
-            } else if server.endpoint.address.bytes.allSatisfy({ $0 == 0 }) {
+            } else if server.endpoint.address.isUnspecified {
                 add(own.at("address"), "\(server.endpoint.address) is the unspecified address")
             }
             if server.host == nil, listener.binds.contains(server.endpoint) {

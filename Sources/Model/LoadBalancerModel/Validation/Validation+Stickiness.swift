@@ -18,7 +18,7 @@ extension Findings {
         if addresses.count > 1 {
             let what = "stick on dst sends all clients to one server, but several addresses may be on different nodes"
             add(field, what, remedy: "bind one address, a virtual IP")
-        } else if let address = addresses.first, address.bytes.allSatisfy({ $0 == 0 }) {
+        } else if let address = addresses.first, address.isUnspecified {
             let what = "stick on dst sends all clients to one server, but every node listens on \(address)"
             add(field, what, remedy: "bind a virtual IP")
         }

@@ -57,11 +57,4 @@ public struct NodeReadiness: Hashable, Codable, Sendable {
 
     /// Nothing is known yet.
     public init() {}
-
-    /// Names a few listeners or checks, as in `api, images and 3 more`.
-    public static func list(_ names: Set<String>) -> String {
-        let shown: Int = 3
-        return names.sorted().prefix(shown).joined(separator: ", ")
-            + (names.count > shown ? " and \(names.count - shown) more" : "")
-    }
 }

@@ -1,3 +1,5 @@
+import Primitives
+
 extension FailoverReport {
     /// The most addresses that the summary names for one phase.
     private static let mostNamed: Int = 5
@@ -19,9 +21,8 @@ extension FailoverReport {
         var lines: [String] = ["Summary of the \(fault.rawValue) of \(node): \(verdict)"]
         lines += Self.lines("failover", away ?? []) + Self.lines("failback", back ?? [])
         if !unmeasured.isEmpty {
-            let names: [String] = unmeasured.prefix(Self.mostNamed).map { $0.listener ?? $0.address }
-            let rest: String = unmeasured.count > names.count ? " and \(unmeasured.count - names.count) more" : ""
-            lines.append("  skipped, already failing: \(names.joined(separator: ", "))\(rest)")
+            let names: [String] = unmeasured.map { $0.listener ?? $0.address }
+            lines.append("  skipped, already failing: \(names.listed(atMost: Self.mostNamed))")
         }
         return lines
     }

@@ -64,7 +64,7 @@ struct ProbeTarget: Hashable, Sendable {
     /// Without one, a connection to the wildcard stays local.
     private static func endpoints(for bind: Endpoint, virtual: [IPAddress]) -> [Endpoint] {
         let reachable: [IPAddress] = virtual.filter { $0.family == bind.address.family }
-        guard bind.address.bytes.allSatisfy({ $0 == 0 }), !reachable.isEmpty else { return [bind] }
+        guard bind.address.isUnspecified, !reachable.isEmpty else { return [bind] }
         return reachable.map { Endpoint(address: $0, port: bind.port) }
     }
 }

@@ -17,7 +17,7 @@ struct ServingNode {
         let bound: [IPAddress] = routing.entrances(to: listener, among: configuration.listeners).flatMap(\.binds).map(
             \.address
         )
-        let wildcards: [IPAddress] = bound.filter { $0.bytes.allSatisfy { $0 == 0 } }
+        let wildcards: [IPAddress] = bound.filter { $0.isUnspecified }
         let covered: Set<IPAddress> = configuration.virtualAddresses.filter {
             wildcards.map(\.family).contains($0.family)
         }
