@@ -247,7 +247,23 @@ struct FaultTests {
     }
 
     @Test
-    func `Without redispatch a dead server is tried again after a pause, then 503`() throws {
+    func `Retries of one server pause between their attempts`() throws {
+        let dead = try Origin("s1")
+        let (proxy, endpoint) = try start([dead]) {
+            $0.redispatch = false
+            $0.retries = 100
+            $0.timeouts.connect = 1000
+        }
+        dead.stop()
+        let client = try TestClient(endpoint)
+        try client.send("GET /x HTTP/1.1\r\nHost: a\r\n\r\n")
+        #expect(try proxy.eventually { $0.listeners[0].servers[0].connectFailures >= 2 })
+        #expect(try proxy.listener().servers[0].connectFailures < 100)
+        client.finish()
+    }
+
+    @Test
+    func `Without redispatch a dead server is tried again, then 503`() throws {
         let dead = try Origin("s1")
         let (proxy, endpoint) = try start([dead]) {
             $0.redispatch = false
@@ -255,10 +271,8 @@ struct FaultTests {
             $0.timeouts.connect = 50
         }
         dead.stop()
-        let before = Clock.monotonic()
         let response = try TestClient(endpoint).get("/x")
         #expect(response.status == 503 && response["x-haven-reason"] == "connect-refused")
-        #expect(Clock.monotonic() - before >= .milliseconds(100))
         #expect(try proxy.listener().servers[0].connectFailures == 3)
     }
 
