@@ -8,6 +8,12 @@ public struct SecretScanner: Sendable {
         "set-header", "add-header", "replace-header", "replace-value", "hdr",
     ]
 
+    /// The short options with which common clients take a password.
+    private static let passwordOptions: [String: String] = [
+        "mysql": "-p", "mysqladmin": "-p", "mariadb": "-p", "mariadb-admin": "-p", "redis-cli": "-a",
+        "valkey-cli": "-a", "curl": "-u", "ipmitool": "-P",
+    ]
+
     private let isGreedy: Bool
 
     /// Creates a scanner; a greedy one also takes the rest of a line after `token:` or a header's name in a rule.
@@ -20,24 +26,33 @@ public struct SecretScanner: Sendable {
         text.split { $0 == 0x0A || $0 == 0x0D }.flatMap(ranges(inLine:))
     }
 
+    /// The short option with which a program takes a password; nil if none is known.
+    public static func passwordOption(of program: String) -> String? {
+        program.split(separator: "/").last.flatMap { passwordOptions[String($0)] }
+    }
+
     private func ranges(inLine line: Bytes) -> [Range<Int>] {
         var found: [Range<Int>] = []
         var rest: Bytes = line
         var previous: String = ""
+        var option: String?
         while let start: Int = rest.firstIndex(where: Self.isNameByte) {
             let word: Bytes = rest[start...].prefix(while: Self.isNameByte)
+            if rest[..<start].contains(where: "|;&".utf8.contains) { option = nil }
             rest = rest[word.endIndex...]
             let name: String = String(decoding: word, as: UTF8.self)
             let isArgument: Bool = line[..<start].last == UInt8(ascii: "(") && rest.first == UInt8(ascii: ")")
             let isInRule: Bool = isGreedy && (isArgument || Self.headerKeywords.contains(previous))
             let secret: Bytes? =
                 isInRule && Secret.isNamedInResource(name)
-                ? Self.remainder(of: rest.dropFirst()) : secret(after: name, in: rest)
+                ? Self.remainder(of: rest.dropFirst())
+                : option.flatMap { Self.value(ofOption: $0, at: line[start...]) } ?? secret(after: name, in: rest)
             if let secret, !secret.isEmpty {
                 found.append(secret.indices)
                 rest = rest[secret.endIndex...]
             }
             previous = name
+            if rest.first == 0x20 { option = Self.passwordOptions[name] ?? option }
         }
         return found
     }
@@ -76,6 +91,13 @@ public struct SecretScanner: Sendable {
         let header: String = name.lowercased()
         let isHeader: Bool = header.hasPrefix("x-") || header.hasSuffix("authorization") || header == "cookie"
         return isHeader ? start.prefix { !"\\\"'".utf8.contains($0) } : nil
+    }
+
+    private static func value(ofOption option: String, at text: Bytes) -> Bytes? {
+        guard text.starts(with: option.utf8) else { return nil }
+        // After MySQL's `-p`, a separate argument is the database.
+        let found: Bytes = value(at: text.dropFirst(option.utf8.count).drop { $0 == 0x20 && option != "-p" })
+        return found.first == UInt8(ascii: "$") ? nil : found
     }
 
     /// The content of quotes, or else the next word.

@@ -51,6 +51,8 @@ struct PlantedSecretsTests {
               - set-query token=Planted17 if { urlp(secret) Planted18 }
         node-checks:
           - {name: a, resources: api, command: /bin/ok --password Planted30}
+          - {name: c, resources: api, command: /usr/bin/mysqladmin -pPlanted34 ping}
+          - {name: d, resources: api, command: /usr/bin/redis-cli -p 6379 -a Planted35 ping}
           - {name: b, resources: api, http: "http://a:Planted31@localhost/?token=Planted32"}
         notify-scripts:
           - {name: n, resources: api, master: /bin/up --token=Planted33}

@@ -20,13 +20,16 @@ struct RedactorTests {
         (#"  - "set-header X-Auth-Token abc if local""#, #"  - "set-header X-Auth-Token ****""#),
         ("- ok req.hdr(authorization) -m str abc def", "- ok req.hdr(authorization)****"),
         ("password=", "password="),
+        ("/usr/bin/mysqladmin -uroot -pab.c! ping | grep -pa", "/usr/bin/mysqladmin -uroot -p**** ping | grep -pa"),
+        ("redis-cli -p 6379 -a 'a b' ping", "redis-cli -p 6379 -a '****' ping"),
     ])
     func `A secret is found by the name in front of it`(text: String, expected: String) {
         #expect(NodeReportPart.redactor(for: nil).redact("é\n\(text)\nend") == "é\n\(expected)\nend")
     }
 
     @Test(arguments: [
-        "cookie: SERVERID insert indirect", "password_file: /etc/haven/bmc", #""token" : 7,"#,
+        "mysql -p nova", "mysql -p$PASSWORD", "cookie: SERVERID insert indirect", "password_file: /etc/haven/bmc",
+        #""token" : 7,"#,
         "http://10.0.0.1:5000/v3 admin@example.org", "haven cluster token ctl2", "set-header X-Forwarded-Proto https",
     ])
     func `Other text stays as it is`(text: String) {

@@ -9,6 +9,8 @@ enum SecretSyntax: Hashable {
     case value(of: String)
     /// One argument of a command.
     case argument
+    /// An argument that is secret from this byte on.
+    case suffix(from: Int)
     /// What a health check sends.
     case payload
     /// A line of haproxy.cfg without its keyword.
@@ -41,6 +43,7 @@ enum SecretSyntax: Hashable {
             {
                 return [value.indices]
             }
+        case .suffix(let start): return bytes.count > start ? [start..<bytes.count] : []
         case .payload: return Self.credentials(in: bytes) + SecretScanner().ranges(in: bytes[...])
         case .rule: return RuleSecrets(bytes).ranges
         }

@@ -111,8 +111,14 @@ struct SecretTraversal {
     }
 
     private func visit(command: inout [String], at location: SecretLocation) {
+        var short: String?
         for index in command.indices.dropFirst() {
             let option: String = command[index - 1]
+            short = SecretScanner.passwordOption(of: option) ?? short
+            if let short, command[index].hasPrefix(short) || option == short && short != "-p" {
+                text(location, .suffix(from: option == short ? 0 : short.utf8.count), &command[index])
+                continue
+            }
             let isValue: Bool = option.hasPrefix("-") && !option.contains("=") && !command[index].hasPrefix("--")
             let isNamed: Bool = isValue && Secret.isNamedInResource(option)
             text(location, isNamed ? .value(of: option) : .argument, &command[index])
