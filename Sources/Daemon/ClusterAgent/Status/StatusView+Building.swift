@@ -302,8 +302,11 @@ struct StatusBuilder {
         var warnings = ownWarnings + levelWarnings + ClusterFindings(core: core).slowDisks
         if !quorum.isQuorate {
             let missing = quorum.voters.filter { !$0.isHeard }.map(\.node)
+            let cause: String =
+                quorum.newerLogOn.map { "\($0) has a newer log, see haven quorum status" }
+                ?? "\(quorum.needed) of \(quorum.voters.count) nodes are needed"
             warnings.append(
-                "no quorum: \(quorum.needed) of \(quorum.voters.count) nodes are needed"
+                "no quorum: \(cause)"
                     + (missing.isEmpty ? "" : "; unreachable: \(missing.joined(separator: ", "))")
             )
         }
