@@ -63,6 +63,16 @@ struct ReadinessTests {
     }
 
     @Test
+    func `After a hang, the first failed restart counts at once`() {
+        var state = ProxyState()
+        state.noteFailure(now: .zero + .seconds(5), isHang: true)
+        let soon = Instant.zero + .milliseconds(5050)
+        #expect(state.condition(now: soon) == .unknown)
+        state.noteFailure(now: soon)
+        #expect(state.condition(now: soon) == .down("haven-proxy is not running"))
+    }
+
+    @Test
     func `A closed frontend takes its pools along, and a repeated failure is remembered for longer`() throws {
         var (tracker, planned) = (ReadinessTracker(), PlannedListener(listener, virtualBinds: [], nodes: [:]))
         planned.pools = ["nova"]

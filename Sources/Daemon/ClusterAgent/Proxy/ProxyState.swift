@@ -36,11 +36,16 @@ struct ProxyState {
     var judged: ProxyCondition = .unknown
     /// When the proxy failed, until its successor has taken a plan.
     var failedAt: Instant?
+    private var hasHung: Bool = false
 
     /// What the proxy is to serve, read together.
     var demand: (ProxyView?, ConfigurationVersion, UInt64, SecretBytes?) { (wanted, version, index.wanted, secret) }
 
-    mutating func noteFailure(now: Instant) { (isRunning, judged, failedAt) = (false, .unknown, failedAt ?? now) }
+    mutating func noteFailure(now: Instant, isHang: Bool = false) {
+        // Detecting a hang has already used up the clients' time, so only one restart is awaited.
+        failedAt = failedAt.map { hasHung ? min($0, now - Self.restartGrace) : $0 } ?? now
+        (isRunning, judged, hasHung) = (false, .unknown, isHang)
+    }
 
     func condition(now: Instant) -> ProxyCondition {
         guard let failedAt, now >= failedAt + Self.restartGrace else { return judged }

@@ -155,7 +155,9 @@ final class ProxySupervisor: Sendable {
                 shared.withLock { $0.isRunning = true }
                 while !isClosed { (client, applied) = try serve(client, &child, applied, handover) }
             } catch {
-                shared.withLock { $0.noteFailure(now: Clock.monotonic()) }
+                shared.withLock {
+                    $0.noteFailure(now: Clock.monotonic(), isHang: error as? ProxyControlError == .timeout)
+                }
                 handover.drop()
                 requests.refuseAll()
                 if !isClosed { restart(after: error, &child) }
