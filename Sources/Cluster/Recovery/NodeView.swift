@@ -79,8 +79,9 @@ struct NodeView {
     /// - Returns: Whether it says anything new.
     mutating func take(_ new: NodeReport, now: Instant) -> Bool {
         guard let present, new.incarnation == present.incarnation, new.session == present.session else { return false }
+        let wasStale: Bool = isReportStale
         reportedAt = now
-        if let report, report.sequence >= new.sequence { return false }
+        if let report, report.sequence >= new.sequence { return wasStale }
         guard new.resources.count <= RecoveryLimits.mostResources else { return false }
         report = new
         pendingProbes = Set(new.probes?.pending ?? [])
@@ -88,6 +89,9 @@ struct NodeView {
         if let sent { self.sent?.answered = new.answers(sent.sheet) }
         return true
     }
+
+    /// Whether the newest report is from before the node was lost.
+    var isReportStale: Bool { reportedAt.map { $0 < presentSince ?? $0 } ?? false }
 
     /// What the newest report says of a resource.
     func report(of resource: ResourceName) -> ResourceReport? { reported[resource] }

@@ -151,6 +151,8 @@ extension RecoveryCore {
         var result: [NodeID: NodeReadiness] = [:]
         for index in nodes.indices where nodes.values[index].present != nil {
             result[nodes.keys[index]] = nodes.values[index].report?.health?.readiness
+            // Its proxy may have marked servers down meanwhile.
+            if nodes.values[index].isReportStale { result[nodes.keys[index]]?.version = nil }
         }
         let starting: Int = result.values.count { $0.version == nil }
         return starting > 0 && starting < result.count || result.values.contains(where: \.isImpaired) ? result : nil

@@ -97,6 +97,27 @@ struct ReadinessTests {
     }
 
     @Test
+    func `A node that was cut off is uncertain until its servers can have risen`() throws {
+        var tracker = ReadinessTracker()
+        let vip = Resource(
+            name: "vip",
+            kind: .virtualIP(.init(address: try #require(IPAddress("10.0.0.1")), prefixLength: 24))
+        )
+        let planned = [PlannedListener(listener, virtualBinds: [], nodes: [:])]
+        tracker.noteIsolation(now: .zero)
+        let uncertain = [0, 5, 6].map {
+            tracker.readiness(
+                .running([:], version: 1),
+                checks: [:],
+                planned: planned,
+                resources: [vip],
+                now: .zero + .seconds($0)
+            ).listeners["vip"]?.uncertain
+        }
+        #expect(uncertain == [["api"], ["api"], nil])
+    }
+
+    @Test
     mutating func `Clients that keep failing are noticed without checks`() {
         listener.servers[0].check = nil
         var report = ListenerStatus(name: "api")

@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Consensus
 import LoadBalancerModel
 import NodeCore
 import Primitives
@@ -15,6 +16,7 @@ struct HealthSampler {
     fileprivate var tracker: ReadinessTracker = ReadinessTracker()
     fileprivate var proxy: ProxyCondition = .unknown
     fileprivate var checks: [String: NodeCheckState] = [:]
+    fileprivate var isIsolated: Bool = false
     fileprivate var report: HealthReport?
     fileprivate var nextPoll: Instant = .zero
     fileprivate var nextReport: Instant = .zero
@@ -29,6 +31,12 @@ extension AgentLoop {
         let (condition, checks): (ProxyCondition, [String: NodeCheckState]) = (
             proxy.condition(now: now), nodeChecks.states
         )
+        let nodes: [Node] = core.state.configuration.nodes
+        let isIsolated: Bool =
+            !core.consensus.isQuorate && nodes.count(where: { core.isHeard($0.id) }) * 2 <= nodes.count
+        if isIsolated { health.tracker.noteIsolation(now: now) }
+        // The first report after a return must already show it.
+        if exchange(&health.isIsolated, with: isIsolated) != isIsolated { health.nextReport = now }
         guard now >= health.nextReport || condition != health.proxy || checks != health.checks else { return }
         (health.proxy, health.checks, health.nextReport) = (condition, checks, now + HealthSampler.interval)
         var report: HealthReport = HealthReport()

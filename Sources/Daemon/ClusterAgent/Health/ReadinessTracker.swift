@@ -37,9 +37,26 @@ struct ReadinessTracker {
     /// The most names in a report, for all virtual IPs together.
     private static let mostNames: Int = 2048
     private static let longestReason: Int = 200
+    private static let longestRecheck: Duration = .seconds(30)
 
     private var listeners: RecentFailures = RecentFailures()
     private var checks: RecentFailures = RecentFailures()
+    private var isolatedAt: Instant?
+
+    /// Notes that this node is cut off, so that its proxy has healthy servers marked down.
+    mutating func noteIsolation(now: Instant) { isolatedAt = now }
+
+    /// The pools whose servers cannot all have passed their checks since then; their clients would lose their sessions.
+    private func stalePools(_ planned: [PlannedListener], now: Instant) -> [String] {
+        guard let isolatedAt, now < isolatedAt + Self.longestRecheck else { return [] }
+        return planned.map(\.listener).filter { listener in
+            listener.servers.compactMap(\.check).contains { check in
+                let interval: Duration =
+                    max(check.inter, check.downInter ?? 0).duration * max(1, listener.passiveCheckFactor ?? 1)
+                return now < isolatedAt + interval * (check.rise + 1)
+            }
+        }.map(\.name)
+    }
 
     mutating func readiness(
         _ proxy: ProxyCondition,
@@ -74,6 +91,7 @@ struct ReadinessTracker {
         for (pool, text) in closed where !open.contains(pool) { reasons[pool] = text }
         var all: NodeReadiness.Faults = NodeReadiness.Faults()
         (all.failed, all.uncertain) = (Set(reasons.keys), Set(faults.keys).subtracting(reasons.keys))
+        all.uncertain.formUnion(stalePools(planned, now: now).filter { reasons[$0] == nil })
         listeners.update(&all, now: now)
         let names: Set<String> = all.all
         if names.isEmpty { return result }
