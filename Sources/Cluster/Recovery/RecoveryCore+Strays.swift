@@ -16,7 +16,8 @@ extension RecoveryCore {
             guard node != assigned, let known = report(of: resource, on: node), !known.state.isDown else {
                 return false
             }
-            return isHeard(node, state)
+            // A removed node is never declared lost, so its last report would count for ever.
+            return isHeard(node, state) && state.configuration.node(node) != nil
         }
     }
 

@@ -133,6 +133,8 @@ struct TrialTests {
             4_000_001_385,
             // A restart in place did not wait for the stop that follows a failed probe on another node.
             4_000_004_206,
+            // The last report of a removed node blocked a resource.
+            5_000_001_674,
             // So it was where fencing is switched off, and nobody told the operator that it was his turn to power the node off.
             4_003_455, 4_004_863,
             // An agent that had been killed found a resource, which had been cloned since, as its copy: others started beside it.
