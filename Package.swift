@@ -103,6 +103,8 @@ targets += group(
         .systemLibrary(name: "COpenSSL", pkgConfig: "libcrypto", providers: [.apt(["libssl-dev"])]),
         // HTTP/2 framing and HPACK.
         .systemLibrary(name: "CNGHTTP2", pkgConfig: "libnghttp2", providers: [.apt(["libnghttp2-dev"])]),
+        // Compression of HTTP responses.
+        .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
         shell("LinuxIO", ["CLinux", "Primitives"]),
         shell("Cryptography", ["COpenSSL"]),
         // Reads and checks X.509 certificates and their keys.
@@ -186,8 +188,8 @@ targets += group(
         shell(
             "Proxy",
             [
-                "Balancing", "BuildVersion", "Bytes", "CLinux", "CNGHTTP2", "CTLS", "Certificates", "HTTP1", "HTTP2",
-                "HTTP2Checks", "LinuxIO", "LoadBalancerModel", "Primitives", "ProgramLog", "ProxyControl",
+                "Balancing", "BuildVersion", "Bytes", "CLinux", "CNGHTTP2", "CTLS", "CZlib", "Certificates", "HTTP1",
+                "HTTP2", "HTTP2Checks", "LinuxIO", "LoadBalancerModel", "Primitives", "ProgramLog", "ProxyControl",
                 "ProxyProtocol", "RuleLanguage", "Rules", "Services", "Statistics",
             ]
         ),
@@ -210,7 +212,8 @@ targets += group(
         tests(
             "ProxyTests",
             [
-                "Balancing", "CLinux", "CNGHTTP2", "CTLS", "Certificates", "ClusterModel", "ConfigurationSchema",
+                "Balancing", "CLinux", "CNGHTTP2", "CTLS", "CZlib", "Certificates", "ClusterModel",
+                "ConfigurationSchema",
                 "HAProxyConfig", "HTTP1", "LinuxIO", "LoadBalancerModel", "Primitives", "Processes", "Proxy",
                 "ProxyControl", "RuleLanguage", "Services", "Statistics", "TestSupport",
             ],

@@ -23,6 +23,8 @@ public enum PickReason: UInt8, CaseIterable, Codable, Sendable {
     case stick
     /// The listener has no cookie, and the hash of the client's address or of the path led to it.
     case hash
+    /// A `use-server` rule named it.
+    case rule
 }
 
 /// What the client's persistence cookie was worth: the third of the flags with which HAProxy's log ends a session.
@@ -41,6 +43,8 @@ public enum ClientCookie: UInt8, CaseIterable, Codable, Sendable {
     case expired
     /// O: its client had it for too long.
     case old
+    /// U: `ignore-persist` or `use-server` decided instead.
+    case unused
 
     /// HAProxy's letter.
     public var letter: Character {
@@ -52,6 +56,7 @@ public enum ClientCookie: UInt8, CaseIterable, Codable, Sendable {
         case .valid: "V"
         case .expired: "E"
         case .old: "O"
+        case .unused: "U"
         }
     }
 }

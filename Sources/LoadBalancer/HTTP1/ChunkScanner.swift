@@ -46,6 +46,28 @@ public struct ChunkScanner: Sendable {
         return .more
     }
 
+    /// What some bytes of a body are.
+    public enum Part: Sendable {
+        /// The content of a chunk.
+        case data
+        /// The lines around it, and the last chunk.
+        case framing
+        /// The trailer section with the empty line that ends the body.
+        case trailers
+    }
+
+    /// Takes the next bytes of a well-formed body that are all of one kind; returns that, and where they end.
+    public mutating func nextPart(_ bytes: Span<UInt8>, from start: Int) -> (part: Part, end: Int) {
+        let (part, end): (Part, Int) =
+            switch state {
+            case .data: (.data, start + Int(min(remaining, Int64(bytes.count - start))))
+            case .size, .sizeLF, .dataCR, .dataLF, .extensions: (.framing, start + 1)
+            default: (.trailers, bytes.count)
+            }
+        _ = scan(bytes.extracting(start..<end))
+        return (part, end)
+    }
+
     /// Like `scan`, but accepts a bare LF as a line end and blanks after a size, and writes the body without them.
     ///
     /// A bare LF in a chunk extension stays malformed, because readers disagree on whether it ends the line.

@@ -12,6 +12,10 @@ enum ProxyLimits {
     static let readBytes = 65_536
     /// Room in front of what is read, so that a rewritten head can be put right before its body.
     static let headRoom = 4096
+    /// Rule states that a loop keeps for reuse.
+    static let spareRuleStates: Int = 256
+    /// Responses that a loop compresses at once; further ones pass unchanged.
+    static let compressedResponses: Int = 128
     /// Where heads are rewritten: a longest head with what is added, and the body bytes that came with it.
     static let outBytes = 2 * HeadLimits.longestHead + headRoom
     /// Where reads go, and where a rewritten request is put behind its header of the PROXY protocol.

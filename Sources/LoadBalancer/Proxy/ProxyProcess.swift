@@ -264,7 +264,9 @@ public final class ProxyProcess {
         case .shutdownSessions:
             supervisor.shutDownSessions(try frame.decode(SessionShutdown.self))
             waiting.append((token, supervisor.publishedSerial, PlanResult(generation: supervisor.generation)))
-        case .hello, .statistics, .result, .status, .pong, .exchanges, .stickNews, .logLines, .drainReport:
+        case .tableRequest:
+            try session.send(ControlFrame(.tablePage, supervisor.page(try frame.decode(TableQuery.self))))
+        case .hello, .statistics, .tablePage, .result, .status, .pong, .exchanges, .stickNews, .logLines, .drainReport:
             throw .protocolBreach("a message that only the proxy may send")
         }
     }

@@ -125,6 +125,8 @@ struct FrontendEntry {
     var request: Int64 = 0
     /// `timeout-http-keep-alive`.
     var keepAlive: Int64 = 0
+    /// `timeout-client-fin`; 0 for none.
+    var clientFin: Int64 = 0
 }
 
 /// The server-side settings of a listener or pool as the loops see them; times in milliseconds.
@@ -157,6 +159,8 @@ struct PoolEntry {
     var server: Int64 = 0
     /// `timeout-tunnel`; nil where the client and server timeouts apply to tunnels.
     var tunnel: Int64?
+    /// `timeout-server-fin`; 0 for none.
+    var serverFin: Int64 = 0
     /// `timeout-queue`.
     var queue: Int64 = 0
     /// Whether any of its servers has `maxconn`: then every stream needs a connection slot.

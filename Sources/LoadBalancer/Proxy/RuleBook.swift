@@ -30,6 +30,8 @@ final class RuleBook: Sendable {
     /// The numbers of those in the plan, by the checksum of their names, which needs no allocation to compute.
     private let numbers: [UInt32: [Int32]]
     let serverNames: [Int32: String]
+    /// By listener number.
+    private let tables: [CounterTable?]
 
     /// - Parameters:
     ///   - listeners: Those of the plan.
@@ -47,6 +49,9 @@ final class RuleBook: Sendable {
         var entries: [Entry?] = Array(repeating: nil, count: Int(all.map(\.owner.number).max() ?? 0) + 1)
         for entry in all { entries[Int(entry.owner.number)] = entry }
         self.entries = entries
+        var tables: [CounterTable?] = Array(repeating: nil, count: entries.count)
+        for live in listeners { tables[Int(live.id)] = live.counters }
+        self.tables = tables
         numbers = Dictionary(grouping: current) { CRC32C.checksum($0.name) }.mapValues { $0.map(\.owner.number) }
         serverNames = Dictionary(
             uniqueKeysWithValues: listeners.lazy.flatMap { $0.servers.map { ($0.id, $0.configuration.name) } }
@@ -54,6 +59,10 @@ final class RuleBook: Sendable {
     }
 
     func entry(_ number: Int32) -> Entry? { entries.indices.contains(Int(number)) ? entries[Int(number)] : nil }
+
+    func counterTable(_ number: Int32) -> CounterTable? {
+        tables.indices.contains(Int(number)) ? tables[Int(number)] : nil
+    }
 
     func owner(_ number: Int32) -> RuleOwner {
         entry(number)?.owner ?? RuleOwner(number: number, rules: nil, forwardsFor: false)

@@ -68,6 +68,9 @@ struct StickCells {
         haven_unmap(UnsafeMutableRawPointer(cells), (size + 1) * MemoryLayout<Cell>.stride)
     }
 
+    /// Cells are freed only to be reused at once.
+    var used: Int { Int(high) }
+
     // MARK: Clients
 
     mutating func find(_ key: StickKey, now: Int64) -> StickTable.Finding {

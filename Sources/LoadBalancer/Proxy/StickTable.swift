@@ -41,6 +41,9 @@ struct StickTable: ~Copyable, Sendable {
         cells = Mutex(fresh)
     }
 
+    /// The entries, including expired ones whose space has not been reused.
+    var count: Int { cells.withLock { $0.used } }
+
     /// Frees the memory; nobody may use the table any more.
     func destroy() { cells.withLock { $0.destroy() } }
 

@@ -61,6 +61,10 @@ public struct ControlFrame: Sendable {
         case shutdownSessions = 21
         /// Agent: a `ClusterFeed`, in its binary form and without a response; only to a proxy that has `takesFeed`.
         case feed = 22
+        /// Agent: `TableQuery`; only to a proxy whose greeting has `hasTables`.
+        case tableRequest = 40
+        /// Proxy: `TablePage`.
+        case tablePage = 41
     }
 
     /// The length of the part before the payload.
@@ -148,6 +152,8 @@ public struct ProxyHello: Codable, Sendable {
     var hasStatistics: Bool? = true
     /// Whether it accepts a `ClusterFeed`; nil: no.
     var takesFeed: Bool? = true
+    /// Whether it has stick tables with counters, and the other rules of protocol level 4; nil: no.
+    var hasTables: Bool? = true
     /// The places whose sockets are restricted to an interface; nil from a proxy that predates protocol level 3.
     var restricted: [ListeningPlace]?
 

@@ -1,6 +1,6 @@
 import CLinux
 internal import LinuxIO
-internal import LoadBalancerModel
+public import LoadBalancerModel
 public import Primitives
 public import Statistics
 import Synchronization
@@ -48,7 +48,9 @@ public final class ProxyClient: Sendable {
     /// Makes the proxy run a plan; places that cannot be bound are named in the result and do not stop the rest.
     public func apply(_ plan: ProxyPlan, deadline: Instant) throws(ProxyControlError) -> PlanResult {
         // An older proxy would ignore rules, and serve clear text on a bind that has its own certificate.
-        if hello.restricted == nil, plan.listeners.contains(where: { $0.listener.level(atLeast: 2) > 2 }) {
+        if hello.restricted == nil && plan.listeners.contains(where: { $0.listener.level(atLeast: 2) > 2 })
+            || hello.hasTables == nil && plan.listeners.contains(where: \.listener.hasLevel4Rules)
+        {
             return PlanResult(generation: 0, refusal: "the running process is too old for them and will be replaced")
         }
         let threads = hello.threads
@@ -266,6 +268,15 @@ public final class ProxyClient: Sendable {
             _ = try Self.expect(.result, PlanResult.self, from: &state.channel, deadline: deadline)
         }
         return true
+    }
+
+    /// Lists or clears a part of a stick table with counters; nil from a proxy that is too old to have any.
+    public func table(_ query: TableQuery, deadline: Instant) throws(ProxyControlError) -> TablePage? {
+        guard hello.hasTables == true else { return nil }
+        return try state.withLock { (state) throws(ProxyControlError) -> TablePage in
+            try state.channel.send(ControlFrame(.tableRequest, query), deadline: deadline)
+            return try Self.expect(.tablePage, TablePage.self, from: &state.channel, deadline: deadline)
+        }
     }
 
     /// Why new connections could not be held during a drain; nil if that has not happened.

@@ -23,12 +23,9 @@ public struct RuleEngine {
     private var decision: Decision = Decision(pool: 0)
     /// The pool that `use_backend` chose.
     private var routed: RuleOwner?
-    /// Whether a rule may wait for more of the client's bytes.
-    private var mayWait: Bool = false
     /// Whether the rules of the pool may wait, even if those of the listener may not.
     private var poolMayWait: Bool = false
 
-    private static let forwardedFor: HeaderName = HeaderName("X-Forwarded-For")
     private static let statsMethods: [[UInt8]] = ["GET", "HEAD", "POST"].map { Array($0.utf8) }
     private static let date: HeaderName = HeaderName("Date")
 
@@ -69,7 +66,7 @@ public struct RuleEngine {
         fallback: RuleOwner
     ) -> Decision {
         begin(listener)
-        (self.mayWait, self.poolMayWait) = (mayWait, poolMayWait)
+        (evaluator.sampler.mayWait, self.poolMayWait) = (mayWait, poolMayWait)
         evaluator.sampler.payload = evaluator.sampler.arena.append(payload)
         _ = filter(listener, fallback: fallback)
         return decision
@@ -93,8 +90,14 @@ public struct RuleEngine {
         evaluator.sampler.arena.append(bytes)
         evaluator.sampler.message.load(&head, &evaluator.sampler.arena)
         evaluator.sampler.memo.setMethod(head.methodRange, in: evaluator.sampler.arena)
-        if let pool: RuleOwner = filter(listener, fallback: fallback), !addHeaders(listener, pool) {
-            decision.outcome = .failed
+        guard let pool: RuleOwner = filter(listener, fallback: fallback) else { return decision }
+        if !ProxyHeaders.add(listener, pool, &evaluator, &decision) { decision.outcome = .failed }
+        if listener.rules?.compression != nil || pool.rules?.compression != nil {
+            evaluator.sampler.memo.compression = CompressionPolicy.negotiate(
+                pool: pool.rules?.compression,
+                listener: listener.rules?.compression,
+                &evaluator.sampler
+            )
         }
         return decision
     }
@@ -116,6 +119,17 @@ public struct RuleEngine {
             guard run(rules.response, of: pool, listener, pool) else { return decision }
         }
         if let rules: CompiledRules = listener.rules { _ = run(rules.response, of: listener, listener, pool) }
+        if let algorithm: CompressionAlgorithm = memo.compression, decision.outcome == .pass,
+            head.framing == .chunked || (head.framing == .length && head.contentLength > 0),
+            CompressionPolicy.allows(
+                pool: pool.rules?.compression,
+                listener: listener.rules?.compression,
+                &evaluator.sampler
+            ),
+            evaluator.sampler.host.canCompress, CompressionPolicy.describe(algorithm, in: &evaluator.sampler)
+        {
+            decision.compression = algorithm
+        }
         return decision
     }
 
@@ -187,7 +201,7 @@ public struct RuleEngine {
         evaluator.uniqueID = listener.rules?.uniqueID
         decision = Decision(pool: listener.number)
         choose(listener)
-        (mayWait, poolMayWait) = (false, false)
+        (evaluator.sampler.mayWait, poolMayWait) = (false, false)
     }
 
     private mutating func choose(_ pool: RuleOwner) {
@@ -199,7 +213,7 @@ public struct RuleEngine {
     private mutating func filter(_ listener: RuleOwner, fallback: RuleOwner) -> RuleOwner? {
         var pool: RuleOwner = fallback
         if let rules: CompiledRules = listener.rules {
-            guard run(rules.content, of: listener, listener), !answersMonitor(rules, listener),
+            guard runContent(rules, of: listener, listener), !answersMonitor(rules, listener),
                 run(rules.request, of: listener, listener), !servesStatsURI(rules, of: listener, listener),
                 run(rules.redirects, of: listener, listener), run(rules.routing, of: listener, listener)
             else { return nil }
@@ -208,14 +222,25 @@ public struct RuleEngine {
         choose(pool)
         guard let rules: CompiledRules = pool.rules else { return pool }
         if pool.number != listener.number {
-            if poolMayWait { (mayWait, evaluator.sampler.needsBytes) = (true, false) }
-            guard run(rules.content, of: pool, listener, pool), run(rules.request, of: pool, listener, pool),
+            if poolMayWait { (evaluator.sampler.mayWait, evaluator.sampler.needsBytes) = (true, false) }
+            guard runContent(rules, of: pool, listener), run(rules.request, of: pool, listener, pool),
                 !servesStatsURI(rules, of: pool, listener), run(rules.redirects, of: pool, listener, pool)
             else { return nil }
         }
-        guard let site: (prefix: [UInt8]?, rule: CompiledRule) = rules.siteRule, site.prefix == nil else { return pool }
+        guard let site: (prefix: [UInt8]?, rule: CompiledRule) = rules.siteRule, site.prefix == nil else {
+            return run(rules.persistence, of: pool, listener, pool) && run(rules.serverChoice, of: pool, listener, pool)
+                ? pool : nil
+        }
         serve(site.rule, rules, of: pool, listener)
         return nil
+    }
+
+    /// As in HAProxy, what `tcp-request` rules track counts a request only after them.
+    @inline(__always)
+    private mutating func runContent(_ rules: CompiledRules, of owner: RuleOwner, _ listener: RuleOwner) -> Bool {
+        guard run(rules.content, of: owner, listener, owner) else { return false }
+        if rules.tracksConnections, evaluator.sampler.message.kind == .request { evaluator.sampler.host.countRequest() }
+        return true
     }
 
     /// Whether `stats-uri` takes the request.
@@ -289,12 +314,13 @@ public struct RuleEngine {
             case .edit(let edit):
                 let result: Decision.Outcome = MessageEditor.apply(edit, &evaluator)
                 if result != .pass { outcome = result }
+            case .effect(let effect): evaluator.apply(effect)
             case .end(let ending): outcome = finish(ending, listener, pool)
             }
         }
         let isFailed: Bool = evaluator.sampler.arena.isOverflowed
-        guard isFailed || (mayWait && evaluator.sampler.needsBytes) else { return outcome }
-        routed = nil
+        guard isFailed || (evaluator.sampler.mayWait && evaluator.sampler.needsBytes) else { return outcome }
+        (routed, decision.server) = (nil, -1)
         return isFailed ? .failed : .wait
     }
 
@@ -302,8 +328,20 @@ public struct RuleEngine {
         _ ending: CompiledRule.Ending,
         _ listener: RuleOwner,
         _ pool: RuleOwner
-    ) -> Decision.Outcome {
+    ) -> Decision.Outcome? {
         switch ending {
+        case .ignorePersistence:
+            decision.ignoresPersistence = true
+            return .pass
+        case .useServer(let format):
+            let name: Text = evaluator.expand(format, .none)
+            let server: NamedServer = evaluator.sampler.host.server(
+                named: evaluator.sampler.arena.storage.span.extracting(name),
+                in: pool.number
+            )
+            if case .unusable = server { return nil }
+            if case .usable(let number) = server { decision.server = number }
+            return .pass
         case .allow: return .pass
         case .reject: return .reject
         case .exportMetrics: return .serve(.exporter)
@@ -326,40 +364,5 @@ public struct RuleEngine {
 
     private static func page(_ status: Int, _ listener: RuleOwner, _ pool: RuleOwner) -> CompiledReply? {
         pool.rules?.errorPages[status] ?? listener.rules?.errorPages[status]
-    }
-
-    /// Adds the unique ID and the client's address, which follow all rules.
-    ///
-    /// - Returns: False if they do not fit.
-    private mutating func addHeaders(_ listener: RuleOwner, _ pool: RuleOwner) -> Bool {
-        if evaluator.uniqueID != nil, let id: Text = evaluator.id(),
-            let name: HeaderName = listener.rules?.uniqueIDHeader
-        {
-            guard MessageEditor.add(name, id, &evaluator.sampler) else { return false }
-        }
-        guard listener.forwardsFor || pool.forwardsFor else { return true }
-        // The options of a side without `forwardfor` do not count.
-        let front: CompiledRules? = listener.forwardsFor ? listener.rules : nil
-        let back: CompiledRules? = pool.forwardsFor ? pool.rules : nil
-        if isExcepted(by: front) || isExcepted(by: back) { return true }
-        let custom: HeaderName? = pool.forwardsFor ? back?.forwardForHeader : front?.forwardForHeader
-        let isAlways: Bool =
-            (listener.forwardsFor && front?.forwardsForIfNone != true)
-            || (pool.forwardsFor && back?.forwardsForIfNone != true)
-        if !isAlways, evaluator.sampler.firstHeader((custom ?? Self.forwardedFor).lowercase) != nil { return true }
-        guard let custom else {
-            decision.addsForwardedFor = true
-            return true
-        }
-        guard let source: ConnectionEnd = evaluator.sampler.host.source else { return true }
-        let value: Text = Sample.address(source.address).text(in: &evaluator.sampler.arena)
-        return MessageEditor.add(custom, value, &evaluator.sampler) && !evaluator.sampler.arena.isOverflowed
-    }
-
-    private func isExcepted(by rules: CompiledRules?) -> Bool {
-        guard let networks: PatternSet = rules?.forwardForExcept,
-            let source: ConnectionEnd = evaluator.sampler.host.source
-        else { return false }
-        return networks.position(ofAddress: source.address) != nil
     }
 }

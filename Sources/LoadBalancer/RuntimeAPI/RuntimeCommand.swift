@@ -14,6 +14,8 @@ public enum RuntimeCommand: Hashable, Sendable {
     case shutDownSessions(ServerReference)
     /// `show`, `set`, `commit` and `abort ssl cert`.
     case certificate(SSLCertCommand)
+    /// `show table` and `clear table`.
+    case table(TableQuery)
     /// `set timeout cli`, in seconds.
     case setTimeout(Int)
     /// Switches between one line per connection and interactive use.
@@ -46,6 +48,7 @@ public struct RuntimeError: Error, Hashable, Sendable {
 extension RuntimeCommand {
     private static let help: String = """
           abort ssl cert <file>                   : discard a certificate's transaction
+          clear table <table> [<filter>]*         : remove entries from a stick table; filter: data.<type>, key
           commit ssl cert <file>                  : store and use the new certificate, on all nodes
           disable server <bk>/<srv>               : put a server into maintenance, on all nodes
           enable server <bk>/<srv>                : end a server's maintenance or drain, on all nodes
@@ -61,6 +64,7 @@ extension RuntimeCommand {
           show servers state [<bk>]               : show the state of servers
           show ssl cert [[*]<file>]               : list the certificates, or describe one
           show stat [<proxy> <type> <sid>] [opts] : show this node's counters; opts: typed, json, up, no-maint
+          show table [<table> [<filter>]*]        : list the stick tables, or the entries of one
           show version                            : show the version
           shutdown sessions server <bk>/<srv>     : end this node's sessions on a server
           help                                    : show this list
@@ -84,6 +88,8 @@ extension RuntimeCommand {
         case ("show", "stat", _): .show(try statistics(words))
         case ("show", "servers", "state"): .show(.serversState(backend: words[3].isEmpty ? nil : words[3]))
         case ("show", "backend", _): .show(.backends)
+        case ("show", "table", _), ("clear", "table", _):
+            .table(try TableQuery(arguments: words.after(2), clears: words[0] == "clear"))
         case ("show", "version", _): .show(.version)
         case ("show", "cli", "level"): .reply("admin")
         case ("get", "weight", let server): .show(.weight(try ServerReference(server)))
@@ -157,6 +163,8 @@ private struct Words {
 
     /// Empty past the end.
     subscript(index: Int) -> String { index < words.count ? words[index] : "" }
+
+    func after(_ count: Int) -> [String] { Array(words.dropFirst(count)) }
 
     /// Whether an option is among the last words.
     ///

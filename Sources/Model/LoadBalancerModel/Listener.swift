@@ -163,6 +163,10 @@ public struct ListenerTimeouts: Hashable, Codable, Sendable {
     public var httpKeepAlive: Milliseconds?
     /// In a queue for a place at a server with a limit; nil: as `connect`, as in HAProxy.
     public var queue: Milliseconds?
+    /// Inactivity of the client in a half-closed tunnel; nil: as in an open one.
+    public var clientFin: Milliseconds?
+    /// Inactivity of the server in a half-closed tunnel; nil: as in an open one.
+    public var serverFin: Milliseconds?
     /// What an HTTP tunnel gets where nothing is set.
     public static let usualTunnel: Milliseconds = 3_600_000
     /// What nodes of the first level go by, which know no checks without a time of their own.
@@ -171,7 +175,7 @@ public struct ListenerTimeouts: Hashable, Codable, Sendable {
     private var isCheckBrief: Bool? = true
 
     private enum CodingKeys: String, CodingKey {
-        case connect, client, server, httpRequest, tunnel, httpKeepAlive, queue, isCheckBrief
+        case connect, client, server, httpRequest, tunnel, httpKeepAlive, queue, isCheckBrief, clientFin, serverFin
         case checkAnswer = "check"
     }
 

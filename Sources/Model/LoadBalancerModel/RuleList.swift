@@ -9,6 +9,9 @@ public enum RuleList: String, CaseIterable, Sendable {
     case statsRequest = "stats-http-request"
     case redirect
     case useBackend = "use_backend"
+    case ignorePersist = "ignore-persist"
+    case useServer = "use-server"
+    case compression
     case httpResponse = "http-response"
     case errorFile = "errorfile"
 
@@ -30,6 +33,9 @@ public enum RuleList: String, CaseIterable, Sendable {
         case .statsRequest: \.statsRequest
         case .redirect: \.redirects
         case .useBackend: \.useBackend
+        case .ignorePersist: \.ignorePersist
+        case .useServer: \.useServer
+        case .compression: \.compression
         case .httpResponse: \.httpResponse
         case .errorFile: \.errorFiles
         }

@@ -1,4 +1,6 @@
+import ConfigurationSchema
 public import Primitives
+import RuleLanguage
 
 /// Who comes back to the same server without a cookie, and how that is remembered: HAProxy's `stick on` with its
 /// `stick-table`.
@@ -41,4 +43,18 @@ public enum StickinessKey: String, Codable, CaseIterable, Sendable {
 extension Listener {
     /// Whether all its clients go to one server.
     public var sticksTogether: Bool { stick?.key == .destination }
+
+    /// Whether it listens on every address of each node.
+    public var hasWildcardBind: Bool { binds.contains(where: \.address.isUnspecified) }
+
+    /// Gives persistence the size and expiry of the table that it shares with counters, as far as it can have them.
+    public mutating func alignStickiness() {
+        guard let table: CounterTableSettings = rules?.counterTable, let key: StickinessKey = stick?.key else { return }
+        let shortest: Milliseconds = ConfigurationLimits.stickTableExpire.lowerBound
+        stick = Stickiness(
+            key,
+            size: min(table.size, ConfigurationLimits.stickTableSize.upperBound),
+            expire: key == .destination ? nil : table.expire.map { max($0, shortest) }
+        )
+    }
 }

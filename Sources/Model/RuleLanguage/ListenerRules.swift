@@ -58,6 +58,16 @@ public struct ListenerRules: Hashable, Codable, Sendable {
     public var statsHideVersion: Bool?
     /// `stats-hide-addresses`, which stands for the absence of `stats show-legends`.
     public var statsHideAddresses: Bool?
+    /// `stick-table` with `store`.
+    public var counterTable: CounterTableSettings?
+    /// `use-server`: `SERVER [CONDITION]`, where the name may be a format.
+    public var useServer: [String]?
+    /// `ignore-persist`: `CONDITION`.
+    public var ignorePersist: [String]?
+    /// `option forwarded`: its parameters.
+    public var forwarded: String?
+    /// `compression`: `algo ALGORITHM…`, `type CONTENT-TYPE…` or `offload`.
+    public var compression: [String]?
 
     /// No rules.
     public init() {}

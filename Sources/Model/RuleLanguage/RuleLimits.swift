@@ -32,6 +32,18 @@ public enum RuleLimits {
     public static let bytesPerPageHead: Int = 8192
     /// Headers of an error page or of a `return` rule.
     public static let headersPerReply: Int = 64
+    /// Entries that a connection or request tracks at once: `track-sc0` to `track-sc2`.
+    public static let trackers: Int = 3
+    /// `size` of a stick table with counters.
+    public static let counterTableSize: ClosedRange<Int> = 1...(1 << 30)
+    /// Bytes in the entries of such a table. It counts as full at that point, whatever its `size`.
+    public static let bytesPerCounterTable: Int = 128 << 20
+    /// `len` of its keys.
+    public static let counterKeyBytes: ClosedRange<Int> = 1...2048
+    /// Bytes in the name of a variable.
+    public static let bytesPerVariableName: Int = 128
+    /// Bytes in the variables of one request, and in those of one connection.
+    public static let bytesInVariables: Int = 256 << 10
     /// User lists in a cluster.
     public static let userLists: Int = 256
     /// Users in one list.

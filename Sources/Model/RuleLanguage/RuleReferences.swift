@@ -2,10 +2,16 @@
 ///
 /// Unused ACLs count too.
 public struct RuleReferences: Hashable, Sendable {
-    /// The literal names in `use_backend` and `nbsrv`.
+    /// The literal names in `use_backend`, `nbsrv` and `srv_is_up`, and those in `tables`.
     public internal(set) var pools: [String] = []
     /// A `use_backend` computes its name, so that it may choose any pool.
     public internal(set) var hasComputedPool: Bool = false
+    /// The listeners and pools whose stick tables the rules name.
+    public internal(set) var tables: [String] = []
+    /// A rule uses the stick table of its own listener or pool without naming it.
+    public internal(set) var usesOwnTable: Bool = false
+    /// A rule has syntax that nodes below protocol level 4 do not know.
+    public internal(set) var needsLevel4: Bool = false
     /// The names in `http_auth` and `http_auth_group`.
     public internal(set) var userLists: [String] = []
     /// The paths of pattern files, maps, error pages and bodies.
@@ -83,11 +89,24 @@ struct ReferenceCollector {
     var location: RuleLocation = RuleLocation(option: "")
     private(set) var references: RuleReferences = RuleReferences()
     private var pools: Set<String> = []
+    private var tables: Set<String> = []
     private var userLists: Set<String> = []
     private var paths: Set<String> = []
     private var fileUses: Set<FileUse> = []
 
     mutating func add(pool: String) { if pools.insert(pool).inserted { references.pools.append(pool) } }
+
+    /// Nil stands for the table of the rule's owner.
+    mutating func add(table: String?) {
+        guard let table else {
+            references.usesOwnTable = true
+            return
+        }
+        add(pool: table)
+        if tables.insert(table).inserted { references.tables.append(table) }
+    }
+
+    mutating func requireLevel4() { references.needsLevel4 = true }
 
     mutating func addComputedPool() { references.hasComputedPool = true }
 
@@ -125,8 +144,10 @@ struct ReferenceCollector {
     }
 
     mutating func add(_ expression: Expression) throws(RuleError) {
+        if expression.needsLevel4 { requireLevel4() }
         switch expression.fetch {
-        case .usableServers(let pool?): add(pool: pool)
+        case .usableServers(let pool?), .isServerUp(let pool?, _): add(pool: pool)
+        case .counter(_, let tracker, let table): if tracker == nil || table != nil { add(table: table) }
         case .isAuthenticated(let list), .groups(let list):
             if userLists.insert(list).inserted { references.userLists.append(list) }
         default: break
@@ -135,8 +156,19 @@ struct ReferenceCollector {
             switch converter {
             case .map(let method, let path, _): try add(file: path, as: .map(method))
             case .substitute(let regex, _, _, _): try add(regex: regex)
+            case .value(.counter(_, let table)): add(table: table)
             default: break
             }
+        }
+    }
+}
+
+extension Expression {
+    /// Whether nodes below protocol level 4 do not know its fetch or one of its converters.
+    public var needsLevel4: Bool {
+        switch fetch {
+        case .counter, .variable, .tls, .headerBlock, .baseAndSource, .isServerUp, .hasWaited, .payloadLength: true
+        default: converters.contains { if case .value = $0 { true } else { false } }
         }
     }
 }

@@ -18,10 +18,14 @@ enum FilteredRequestTarget {
             "return content-type text/html lf-string \(data) hdr X-Echo \(data) if { base_sub /echo }",
             "set-header X-Rule \(data)%[req.hdr(a,-1),field(2,:),regsub(a*,b,g)]",
             "replace-value Accept ^(.*)/(.*)$ \\2\(data)\\1",
+            "set-var(txn.a) req.hdrs,base64,b64dec,concat(-,txn.a),length,mul(txn.b)",
+            "set-var-fmt(txn.b) %[req.hdr_val(x-n),div(txn.a)]\(data)%[path,hex]%[req.hdr(a),ipmask(8,32)]",
             "del-header x-debug -m beg",
             "replace-path ^/old(.*) /new/\(data)\\1",
             "set-query \(data) if METH_POST",
         ]
+        rules.forwarded = "host for-expr var(txn.b) for_port-expr req.hdr(a)"
+        rules.compression = ["algo gzip deflate", "offload"]
         let user: UserList.User = UserList.User(name: "ann", password: .masked, isHashed: false)
         return try? CompiledRules(
             rules,
@@ -60,8 +64,8 @@ enum FilteredRequestTarget {
                 after.read(written.span, within: .widest) == .complete(end: written.count),
                 "the changed request is not one valid head"
             )
-            // The rules add X-Rule, and the proxy may add Host.
-            let added: Int = head.missingHost.isEmpty ? 1 : 2
+            // The rules add X-Rule and Forwarded, and the proxy may add Host.
+            let added: Int = head.missingHost.isEmpty ? 2 : 3
             try BrokenPromise.unless(after.fields.count <= head.fields.count + added, "client data became a header")
             let isAlike: Bool = after.framing == head.framing && after.contentLength == head.contentLength
             try BrokenPromise.unless(isAlike, "the framing changed")
@@ -100,6 +104,8 @@ private final class NoConnection: RuleHost {
     let hostName: [UInt8] = []
     let processID: Int64 = 0
     let wallClock: Int64 = 0
+    let canCompress: Bool = true
+    private let variables: Variables = Variables()
 
     func nextRequestNumber() -> UInt32 { 0 }
     func nextRandom() -> UInt64 { 0 }
@@ -107,6 +113,14 @@ private final class NoConnection: RuleHost {
     func serviceListener(named name: Span<UInt8>) -> RuleOwner? { nil }
     func name(of number: Int32) -> [UInt8] { [] }
     func usableServers(in number: Int32) -> Int { 0 }
-    func usableServers(inPoolNamed name: Span<UInt8>) -> Int? { nil }
+    func number(ofOwnerNamed name: Span<UInt8>) -> Int32? { nil }
+    func server(named name: Span<UInt8>, in pool: Int32) -> NamedServer { .unknown }
+    func tlsValue(of property: TLSProperty) -> TLSValue? { nil }
+    func variables(ofConnection: Bool, creating: Bool) -> Variables? { variables }
+    func counterTable(named name: [UInt8], or owner: Int32) -> (number: Int32, shape: CounterKeyShape)? { nil }
+    func track(_ key: Span<UInt8>, table: Int32, as tracker: Int) {}
+    func countRequest() {}
+    func count(_ operation: CounterOperation, tracker: Int, table: Int32?) -> Int64? { nil }
+    func count(_ operation: CounterOperation, key: Span<UInt8>, table: Int32) -> Int64? { nil }
     func accepts(_ password: Span<UInt8>, for user: UserList.User) -> Bool { password.count == 1 }
 }

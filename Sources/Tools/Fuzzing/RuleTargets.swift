@@ -7,7 +7,8 @@ enum RuleTarget {
         [
             "acl": \.acls, "tcp-request": \.tcpRequest, "http-request": \.httpRequest, "redirect": \.redirects,
             "use_backend": \.useBackend, "http-response": \.httpResponse, "monitor-fail": \.monitorFail,
-            "errorfile": \.errorFiles,
+            "errorfile": \.errorFiles, "use-server": \.useServer, "ignore-persist": \.ignorePersist,
+            "compression": \.compression,
         ]
     }
 
@@ -26,6 +27,8 @@ enum RuleTarget {
             if let list: WritableKeyPath<ListenerRules, [String]?> = lists[option] {
                 written[keyPath: list] = (written[keyPath: list] ?? []) + [value]
                 normalized[keyPath: list] = (normalized[keyPath: list] ?? []) + [requoted]
+            } else if option == "forwarded" {
+                (written.forwarded, normalized.forwarded) = (value, requoted)
             } else if option == "unique-id-format" {
                 (written.uniqueIDFormat, normalized.uniqueIDFormat) = (value, value)
             }

@@ -44,7 +44,9 @@ struct OptionSubject<Model: Codable & Hashable & Sendable>: Sendable {
     func requirements(of option: OptionDescription) -> [Setting] {
         let named = [option.condition, context[option.name]].compactMap(\.self).flatMap { $0.split(separator: " ") }
         var settings = named.compactMap { Setting(String($0)) }
-        if let parent = option.parent.flatMap({ table[$0] }), !settings.contains(where: { $0.name == parent.name }) {
+        // A stick table without counters requires `stick`, which is therefore not its parent.
+        let parentName = option.name == "stick-table" ? "stick" : option.parent
+        if let parent = parentName.flatMap({ table[$0] }), !settings.contains(where: { $0.name == parent.name }) {
             settings += requirements(of: parent) + samples(parent).prefix(1)
         }
         return settings.filter { $0.name != option.name }

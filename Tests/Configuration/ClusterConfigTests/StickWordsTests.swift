@@ -2,6 +2,7 @@ import ClusterConfig
 import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
+import RuleLanguage
 import Testing
 
 @Suite
@@ -34,6 +35,24 @@ struct StickWordsTests {
         #expect(listener.stick == expected)
         let written = ListenerWords.settings(listener).map { "\($0.name)=\($0.value)" }
         #expect(try ListenerWords.parse(name: "l", words: written) == listener)
+    }
+
+    @Test
+    func `A table with store has counters, and sizes persistence only beside stick`() throws {
+        let table = "stick-table=type string len 8 size 1m expire 5s nopurge store gpc0 store http_req_rate(10s)"
+        let alone = try parse(table)
+        #expect(alone.stick == nil && alone.level(atLeast: 1) == 4)
+        let columns = [CounterTableSettings.Column(.general0), .init(.requestRate, period: 10_000)]
+        #expect(alone.rules?.counterTable?.columns == columns && alone.rules?.counterTable?.size == 1 << 20)
+        let both = try parse(table, "stick=on src")
+        #expect(both.stick == Stickiness(.source, size: 262_144, expire: 10_000))
+        #expect(try parse("stick=on src", table) == both)
+        #expect(try ListenerWords.change(both, words: [], unset: ["stick"]) == alone)
+        let plain = try parse("stick=on src", "stick-table=size 5")
+        #expect(try ListenerWords.change(plain, words: [], unset: ["stick"]) == parse())
+        #expect(problems("stick-table=store http_req_rate").first?.contains("http_req_rate(10s)") == true)
+        #expect(problems("stick-table=store conn_cnr").first?.contains("conn_c") == true)
+        #expect(problems("stick-table=store gpc0,gpc0").first?.contains("given twice") == true)
     }
 
     @Test

@@ -35,43 +35,11 @@ struct IdiomTests {
     }
 
     @Test
-    func `A variable that holds the host is replaced by the host`() throws {
-        let imported = try importListen(
-            "acl a var(txn.h) -m str -i a.example\n http-request set-var(txn.h) hdr(Host)\n http-request deny if !a"
-        )
-        #expect(imported["web"]?.rules?.acls == ["a req.hdr(host,-1) -m str -i a.example"])
-        #expect(imported["web"]?.rules?.httpRequest == ["deny if !a"])
-        #expect(imported.lines(.missing) == [])
-    }
-
-    @Test(arguments: [
-        ["set-var(txn.p) path if METH_GET", "deny if a"], ["deny if a", "set-var(txn.p) path"],
-        ["set-var(txn.p) path", "set-path /x", "deny if a"], ["set-var(txn.p) path", "unset-var(txn.p)", "deny if a"],
-        ["set-var(txn.p) path", "set-var(txn.p) hdr(host)", "deny if a"],
-        ["allow if METH_GET", "set-var(txn.p) path", "deny if a"],
-    ])
-    func `A variable that may differ from its source is not replaced`(rules: [String]) throws {
-        let lines = ["acl a var(txn.p) -m beg /a"] + rules.map { "http-request \($0)" }
-        #expect(try importListen(lines.joined(separator: "\n"))["web"] == nil)
-    }
-
-    @Test
     func `Text is appended to a header`() throws {
         let rules = try importListen(#"rspirep ^(set-cookie:.*) \1;\ Secure"#)["web"]?.rules?.httpResponse
         #expect(
             try rules?.map { try RuleText.words($0) } == [["replace-header", "set-cookie", "(.*)", #"\1; Secure"#]]
         )
-    }
-
-    @Test
-    func `A header that depends on TLS becomes two rules`() throws {
-        let imported = try importListen("http-request set-header X-Scheme %[ssl_fc,iif(https,http)]")
-        #expect(
-            imported["web"]?.rules?.httpRequest == [
-                "set-header X-Scheme https if { ssl_fc }", "set-header X-Scheme http unless { ssl_fc }",
-            ]
-        )
-        #expect(imported.lines(.missing) == [])
     }
 
     @Test

@@ -7,12 +7,13 @@ import Testing
 @Suite
 struct RestrictionTests {
     @Test(arguments: [
-        "http-request deny if { sc_http_req_rate(0) gt 10 }", "tcp-request content reject if { src_conn_cur gt 3 }",
-        "acl ok src 10.0.0.1\n acl ok ssl_c_used\n http-request deny if !ok", "http-request deny if { src -f /absent }",
+        "http-request deny if { fe_req_rate gt 10 }", "tcp-request content reject if { src_conn_cur gt 3 }",
+        "acl ok src 10.0.0.1\n acl ok src_is_local\n http-request deny if !ok",
+        "http-request deny if { src -f /absent }",
         "http-request deny if { src -f /broken.lst }", "http-request auth unless { http_auth(absent) }",
-        "redirect scheme https if !{ ssl_c_used }", "http-request lua.check", "filter spoe config /waf.conf",
+        "redirect scheme https if !{ src_is_local }", "http-request lua.check", "filter spoe config /waf.conf",
         "http-response deny if { res.body -m sub x }", "tcp-response content reject", #"reqdeny ^GET\ /admin"#,
-        "http-request set-header X-Role %[ssl_c_s_dn]\n http-request deny unless { hdr(x-role) admin }",
+        "http-request set-header X-Role %[ssl_f_s_dn]\n http-request deny unless { hdr(x-role) admin }",
         "http-request normalize-uri path-merge-slashes\n acl a path_beg /admin\n http-request deny if a",
         "http-request set-src hdr(x-real-ip)\n http-request deny if { src 10.0.0.1 }",
         "option http-restrict-req-hdr-names reject", "server a 192.0.2.2:80 ssl ca-file relative.pem",
@@ -42,7 +43,7 @@ struct RestrictionTests {
 
     @Test(arguments: [
         "bind :443 ssl crt /a.pem verify required ca-file relative.pem", "bind :81 namespace blue",
-        "use_backend b if !{ ssl_c_used }\n server a 192.0.2.2:80\nbackend b", "use_backend absent",
+        "use_backend b if !{ src_is_local }\n server a 192.0.2.2:80\nbackend b", "use_backend absent",
         "http-request replace-uri ^/a /b\n default_backend b\nbackend b\n http-request deny if { path /b }",
         "stats uri /\n stats auth admin\n server a 192.0.2.2:80", "default_backend b\nbackend b\n mode tcp",
     ])
@@ -52,8 +53,8 @@ struct RestrictionTests {
 
     @Test(arguments: [
         ("tarpit if METH_PUT", "deny deny_status 500 if METH_PUT"), ("silent-drop if METH_PUT", "reject if METH_PUT"),
-        ("set-header X-User %[ssl_c_s_dn]", "del-header X-User"),
-        ("del-header X-User if !{ ssl_c_used }", "del-header X-User"),
+        ("set-header X-User %[ssl_f_s_dn]", "del-header X-User"),
+        ("del-header X-User if !{ src_is_local }", "del-header X-User"),
     ])
     func `A restriction with a stricter equivalent is kept in that form, and listed`(rule: String, kept: String) throws
     {

@@ -56,9 +56,9 @@ struct SettingTests {
     }
 
     @Test(arguments: [
-        "retries 500", "balance hdr(host)", "compression algo gzip", "stick on hdr(a)", "option ldap-check",
+        "retries 500", "balance hdr(host)", "compression algo br", "stick on hdr(a)", "option ldap-check",
         "timeout queue soon", "server a 192.0.2.2:80 source 192.0.2.1", "errorfile 503 /absent", "bind fd@3",
-        "option httpchk GET / HTTP/1.1", "http-request set-var(txn.a) src", "server-template s 3 web.example.org:80",
+        "option httpchk GET / HTTP/1.1", "http-request set-var(proc.a) src", "server-template s 3 web.example.org:80",
     ])
     func `A line without an equivalent is listed, and its proxy is kept`(line: String) throws {
         let imported = try importListen(line)

@@ -71,7 +71,7 @@ struct StatsPageTests {
     }
 
     @Test(arguments: [
-        "stats auth admin", "stats auth 'a:b", "stats http-request deny if { ssl_c_used }", "stats ath a:b",
+        "stats auth admin", "stats auth 'a:b", "stats http-request deny if { src_is_local }", "stats ath a:b",
     ])
     func `A page whose restriction cannot be kept is left out, and its proxy stays`(line: String) throws {
         let imported = try importListen("stats enable\n\(line)\n server a 192.0.2.2:80")

@@ -1,6 +1,7 @@
 """The only differences that the comparison allows. docs/reference/proxy.md describes each of them."""
 
 import re
+import zlib
 from collections.abc import Callable
 
 from .wire import Message
@@ -51,6 +52,14 @@ def own_response_framing(haproxy: Message, haven: Message) -> None:
         haven.remove("content-length")
 
 
+def compressed_bytes(haproxy: Message, haven: Message) -> None:
+    """Debian's HAProxy compresses with libslz, and Haven with zlib. The content must be the same."""
+    for message in (haproxy, haven):
+        if message.body and message.values("content-encoding") in (["gzip"], ["deflate"]):
+            # This window size accepts both wrappers.
+            message.body = zlib.decompress(message.body, wbits=32 + zlib.MAX_WBITS)
+
+
 def pgsql_database(haproxy: Message, haven: Message) -> None:
     """Haven's `pgsql-check` names the database that PostgreSQL would assume: the one with the user's name."""
     for message in (haproxy, haven):
@@ -80,5 +89,6 @@ DOCUMENTED_DIFFERENCES: list[Callable[[Message, Message], None]] = [
     built_in_pages,
     own_response_framing,
     reason_header,
+    compressed_bytes,
     pgsql_database,
 ]

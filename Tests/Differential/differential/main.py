@@ -21,7 +21,7 @@ from .compare import Comparison, Record
 from .config import Config, parse
 from .probe import Case, Observation
 from .proxies import HAProxy, Haven, Health
-from .rewrite import rewrite
+from .rewrite import backend_map, rewrite
 from .servers import Servers
 
 ROOT: str = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
@@ -87,6 +87,9 @@ def run_inside(arguments: argparse.Namespace) -> Outcome:
     haproxy: str = os.path.abspath(shutil.which(arguments.haproxy) or arguments.haproxy)
     try:
         original: Config = parse(lab.read(path))
+        for line in original.lines:
+            if line.words[:1] == ["presetenv"]:
+                os.environ.setdefault(line.words[1], line.words[2])
         # Relative paths in rules are relative to the file.
         os.chdir(os.path.dirname(path))
         lab.prepare()
@@ -104,6 +107,7 @@ def compare(original: Config, programs: str, haproxy_program: str, omit: str | N
     if not config.frontends:
         return Outcome()
     lab.make_certificates(config)
+    lab.write(f"{lab.DIRECTORY}/backends.map", backend_map(config))
     all_cases: list[Case] = cases(config)
     haven: Haven = Haven(programs, re.sub(f"(?m)^.*({omit}).*$", "", text) if omit else text)
     haproxy: HAProxy = HAProxy(haproxy_program, text)

@@ -1,6 +1,7 @@
 """Adapts a haproxy.cfg to the lab, line for line, so that line numbers stay valid. Rules are left as they are."""
 
 import ipaddress
+import os
 import re
 from dataclasses import dataclass
 
@@ -16,6 +17,9 @@ LENGTHENED_TIMEOUTS: frozenset[str] = frozenset("check client connect http-keep-
 DIALOGUE_CHECKS: tuple[str, ...] = ("mysql-check", "pgsql-check", "redis-check", "tcp-check")
 # The other global settings concern the process and the host: chroot, user, sockets, logs, limits.
 KEPT_GLOBALS: re.Pattern[str] = re.compile(r"global|ssl-.*|tune\..*|c(a|rt)-base|(pre)?setenv|h1-.*|\.\w+")
+WITH_PORT: re.Pattern[str] = re.compile(r":([\d-]+|\$\{\w+\})$")
+# A map from paths to backends that is on the host the file came from.
+HOST_MAP: re.Pattern[str] = re.compile(r"(path,map_(?:reg|beg)\()/etc/[^,)]+")
 
 
 @dataclass(frozen=True)
@@ -42,7 +46,7 @@ def binds(frontend: Section) -> list[Bind]:
     for line in frontend.find("bind"):
         for place in line.words[1].split(","):
             host, _, ports = place.rpartition("@")[2].rpartition(":")
-            host = host.strip("[]")
+            host, ports = host.strip("[]"), os.path.expandvars(ports)
             if host in ("", "*", "0.0.0.0", "::"):
                 host = "2001:db8::1" if host == "::" or place.startswith("ipv6@") else "192.0.2.1"
             for port in dict.fromkeys(ports.split("-")):
@@ -51,10 +55,18 @@ def binds(frontend: Section) -> list[Bind]:
 
 
 def rewrite(config: Config, directory: str) -> str:
-    """The file that both proxies get. `directory` has the lab's ca.pem and lab.pem."""
+    """The file that both proxies get. `directory` has the lab's ca.pem, lab.pem and backends.map."""
     return "".join(
         rewrite_line(config, section, line, directory) + "\n" for section in config.sections for line in section.lines
     )
+
+
+def backend_map(config: Config) -> str:
+    """The text of backends.map: a path for each HTTP backend that no rule names."""
+    routes: list[Line] = [line for line in config.lines if line.words[:1] in (["use_backend"], ["default_backend"])]
+    named: set[str] = {line.words[1] for line in routes}
+    pools: list[Section] = [pool for pool in config.pools if pool.kind == "backend" and pool.is_http]
+    return "".join(f"/{pool.name} {pool.name}\n" for pool in pools if pool.name not in named)
 
 
 def without_host_settings(config: Config) -> str:
@@ -68,8 +80,25 @@ def without_host_settings(config: Config) -> str:
         return line.words[:1] != ["log"]
 
     return "".join(
-        (line.text if is_kept(section, line) else "") + "\n" for section in config.sections for line in section.lines
+        (for_haproxy_2_6(line) if is_kept(section, line) else "") + "\n"
+        for section in config.sections
+        for line in section.lines
     )
+
+
+def for_haproxy_2_6(line: Line) -> str:
+    """Spells `option forwarded` of HAProxy 2.8 as a rule, for IPv4 clients."""
+    if line.words[:2] != ["option", "forwarded"]:
+        return line.text
+    given: list[str] = line.words[2:] or ["proto", "for"]
+    values: dict[str, str] = {
+        "proto": "%[ssl_fc,iif(https,http)]",
+        "host": '"%[req.fhdr(host)]"',
+        "by": '"%[dst]:%[dst_port]"' if "by_port" in given else "%[dst]",
+        "for": '"%[src]:%[src_port]"' if "for_port" in given else "%[src]",
+    }
+    header: str = ";".join(f"{name}={value}" for name, value in values.items() if name in given)
+    return f"    http-request add-header Forwarded '{header}'"
 
 
 def rewrite_line(config: Config, section: Section, line: Line, directory: str) -> str:
@@ -79,8 +108,10 @@ def rewrite_line(config: Config, section: Section, line: Line, directory: str) -
         tokens[1] = directory
     elif keyword == "timeout" and line.words[1] in LENGTHENED_TIMEOUTS:
         tokens[2] = LONG_TIME
+    elif keyword == "use_backend":
+        tokens[1] = HOST_MAP.sub(rf"\1{directory}/backends.map", tokens[1])
     elif keyword == "bind":
-        places: list[str] = [lab_place(place) for place in line.words[1].split(",") if re.search(r":[\d-]+$", place)]
+        places: list[str] = [lab_place(place) for place in line.words[1].split(",") if WITH_PORT.search(place)]
         tokens = ["bind", ",".join(places)] + lab_options(config, tokens[2:], directory) if places else []
     elif keyword == "server" and section.kind in ("listen", "backend"):
         index: int = section.find("server").index(line)

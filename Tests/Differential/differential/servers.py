@@ -137,7 +137,9 @@ def reply(probe: Probe) -> Message:
     response.headers = [("Server", "recorder/1.0"), ("X-Powered-By", "lab"), *probe.reply_headers]
     if probe.status not in (204, 304):
         response.body = b"from the server\n"
-        response.headers += [("Content-Type", "text/plain"), ("Content-Length", str(len(response.body)))]
+        if not response.values("content-type"):
+            response.headers.append(("Content-Type", "text/plain"))
+        response.headers.append(("Content-Length", str(len(response.body))))
     return response
 
 

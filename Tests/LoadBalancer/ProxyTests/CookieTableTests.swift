@@ -64,7 +64,7 @@ struct CookieTableTests {
         }
     }
 
-    /// What needs conditions on requests, which this version does not have.
+    /// Haven has no `force-persist`. The differential test covers `ignore-persist`, whose rows need rules.
     private static let refused: Set<String> = ["force-persist", "ignore-persist"]
 
     @Test

@@ -250,6 +250,23 @@ struct StickTests {
     }
 
     @Test
+    func `Behind a wildcard bind, connections leave a writer that another node has replaced`() throws {
+        let setup = try start(.destination) {
+            $0.binds = $0.binds.map { Endpoint(address: .unspecified, port: $0.port) }
+        }
+        let client = try TestClient(setup.endpoint)
+        let other = try client.get("/x")["x-server"] == "s2" ? "s3" : "s2"
+        let version = StickVersion(epoch: 9, count: 1)
+        let record = StickRecord(key: .everybody, server: StickServer.number(of: other), version: version, age: 0)
+        let batch = StickBatch(listener: setup.planned.listener.name, upTo: 0, records: [record])
+        _ = try setup.proxy.client.exchangeSticks(
+            StickUpdate(batches: [batch.text], wantsAll: false),
+            deadline: TestProxy.soon
+        )
+        #expect(client.isClosed() && setup.server() == other)
+    }
+
+    @Test
     func `A table of another size knows whom the one before knew`() throws {
         let setup = try start(.source) { $0.balance = .random }
         let clients = try (0..<6).map { try Self.client($0) }

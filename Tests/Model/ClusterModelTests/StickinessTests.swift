@@ -26,8 +26,7 @@ struct StickinessTests {
         #expect(problems { $0.stick = Stickiness(.source, size: 10, expire: 10_000) } == [])
         let unchecked = problems { $0.servers[0].check = nil }
         #expect(unchecked.count == 1 && unchecked[0].hasSuffix("after it fails; add check"), "\(unchecked)")
-        let wide = problems { $0.binds = ["0.0.0.0:3306"].compactMap { Endpoint($0) } }
-        #expect(wide.count == 1 && wide[0].contains("every node listens on 0.0.0.0"), "\(wide)")
+        #expect(problems { $0.binds = ["0.0.0.0:3306", "[::]:3306"].compactMap { Endpoint($0) } } == [])
         let several = problems { $0.binds += ["192.0.2.2:3306"].compactMap { Endpoint($0) } }
         #expect(several.count == 1 && several[0].contains("several addresses may be on different nodes"), "\(several)")
         #expect(problems { $0.binds += ["192.0.2.1:3307"].compactMap { Endpoint($0) } } == [])

@@ -9,6 +9,7 @@ import Testing
 struct DifferentialTests {
     private static let harness = Checkout.root + "/Tests/Differential"
     private static let realFiles = Checkout.shared + "/data/haproxy/real-configs"
+    private static let siteFiles = Checkout.shared + "/data/haproxy/more-configs"
 
     @Test
     func `Every criterion, action and option works as in HAProxy`() throws {
@@ -22,6 +23,12 @@ struct DifferentialTests {
         let result = try Self.compare(Self.files(in: Self.realFiles))
         #expect(result.isSuccess, "\(result.output.text)\(result.errors.text)")
         #expect(result.output.text.contains("total: 158 proxies compared;"))
+    }
+
+    @Test(.enabled(if: FileManager.default.fileExists(atPath: siteFiles), "needs ../shared/data/haproxy/more-configs"))
+    func `Stock files of deployment tools work as in HAProxy`() throws {
+        let result = try Self.compare(Self.files(in: Self.siteFiles))
+        #expect(result.isSuccess, "\(result.output.text)\(result.errors.text)")
     }
 
     @Test

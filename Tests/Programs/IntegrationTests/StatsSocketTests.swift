@@ -73,6 +73,7 @@ extension IntegrationTests {
             let rights = try cluster.shell("ctl1", "stat -c '%a %U %G' \(Self.standard) /run/haven/agent.sock | uniq")
             #expect(rights.split(separator: "\n").count == 1, "\(rights)")
             try changeOnEveryNode(cluster)
+            try showAndClearTables(cluster)
             try runConsumers(cluster)
             try takeOverFromHAProxy(cluster)
             try cluster.lab.partition([["ctl1"], ["ctl2", "ctl3"]])
@@ -80,6 +81,31 @@ extension IntegrationTests {
                 !$0.quorum.isQuorate && $0.quorum.leader == nil && $0.quorum.voters.count(where: \.isHeard) == 1
             }
             #expect(try ask(cluster, "ctl1", "disable server web/ctl2").contains("this node has no quorum"))
+        }
+
+        private func showAndClearTables(_ cluster: TestCluster) throws {
+            let rules = "stick-table='size 9 store http_req_cnt' http-request='track-sc0 src; return status 200'"
+            _ = try cluster.shell("ctl1", "haven lb listener create limited bind=127.0.0.1:8081 mode=http \(rules)")
+            try cluster.haven("ctl1", "lb", "listener", "set", "web", "stick=on src")
+            try cluster.wait("both listeners answer") {
+                try cluster.shell("ctl1", "curl -sfo /dev/null 127.0.0.1:8080 && curl -sf 127.0.0.1:8081; echo $?")
+                    == "0\n"
+            }
+            let counted =
+                "# table: limited, type: ip, size:9, used:1\n0x1: key=127.0.0.1 use=0 exp=0 http_req_cnt=1\n\n"
+            #expect(try ask(cluster, "ctl1", "show table limited") == counted)
+            try cluster.wait("the agent has the entry") {
+                try ask(cluster, "ctl1", "show table web key 127.0.0.1").contains("server_key=ctl")
+            }
+            #expect(try ask(cluster, "ctl1", "clear table limited; clear table web") == "\n\n")
+            #expect(
+                try ask(cluster, "ctl1", "show table").split(separator: "\n").map { $0.suffix(6) } == [
+                    "used:0", "used:0",
+                ]
+            )
+            #expect(try ask(cluster, "ctl1", "show table absent") == "No such table\n\n")
+            try cluster.haven("ctl1", "lb", "listener", "delete", "limited")
+            try cluster.haven("ctl1", "lb", "listener", "set", "web", "--unset", "stick")
         }
 
         private func changeOnEveryNode(_ cluster: TestCluster) throws {

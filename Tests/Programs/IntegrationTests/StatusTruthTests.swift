@@ -12,6 +12,7 @@ extension IntegrationTests {
             try WebServers.start(on: cluster)
             try cluster.createAddress(TestCluster.virtualAddress)
             try cluster.haven("ctl1", "lb", "listener", "create", "web", "bind=10.99.0.30:80", "mode=http")
+            try cluster.haven("ctl1", "lb", "listener", "set", "web", "http-request=deny if { src 192.0.2.1 }")
             try expectCheck(cluster, 2, "listener web has no servers")
             try cluster.haven("ctl1", "lb", "server", "add", "web", "ctl1", "10.99.0.11:5000")
             try cluster.waitUntil("the address runs", on: "ctl1") { $0.place(of: "VirtualIP") != nil }

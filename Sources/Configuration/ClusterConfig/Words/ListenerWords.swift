@@ -1,5 +1,6 @@
 public import ConfigurationSchema
 public import LoadBalancerModel
+import RuleLanguage
 
 /// Reads and writes a listener as the `name=value` arguments of `Listener.options`.
 public enum ListenerWords {
@@ -53,6 +54,7 @@ public enum ListenerWords {
         if ForwardForWords.replacesDetails(given) || unsetNames.contains("forwardfor") {
             removed.formUnion(ForwardForWords.details)
         }
+        if unsetNames.contains("stick"), listener.rules?.counterTable == nil { removed.insert("stick-table") }
         let present: [Setting] = settings(listener)
         let sources: Set<String> = ListenerTLSOptions.certificateSources
         let hasCertificate: Bool = (present.filter { !removed.contains($0.name) } + given).contains {
@@ -130,6 +132,9 @@ public enum ListenerWords {
         if let stick: Stickiness = listener.stick, stick.lifetime != stick.expire {
             let text: String = "the entry of stick on dst must not expire while clients are connected"
             gathering.add("stick-table", text, remedy: "remove expire")
+        }
+        if given.contains("stick-table"), !given.contains("stick"), listener.stick != nil {
+            gathering.add("stick-table", "\"stick-table\" requires \"stick\"", remedy: "add stick, or store counters")
         }
         for problem in Listener.options.missingParents(among: given) { gathering.add(problem) }
     }

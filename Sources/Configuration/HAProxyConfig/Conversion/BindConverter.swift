@@ -9,7 +9,7 @@ struct BindConverter {
     private static let optional: [String: (arguments: Int, kind: ImportFinding.Kind)] = [
         "name": (1, .note), "id": (1, .note), "guid-prefix": (1, .note), "nice": (1, .note), "process": (1, .note),
         "thread": (1, .note), "shards": (1, .note), "backlog": (1, .note), "defer-accept": (0, .note),
-        "tfo": (0, .note), "mss": (1, .note), "npn": (1, .note), "no-alpn": (0, .note), "no-ca-names": (0, .note),
+        "tfo": (0, .note), "mss": (1, .missing), "npn": (1, .note), "no-alpn": (0, .note), "no-ca-names": (0, .missing),
         "tls-ticket-keys": (1, .note), "allow-0rtt": (0, .note), "maxconn": (1, .missing), "tcp-ut": (1, .missing),
         "curves": (1, .missing), "ecdhe": (1, .missing), "sigalgs": (1, .missing),
         "uid": (1, .missing), "gid": (1, .missing), "ca-ignore-err": (1, .missing), "crt-ignore-err": (1, .missing),

@@ -21,9 +21,17 @@ struct GlobalSettings {
         (
             .note, Explanation("Haven sizes its threads, buffers and caches by itself"),
             [
-                "nbproc", "nbthread", "thread-groups", "cpu-map", "ulimit-n", "fd-hard-limit", "maxpipes", "maxsslconn",
+                "nbproc", "nbthread", "thread-groups", "cpu-map", "ulimit-n", "fd-hard-limit", "maxpipes",
                 "maxzlibmem", "maxcomprate", "maxcompcpuusage", "noepoll", "nokqueue", "nopoll", "nosplice",
                 "noreuseport", "busy-polling", "ssl-mode-async", "tune",
+            ]
+        ),
+        (.missing, Explanation("Haven limits connections by listener", "use maxconn"), ["maxsslconn"]),
+        (
+            .missing, Explanation("Haven has no equivalent, and clients may notice"),
+            [
+                "tune.ssl.lifetime", "tune.ssl.maxrecord", "tune.h2.initial-window-size", "tune.h2.max-frame-size",
+                "tune.h2.header-table-size",
             ]
         ),
         (.note, Explanation("Haven spreads checks by itself"), ["spread-checks", "max-spread-checks"]),
@@ -32,7 +40,7 @@ struct GlobalSettings {
             ["server-state-base", "server-state-file"]
         ),
         (
-            .note, Explanation("OpenSSL chooses the key exchange parameters"),
+            .note, Explanation("OpenSSL chooses the parameters for the DHE ciphers that a bind's ciphers name"),
             ["tune.ssl.default-dh-param", "ssl-dh-param-file"]
         ),
     ])
@@ -52,7 +60,9 @@ struct GlobalSettings {
             case .global: for directive in section.directives { read(directive, report: &report) }
             case .httpErrors:
                 errorFiles[section.name] = section.directives.filter { $0[0] == "errorfile" && $0.defect == nil }
-            case .peers: list(section, .note, "all nodes of the cluster share the stick tables", &report)
+            case .peers: list(section, .note, "all nodes of the cluster share the entries of stick rules", &report)
+            case .resolvers where !section.directives.contains { $0[0] == "nameserver" }:
+                list(section, .note, "each node resolves names with its system resolver", &report)
             case .resolvers: list(section, .missing, "each node resolves names with its system resolver", &report)
             case .ring, .logForward, .logProfile, .traces:
                 list(section, .missing, ProxyKeywords.logging.reason, &report)

@@ -21,7 +21,10 @@ struct OptionNumber {
             }
         case .integer(let range):
             // The nearest port is no approximation of a port.
-            guard let count: Int = Int(value), !option.name.hasSuffix("port") else { return nil }
+            // HAProxy reads the leading digits of a count, so that `fall 2s` is 2.
+            let digits: Substring =
+                ["rise", "fall"].contains(option.name) ? value.prefix(while: \.isNumber) : value[...]
+            guard let count: Int = Int(digits), !option.name.hasSuffix("port") else { return nil }
             let nearest: Int = min(max(count, range.lowerBound), range.upperBound)
             (text, isClamped) = ("\(nearest)", nearest != count)
         default: return nil

@@ -15,10 +15,15 @@ struct PersistenceConverter {
         if let cookie: Directive = draft.takeLast("cookie") { convert(cookie: cookie) }
         convertRules(draft.take(["stick"]))
         guard let table: Directive = draft.takeLast("stick-table") else { return }
-        guard draft.listener.stick != nil else {
-            return draft.report.add(.missing, table, "Haven has stick tables only for stick on src and stick on dst")
+        let counters: CounterTableLine? = CounterTableLine(table)
+        if draft.listener.stick != nil {
+            convert(table: table, hasCounters: counters != nil)
+        } else if counters == nil {
+            // Rules that use the table are listed by themselves.
+            draft.report.add(.note, table, "it has no counters and no stick rule that is carried over")
         }
-        convert(table: table)
+        guard let counters, draft.set("stick-table", counters.value, from: table) else { return }
+        for loss in counters.losses { draft.report.add(.missing, table, loss) }
     }
 
     private func convert(cookie: Directive) {
@@ -57,12 +62,13 @@ struct PersistenceConverter {
         }
     }
 
-    private func convert(table: Directive) {
+    private func convert(table: Directive, hasCounters: Bool) {
         var rest: ArraySlice<String> = table.words.dropFirst()
         while let word: String = rest.popFirst() {
             let value: String = word == "nopurge" ? "" : rest.popFirst() ?? ""
             switch word {
             case "type", "len", "peers", "srvkey": break
+            case "store" where hasCounters || ["server_id", "server_key", "server_name"].contains(value): break
             case "size": convert(size: value, of: table)
             case "expire": convert(expiry: value, of: table)
             case "nopurge": draft.report.add(.missing, table, "a full table evicts its least recently used entry")

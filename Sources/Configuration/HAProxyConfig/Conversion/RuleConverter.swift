@@ -10,13 +10,16 @@ struct RuleConverter {
     private typealias List = WritableKeyPath<ListenerRules, [String]?>
 
     private let draft: ProxyDraft
-    private var rules: ListenerRules = ListenerRules()
+    private var rules: ListenerRules
     /// The lines of each usable ACL.
     private var acls: [Substring: [String]] = [:]
     /// The first bad line of each ACL that cannot be used.
     private var brokenACLs: [Substring: Obstacle] = [:]
 
-    init(draft: ProxyDraft) { self.draft = draft }
+    init(draft: ProxyDraft) {
+        self.draft = draft
+        rules = draft.listener.rules ?? ListenerRules()
+    }
 
     mutating func convert() {
         convertACLs(draft.take(["acl"]))
@@ -31,6 +34,10 @@ struct RuleConverter {
         }
         for rule in draft.take(["monitor fail"]) { keepOrDrop(rule, \.monitorFail) }
         convertRoutes()
+        for rule in draft.take(["ignore-persist"]) { keepOrDrop(rule, \.ignorePersist) }
+        for rule in draft.take(["use-server"]) { convertServerChoice(rule) }
+        convertCompression()
+        convertPlaceholder()
         convertErrorFiles()
         convertSettings()
         draft.listener.rules = rules == ListenerRules() ? nil : rules
@@ -83,16 +90,12 @@ struct RuleConverter {
     private mutating func convertHTTP(_ rule: Directive, _ list: List) -> Bool {
         switch rule.value {
         case "capture", "set-log-level": draft.report.add(.missing, rule, ProxyKeywords.logging)
-        case _ where rule.isResolved: draft.report.add(.note, rule, "conditions test \(rule[2]) itself instead")
         case "silent-drop":
             substitute([list == \.httpRequest ? "reject" : "deny"] + Self.condition(of: rule), for: rule, list)
         case "tarpit":
             let hasStatus: Bool = rule.words.contains("deny_status") || rule.words.contains("status")
             substitute(["deny"] + (hasStatus ? [] : ["deny_status", "500"]) + rule.words.dropFirst(2), for: rule, list)
         default:
-            if let (secure, clear): ([String], [String]) = Self.alternativesByTLS(rule), keep(secure, in: list) == nil {
-                return keep(clear, in: list) == nil
-            }
             if OldSpellings.deletesByValue(rule) {
                 draft.report.add(.missing, rule, "if one \(rule[2]) header matches, all of that name are removed")
             }
@@ -100,20 +103,6 @@ struct RuleConverter {
             if !removesHeader(insteadOf: rule, problem) { draft.drop(rule, problem) }
         }
         return false
-    }
-
-    /// The two rules for an unconditional header whose value is `%[ssl_fc,iif(A,B)]`.
-    private static func alternativesByTLS(_ rule: Directive) -> ([String], [String])? {
-        let start: String = "%[ssl_fc,iif("
-        guard ["set-header", "add-header"].contains(rule.value), rule.words.count == 4, rule[3].hasPrefix(start),
-            rule[3].hasSuffix(")]")
-        else { return nil }
-        let values: [Substring] = rule[3].dropFirst(start.count).dropLast(2).split(separator: ",")
-        guard values.count == 2, values.joined().allSatisfy({ $0.isLetter || $0.isNumber }) else { return nil }
-        return (
-            [rule.value, rule[2], String(values[0]), "if", "{", "ssl_fc", "}"],
-            [rule.value, rule[2], String(values[1]), "unless", "{", "ssl_fc", "}"]
-        )
     }
 
     private func noteResponseHeaderTest(in rule: Directive) {
@@ -177,6 +166,40 @@ struct RuleConverter {
         }
     }
 
+    private mutating func convertServerChoice(_ rule: Directive) {
+        let name: String = renaming.server(rule.value, of: draft.index)
+        guard name.contains("%") || draft.listener.servers.contains(where: { $0.name == name }) else {
+            return draft.report.add(.missing, rule, "the server \(name) is not carried over")
+        }
+        if let problem: Explanation = keep([name] + rule.arguments.dropFirst(), in: \.useServer) {
+            draft.report.add(.missing, rule, problem)
+        }
+    }
+
+    private mutating func convertCompression() {
+        for line in draft.proxy["filter"] where line.arguments == ["compression"] { draft.take(line) }
+        for line in draft.take(["compression"]) where line.arguments != ["direction", "response"] {
+            if line.value == "offload", line.isInherited {
+                draft.report.add(.warning, line, "HAProxy ignores it in a defaults section")
+            } else if let problem: Explanation = keep(line.arguments, in: \.compression) {
+                draft.report.add(.missing, line, problem)
+            }
+        }
+    }
+
+    /// kolla-ansible leaves its ACME backend empty on purpose. A rule tells that apart from a pool that lost its servers.
+    private mutating func convertPlaceholder() {
+        let topology: Topology = draft.context.topology
+        let routes: [Directive] = topology.sources[draft.index].flatMap(topology.routes)
+            .filter { $0.value == draft.proxy.name }
+        guard draft.isHTTP, !draft.proxy.isFrontend, rules == ListenerRules(),
+            ["server", "server-template", "stats"].allSatisfy({ draft.proxy[$0].isEmpty }),
+            !routes.isEmpty, routes.allSatisfy({ !Self.condition(of: $0).isEmpty })
+        else { return }
+        rules.httpRequest = ["return status 503 default-errorfiles if { nbsrv eq 0 }"]
+        draft.report.add(.note, draft.proxy.header, "it has no servers, so a rule gives HAProxy's answer, 503")
+    }
+
     private mutating func convertErrorFiles() {
         var pages: [String: Directive] = [:]
         for line in draft.take(["errorfile", "errorfiles"]) {
@@ -205,6 +228,9 @@ struct RuleConverter {
             } else {
                 draft.report.add(.missing, line, "there is no unique-id-format for it")
             }
+        }
+        if let line: Directive = draft.takeLast("option forwarded") {
+            set(\.forwarded, line.arguments.isEmpty ? "proto for" : text(line.arguments), from: line)
         }
         let option: Directive? = draft.takeLast("option forwardfor")
         draft.listener.forwardFor = option != nil
@@ -273,9 +299,21 @@ struct RuleConverter {
             for name in parsed.references.pools where !draft.context.topology.names.contains(name) {
                 return .failure(Explanation("there is no backend \(name)", "import all of HAProxy's files together"))
             }
+            if let problem: Explanation = missingTable(in: parsed.references) { return .failure(problem) }
             return draft.context.files.problem(of: parsed).map { .failure($0) } ?? .success(parsed.references)
         } catch {
             return .failure(Explanation(error.problems.first?.text ?? "", error.problems.first?.remedy ?? ""))
+        }
+    }
+
+    private func missingTable(in references: RuleReferences) -> Explanation? {
+        let topology: Topology = draft.context.topology
+        let named: [Int] = references.tables.compactMap(topology.names.firstIndex)
+        let lacking: Int? = (named + (references.usesOwnTable ? [draft.index] : [])).first { index in
+            topology.proxies[index]["stick-table"].last.flatMap { CounterTableLine($0) } == nil
+        }
+        return lacking.map {
+            Explanation("\(topology.proxies[$0].name) has no stick table with counters that Haven has")
         }
     }
 
@@ -284,16 +322,10 @@ struct RuleConverter {
         draft.dependencies.formUnion(references.pools.compactMap(draft.context.topology.names.firstIndex))
     }
 
-    /// The stored form of a line, with Haven's names of backends in `nbsrv`.
-    private func text(_ words: [String]) -> String {
-        let renamed: [String] = words.map { word in
-            word.ranges(of: "nbsrv(").map { word[$0.upperBound...].prefix { $0 != ")" } }.reduce(word) { result, old in
-                guard let new: String = draft.context.topology.renamed[String(old)] else { return result }
-                return result.replacing("nbsrv(\(old))", with: "nbsrv(\(new))")
-            }
-        }
-        return RuleText.line(renamed)
-    }
+    private var renaming: RuleRenaming { RuleRenaming(topology: draft.context.topology, owner: draft.index) }
+
+    /// The stored form of a line.
+    private func text(_ words: [String]) -> String { RuleText.line(renaming.apply(to: words)) }
 
     private static func condition(of rule: Directive) -> ArraySlice<String> {
         rule.words.drop { $0 != "if" && $0 != "unless" }

@@ -81,7 +81,7 @@ struct ServerConverter {
         let colon: Substring.Index = (text.hasSuffix("]") ? nil : text.lastIndex(of: ":")) ?? text.endIndex
         var host: Substring = text[..<colon].filter { $0 != "[" && $0 != "]" }[...]
         if host.hasSuffix(".") { host.removeLast() }
-        let port: UInt16 = try port(text[colon...].dropFirst())
+        let port: UInt16 = try port(text[colon...].dropFirst().prefix { $0 != "/" })
         if let literal: IPAddress = IPAddress(String(host)), literal.bytes.contains(where: { $0 != 0 }) {
             return Server(name: name, endpoint: Endpoint(address: literal, port: port))
         }
@@ -91,7 +91,7 @@ struct ServerConverter {
         return Server(name: name, host: host.lowercased(), port: port)
     }
 
-    /// Without a port, or with a signed one, HAProxy starts from the port that the client connected to.
+    /// Without a port, or with a signed one, HAProxy starts from the port that the client connected to. It ignores a path.
     private func port(_ text: Substring) throws(Explanation) -> UInt16 {
         guard let number: Int32 = text.isEmpty ? 0 : Int32(text) else { throw Explanation("the port is not a number") }
         var port: Int = Int(number)

@@ -31,7 +31,9 @@ struct ServerOptionConverter {
             draft.exclude(computedName.directive, Explanation(reason, "write sni str(NAME), or add verifyhost"))
         }
         for option in list.options {
-            if let listing: ProxyKeywords.Listing = Self.listed[option.name] {
+            if let reason: String = Self.visibleEffect(of: option, on: server) {
+                draft.report.add(.missing, option.directive, "\(option.name): \(reason)")
+            } else if let listing: ProxyKeywords.Listing = Self.listed[option.name] {
                 draft.report.add(listing.kind, option.directive, "\(option.name): \(listing.explanation.reason)")
             } else if option.name == "track" {
                 server.track = tracked(option)
@@ -52,6 +54,21 @@ struct ServerOptionConverter {
         if server.checkTLS == nil { server.check?.protocols = nil }
         if server.maxConnections == nil { server.maxQueue = nil }
         if server.observe?.layer == .layer7, !draft.isHTTP { server.observe?.layer = .layer4 }
+    }
+
+    /// Why a keyword that usually only tunes HAProxy matters to this server; nil if it does not.
+    private static func visibleEffect(of option: ServerOption, on server: Server) -> String? {
+        switch option.name {
+        case "max-reuse" where option.value != "-1", "pool-max-conn" where option.value == "0":
+            "Haven reuses connections as http-reuse says"
+        case "resolve-net" where server.host != nil,
+            "resolve-prefer" where server.host != nil && option.value == "ipv6":
+            "Haven may choose another address of the name"
+        case "init-addr"
+        where server.host != nil && option.value.split(separator: ",").contains { IPAddress(String($0)) != nil }:
+            "the server is down while its name does not resolve"
+        default: nil
+        }
     }
 
     private func effective(_ given: ServerOptionList) -> ServerOptionList {

@@ -28,6 +28,7 @@ struct SettingConverter {
         {
             draft.listener.timeouts.httpRequest = requestTimeout("http-request") ?? draft.listener.timeouts.client
         }
+        draft.listener.timeouts.clientFin = timeout("client-fin")
         draft.listener.timeouts.httpKeepAlive = requestTimeout("http-keep-alive")
         let limits: [Directive] = [draft.takeLast("maxconn"), draft.global("maxconn")].compactMap(\.self)
             .filter { $0.value != "0" }
@@ -54,6 +55,7 @@ struct SettingConverter {
     private func convertServerSide() {
         draft.listener.timeouts.connect = requiredTimeout("connect")
         draft.listener.timeouts.server = requiredTimeout("server")
+        draft.listener.timeouts.serverFin = timeout("server-fin")
         draft.listener.timeouts.queue = timeout("queue")
         draft.listener.timeouts.check = timeout("check")
         draft.listener.timeouts.tunnel = timeout("tunnel") ?? (draft.isHTTP ? implicitTunnelTimeout : nil)
@@ -124,7 +126,7 @@ struct SettingConverter {
         if let hash: Directive = draft.takeLast("hash-type"), draft.set("hash-type", hash.value, from: hash),
             hash.arguments.count > 1
         {
-            draft.report.add(.note, hash, "Haven has a hash function of its own")
+            draft.report.add(.warning, hash, "Haven has its own hash function, so a client may change its server once")
         }
     }
 

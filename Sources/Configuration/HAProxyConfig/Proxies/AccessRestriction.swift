@@ -82,6 +82,10 @@ enum AccessRestriction {
             let readers: [String] = headerReaders[header] ?? []
             return words().contains { $0.lowercased() == header || readers.contains(where: $0.hasPrefix) }
         }
+        if ["set-var", "set-var-fmt", "unset-var"].contains(action(of: directive)) {
+            // Variables that restrictions test may be computed from others.
+            return words().contains("var")
+        }
         let name: String = directive[0].hasPrefix("req") ? directive[0] : action(of: directive)
         let criteria: [String] = rewrites.filter { $0.actions.contains(name) }.flatMap(\.criteria)
         return !criteria.isEmpty && words().contains { criteria.contains(where: $0.hasPrefix) }

@@ -18,6 +18,7 @@ enum ProxyKeywords {
             "timeout tunnel", "option allbackups", "option persist", "option redispatch", "option srvtcpka",
             "srvtcpka-cnt", "srvtcpka-idle", "srvtcpka-intvl", "option accept-invalid-http-response",
             "option abortonclose", "option prefer-last-server", "use-server", "force-persist", "ignore-persist",
+            "option forwarded",
         ] + checks
     )
     static let httpOnly: Set<String> = [
@@ -28,7 +29,7 @@ enum ProxyKeywords {
         "option accept-invalid-http-request", "option accept-invalid-http-response", "option originalto",
         "option http-restrict-req-hdr-names", "option http-pretend-keepalive", "timeout http-request",
         "timeout http-keep-alive", "compression", "reqdeny", "reqideny", "reqdel", "reqidel", "reqrep", "reqirep",
-        "stats",
+        "stats", "option forwarded",
     ]
     /// The options that select the kind of health check; the last one wins.
     static let checks: [String] = [
@@ -40,12 +41,11 @@ enum ProxyKeywords {
 
     /// Keywords that only observe or tune, and so never decide what becomes of a request.
     static let incidental: [String: Listing] = table([
-        (
-            .missing, logging,
-            ["log-format-sd", "error-log-format", "declare", "option logasap", "option http-ignore-probes"]
-        ),
-        (.missing, Explanation("Haven counts the bytes of a stream when it ends"), ["option contstats"]),
+        (.missing, logging, ["log-format-sd", "error-log-format", "declare", "option http-ignore-probes"]),
+        (.warning, Explanation("Haven logs a request when it ends, with its whole size and time"), ["option logasap"]),
+        (.warning, Explanation("Haven counts the bytes of a stream when it ends"), ["option contstats"]),
         (.missing, Explanation("Haven counts by listener, not by bind"), ["option socket-stats"]),
+        (.missing, Explanation("Haven closes connections in order, not with a reset"), ["option nolinger"]),
         (.missing, Explanation("alerts are set for the whole cluster", "use haven alert create"), ["email-alert"]),
         (.note, Explanation("changes of a server's state are in the journal"), ["option log-health-checks"]),
         (.note, Explanation("it only labels the proxy"), ["description", "id", "guid"]),
@@ -57,7 +57,7 @@ enum ProxyKeywords {
             .note, Explanation("it tunes HAProxy's own I/O"),
             [
                 "option splice-auto", "option splice-request", "option splice-response", "option tcp-smart-accept",
-                "option tcp-smart-connect", "option http-no-delay", "option nolinger", "option idle-close-on-response",
+                "option tcp-smart-connect", "option http-no-delay", "option idle-close-on-response",
                 "option disable-h2-upgrade", "backlog", "bind-process", "grace", "max-keep-alive-queue",
             ]
         ),
@@ -67,25 +67,22 @@ enum ProxyKeywords {
     static let unsupported: [String: Listing] = table([
         (.note, Explanation("Haven always drops a queued client that closes"), ["option abortonclose"]),
         (
-            .note, Explanation("the cluster generates the key, so clients get new cookie values once"),
+            .missing, Explanation("the cluster generates the key, so clients get new cookie values once"),
             ["dynamic-cookie-key"]
         ),
         (
-            .note, Explanation("Haven keeps the case of header names"),
+            .missing, Explanation("Haven keeps the case in which a header name arrives, and never changes it"),
             ["option h1-case-adjust-bogus-client", "option h1-case-adjust-bogus-server"]
-        ),
-        (
-            .missing, Explanation("timeout-client and timeout-server also apply to half-closed connections"),
-            ["timeout client-fin", "timeout server-fin"]
         ),
         (.missing, Explanation("Haven refuses requests without delay"), ["timeout tarpit"]),
         (.missing, Explanation("Haven rejects malformed requests"), ["option accept-invalid-http-request"]),
         (.missing, Explanation("Haven forwards a request body as it arrives"), ["option http-buffer-request"]),
-        (.missing, Explanation("Haven does not compress", "let the servers do it"), ["compression"]),
         (.missing, Explanation("Haven has no external checks", "use agent-check"), ["external-check"]),
         (.missing, Explanation("the kernel chooses the source address"), ["source"]),
-        (.missing, Explanation("Haven has no rate limits", "use maxconn"), ["rate-limit"]),
-        (.missing, Explanation("rules cannot choose a server", "give it a pool, and use use_backend"), ["use-server"]),
+        (
+            .missing, Explanation("Haven does not delay new connections", "reject them by conn_rate in a stick table"),
+            ["rate-limit"]
+        ),
         (.missing, Explanation("Haven has no such persistence", "use cookie NAME prefix"), ["appsession"]),
         (
             .missing, Explanation("Haven has no error redirects", "use errorfile"),

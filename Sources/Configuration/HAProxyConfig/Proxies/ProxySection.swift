@@ -50,7 +50,7 @@ struct ProxySection {
             own.insert(bind, at: 0)
         }
         self.section = section
-        directives = VariableAliases.resolve(in: defaults.directives(beside: own) + own)
+        directives = defaults.directives(beside: own) + own
         defect = section.header.defect ?? defaults.defect
         mode = directives.last { $0[0] == "mode" }?.value == "http" ? .http : .tcp
         isDisabled = directives.last { $0[0] == "disabled" || $0[0] == "enabled" }?[0] == "disabled"

@@ -28,8 +28,6 @@ struct Directive {
     var isNegated: Bool = false
     /// Whether a proxy has it from a `defaults` section.
     var isInherited: Bool = false
-    /// Whether it sets a variable whose value the criteria of its proxy now fetch themselves.
-    var isResolved: Bool = false
     /// HAProxy evaluates `block` before `http-request`, and `req…` and `rsp…` lines after it, wherever they stand.
     var rank: Int = 0
 

@@ -13,6 +13,12 @@ struct LineSplitter {
         " ": " ", "\t": "\t", "#": "#", "\\": "\\", "'": "'", "\"": "\"", "r": "\r", "n": "\n", "t": "\t",
     ]
 
+    /// The keywords that have an address, with its position in the line.
+    private static let addressPositions: [String: Int] = [
+        "bind": 1, "dispatch": 1, "log": 1, "source": 1, "listen": 2, "frontend": 2, "server": 2, "stats": 2,
+        "server-template": 3,
+    ]
+
     private var rest: ArraySlice<UInt8>
     private let environment: [String: String]
     private var word: [UInt8]?
@@ -45,8 +51,23 @@ struct LineSplitter {
         if result.words.contains(where: { $0.hasPrefix("{{") || $0 == "{%" || $0 == "{%-" }) {
             fail("the line is part of a template", remedy: "import the rendered file")
         }
+        expandAddresses()
         // HAProxy's keywords read up to the first empty word, so an empty variable at the end is no argument.
         while result.words.count > 1, result.words.last == "" { result.words.removeLast() }
+    }
+
+    /// HAProxy's address parser expands variables itself, so they need no quotes there.
+    private mutating func expandAddresses() {
+        let words: [String] = result.words
+        let first: Int? = Self.addressPositions[words.first ?? ""]
+        for index in words.indices where index == first || (index > 0 && words[index - 1] == "addr") {
+            guard words[index].contains("$"), words[0] != "stats" || words[1] == "socket" else { continue }
+            rest = Array(words[index].utf8)[...]
+            while let byte: UInt8 = rest.popFirst() {
+                if byte == UInt8(ascii: "$") { readVariable() } else { append(CollectionOfOne(byte)) }
+            }
+            result.words[index] = String(decoding: word.take() ?? [], as: UTF8.self)
+        }
     }
 
     private mutating func append(_ bytes: some Collection<UInt8>) {

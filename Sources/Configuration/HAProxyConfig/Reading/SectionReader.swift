@@ -1,5 +1,6 @@
 import Bytes
 import ImportReport
+import LoadBalancerModel
 
 /// Reads files into sections, and applies variables and `.if` blocks on the way.
 struct SectionReader {
@@ -13,6 +14,18 @@ struct SectionReader {
         var isUnknown: Bool = false
     }
 
+    /// The variables in which HAProxy 2.7 and later offer their built-in log formats.
+    private static let logFormats: [String: String] = {
+        var https: AccessLogSettings = AccessLogSettings()
+        https.usesHTTPSLayout = true
+        let formats: [String: String?] = [
+            "HAPROXY_HTTP_LOG_FMT": AccessLogSettings().effectiveFormat(isHTTP: true),
+            "HAPROXY_HTTPS_LOG_FMT": https.effectiveFormat(isHTTP: true),
+            "HAPROXY_TCP_LOG_FMT": AccessLogSettings().effectiveFormat(isHTTP: false),
+        ]
+        return formats.compactMapValues(\.self)
+    }()
+
     private(set) var sections: [Section] = []
     private(set) var report: Report = Report()
     /// Whether the input exceeds a limit; nothing is imported then.
@@ -23,7 +36,7 @@ struct SectionReader {
     private var expandedBytes: Int = 0
 
     init(_ files: [HAProxyFile], environment: [String: String]) {
-        self.environment = environment
+        self.environment = environment.merging(Self.logFormats) { given, _ in given }
         for (index, file) in files.enumerated() where !isRefused { read(file, index: index) }
     }
 

@@ -103,6 +103,11 @@ struct ProxyView: Equatable, Sendable {
                     Set(entrance.binds.filter { virtual.contains($0.address) })
                 }
                 Self.follow(entrances, of: &planned, on: core.id, core.state)
+                if listener.sticksTogether, index.entrances(to: listener).contains(where: \.hasWildcardBind) {
+                    // A wildcard takes the clients of every virtual IP, so their holder's choice of the server counts.
+                    let all: Set<Endpoint> = Set(virtual.map { Endpoint(address: $0, port: 0) })
+                    planned.stickEpoch = Self.epoch(of: core.id, on: all, core.state)
+                }
             }
             return planned
         }

@@ -57,6 +57,7 @@ final class StatsCommandRunner {
                 requireQuorum(uid: uid, done: done) { [self] in setWeight(weight, target, attempt: 1) }
             case .shutDownSessions(let server): try shutDownSessions(change(server))
             case .certificate(let command): runCertificate(command, uid: uid, progress: progress, done: done)
+            case .table(let query): try tableRunner(uid: uid, done: done).run(query)
             case .reply(let text): done(Self.line(text))
             case .setTimeout, .prompt, .quit: done([])
             }
@@ -77,6 +78,17 @@ final class StatsCommandRunner {
             try proxy.shutDownSessions(request, deadline: deadline) ? [] : nil
         }
         change.done(output)
+    }
+
+    private func tableRunner(uid: UInt32, done: @escaping Completion) -> TableCommandRunner {
+        TableCommandRunner(
+            askProxy: { [self] query throws(RuntimeError) in
+                try askProxy { (proxy, deadline) throws(ProxyControlError) in try proxy.table(query, deadline: deadline)
+                }
+            },
+            askAgent: { [self] in submit($0, uid: uid, then: $1) },
+            done: { done($0.flatMap(Self.line)) }
+        )
     }
 
     /// Connects for each request: a lasting connection would stay with the old process after a handover.

@@ -55,7 +55,10 @@ extension Listener {
     fileprivate var respondsItself: Bool {
         if hasService || rules?.monitorURI != nil || rules?.redirects?.isEmpty == false { return true }
         return (rules?.httpRequest ?? []).contains { rule in
-            ["redirect", "return", "deny", "reject", "tarpit", "silent-drop"].contains { rule.hasPrefix($0) }
+            // A rule that refuses some clients, such as a rate limit, leaves the others to the servers.
+            let isConditional: Bool = rule.split(separator: " ").contains { $0 == "if" || $0 == "unless" }
+            return ["redirect", "return"].contains(where: rule.hasPrefix)
+                || (!isConditional && ["deny", "reject", "tarpit", "silent-drop"].contains(where: rule.hasPrefix))
         }
     }
 

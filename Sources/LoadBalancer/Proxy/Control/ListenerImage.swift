@@ -204,6 +204,7 @@ extension FrontendEntry {
         streams = Int32(clamping: configuration.streamsPerConnection ?? Listener.defaultStreamsPerConnection)
         maxConnections = Int32(clamping: configuration.maxConnections)
         client = configuration.timeouts.client.count
+        clientFin = configuration.timeouts.clientFin?.count ?? 0
         request = configuration.timeouts.httpRequest.count
         keepAlive = (configuration.timeouts.httpKeepAlive ?? configuration.timeouts.httpRequest).count
     }
@@ -222,6 +223,7 @@ extension PoolEntry {
         sticksTogether = configuration.sticksTogether
         connect = configuration.timeouts.connect.count
         server = configuration.timeouts.server.count
+        serverFin = configuration.timeouts.serverFin?.count ?? 0
         let usualTunnel: Milliseconds? = configuration.mode == .http ? ListenerTimeouts.usualTunnel : nil
         tunnel = (configuration.timeouts.tunnel ?? usualTunnel)?.count
         queue = (configuration.timeouts.queue ?? configuration.timeouts.connect).count

@@ -28,6 +28,8 @@ final class LiveListener {
     let serverProbes: KeepAliveOptions
     /// Its compiled rules; nil if it has none.
     var rules: CompiledRules?
+    /// Its stick table with counters; nil if it has none.
+    private(set) var counters: CounterTable?
     /// Set when the plan is applied, because it depends on other listeners.
     var routing: Routing?
     var history: AvailabilityHistory = AvailabilityHistory()
@@ -58,8 +60,11 @@ final class LiveListener {
         return hasChanged
     }
 
-    /// Compiles its rules, unless they are those of `known`: large files take a while.
+    /// Compiles its rules, unless they are those of `known`: large files take a while. An unchanged table keeps its counts.
     func compileRules(known: LiveListener?, cache: PatternCache) {
+        if let settings: CounterTableSettings = planned.listener.rules?.counterTable {
+            counters = known?.counters?.settings == settings ? known?.counters : CounterTable(settings)
+        }
         if let before: PlannedListener = known?.planned, before.listener.rules == planned.listener.rules,
             before.listener.mode == planned.listener.mode, before.ruleFiles == planned.ruleFiles,
             before.userLists == planned.userLists

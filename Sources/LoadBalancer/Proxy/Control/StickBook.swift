@@ -86,6 +86,18 @@ final class StickBook {
         return server == StickServer.none ? nil : server
     }
 
+    /// How full the tables are.
+    var usage: [TableUsage] {
+        entries.sorted { $0.key < $1.key }.map { name, entry in
+            TableUsage(
+                name: name,
+                type: "ip",
+                size: entry.settings.size ?? Stickiness.usualSize,
+                used: entry.table.pointee.count
+            )
+        }
+    }
+
     /// Frees what no loop uses any more.
     func tidy(oldest: UInt64) {
         for entry in retired where entry.serial <= oldest { Self.free(entry.table) }

@@ -133,11 +133,18 @@ final class Supervisor {
 
     /// Ends what a process that leaves has at other servers than the one that all clients go to by now.
     ///
-    /// It hears of health only now and then, and may have missed the moment in which its server was out.
+    /// It hears of health only now and then, and may have missed the moment in which its server was out. Behind a
+    /// wildcard bind any node can have clients, so there every process follows the choice of another node.
     func followSuccessor() {
-        guard isLeaving else { return }
         var isChanged = false
         for live in listeners where live.planned.listener.sticksTogether {
+            let name: Set<String> = [live.planned.listener.name]
+            guard
+                isLeaving
+                    || listeners.contains(where: {
+                        $0.planned.listener.hasWildcardBind && $0.planned.reaches(anyOf: name)
+                    })
+            else { continue }
             guard let one = sticks.serverOfAll(live.planned.listener.name) else { continue }
             for (index, server) in live.servers.enumerated()
             where StickServer.number(of: server.configuration.name) != one

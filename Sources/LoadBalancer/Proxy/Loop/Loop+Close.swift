@@ -45,6 +45,7 @@ extension Loop {
         precondition(client.pointee.kind == .client)
         if client.usesHTTP2, discardHTTP2Client(client) { return }
         if let stream = client.pointee.stream { endStream(stream, isCut: reset || stream.pointee.phase != .tunnel) }
+        if client.pointee.ruleState != nil { rules.release(&client.pointee.ruleState, now: now) }
         while let reserved = client.pointee.bound { closeIdle(reserved) }
         counters.traffic.end(.frontend(client.pointee.listener))
         counters.traffic.end(.process)

@@ -47,7 +47,11 @@ final class StatisticsCoordinator {
     func serve(_ supervisor: Supervisor, now: Instant, send: (UInt64, ProxyStatistics) -> Void) {
         if let deadline, now < deadline { return }
         deadline = nil
-        supervisor.services.mailbox.supplyStatistics { supervisor.snapshot(with: lastSnapshot ?? gather(supervisor)) }
+        supervisor.services.mailbox.supplyStatistics {
+            var statistics: ProxyStatistics = lastSnapshot ?? gather(supervisor)
+            statistics.tables = supervisor.tableUsage + supervisor.sticks.usage
+            return supervisor.snapshot(with: statistics)
+        }
         guard !askers.isEmpty else { return }
         let snapshot: ProxyStatistics = gather(supervisor)
         for session in askers { send(session, snapshot) }

@@ -33,7 +33,7 @@ extension TrafficCounters {
 
     @inline(__always)
     func notePick(_ stream: StreamPointer, _ reason: PickReason) {
-        if reason != .cookie, reason != .persist, reason != .stick { add(.balanced, for: stream) }
+        if reason != .cookie, reason != .persist, reason != .stick, reason != .rule { add(.balanced, for: stream) }
     }
 
     /// Counts for the stream's pool, and for its server if it has one.

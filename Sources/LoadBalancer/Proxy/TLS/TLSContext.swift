@@ -166,9 +166,17 @@ final class TLSContext {
         if let ciphers, SSL_CTX_set_cipher_list(pointer, ciphers) != 1 {
             throw TLSFault("no known cipher", path: "ciphers \(ciphers)")
         }
+        // DHE needs parameters. It is slow, so only a list that asks for it gets them.
+        if ciphers?.split(whereSeparator: ":, ".contains).contains(where: Self.namesDHE) == true {
+            SSL_CTX_ctrl(pointer, SSL_CTRL_SET_DH_AUTO, 1, nil)
+        }
         if let suites, SSL_CTX_set_ciphersuites(pointer, suites) != 1 {
             throw TLSFault("no known cipher suite", path: "ciphersuites \(suites)")
         }
+    }
+
+    private static func namesDHE(_ cipher: Substring) -> Bool {
+        ["DH", "EDH", "kDHE", "kEDH"].contains(where: cipher.hasPrefix)
     }
 
     /// Lets the client's server name select a context; a name without one matches no wildcard either.

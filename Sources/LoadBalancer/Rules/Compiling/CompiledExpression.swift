@@ -3,6 +3,14 @@ import RuleLanguage
 
 // The compiled forms are classes, so that the request path retains one object and not each of its arrays.
 
+/// What a result may depend on that servers read in different ways.
+struct ExpressionInputs: OptionSet {
+    let rawValue: UInt8
+
+    static var path: ExpressionInputs { ExpressionInputs(rawValue: 1) }
+    static var variables: ExpressionInputs { ExpressionInputs(rawValue: 2) }
+}
+
 /// An expression with its names as bytes and its files loaded.
 final class CompiledExpression: Sendable {
     enum Step: Sendable {
@@ -10,6 +18,7 @@ final class CompiledExpression: Sendable {
         case field(Int, delimiters: [UInt8], skipsEmpty: Bool)
         case substitute(BytePattern, CompiledFormat, isGlobal: Bool)
         case map(CompiledMap, fallback: [UInt8]?)
+        case value(ValueConverter)
     }
 
     let fetch: Fetch
@@ -18,14 +27,19 @@ final class CompiledExpression: Sendable {
     /// The accounts, for `http_auth`.
     let users: [UserList.User]
     let steps: [Step]
-    let readsPath: Bool
+    let inputs: ExpressionInputs
+
+    var readsPath: Bool { inputs.contains(.path) }
 
     init(_ fetch: Fetch, argument: [UInt8], users: [UserList.User], steps: [Step]) {
         self.fetch = fetch
         self.argument = argument
         self.users = users
         self.steps = steps
-        readsPath = fetch == .path || fetch == .pathAndQuery || fetch == .url || fetch == .base
+        var inputs: ExpressionInputs = [.path, .pathAndQuery, .url, .base].contains(fetch) ? .path : []
+        if case .variable = fetch { inputs.insert(.variables) }
+        for case .value in steps { inputs.insert(.variables) }
+        self.inputs = inputs
     }
 }
 
@@ -39,12 +53,12 @@ final class CompiledFormat: Sendable {
     }
 
     let pieces: [Piece]
-    let readsPath: Bool
+    let inputs: ExpressionInputs
 
     init(_ pieces: [Piece]) {
         self.pieces = pieces
-        readsPath = pieces.contains { piece in
-            if case .value(let expression, _, _) = piece { expression.readsPath } else { false }
+        inputs = pieces.reduce(into: []) { inputs, piece in
+            if case .value(let expression, _, _) = piece { inputs.formUnion(expression.inputs) }
         }
     }
 
@@ -76,11 +90,11 @@ final class CompiledCondition: Sendable {
 
     let alternatives: [[Term]]
     let isInverted: Bool
-    let readsPath: Bool
+    let inputs: ExpressionInputs
 
     init(_ alternatives: [[Term]], isInverted: Bool) {
         self.alternatives = alternatives
         self.isInverted = isInverted
-        readsPath = alternatives.joined().contains { $0.criteria.contains(where: \.expression.readsPath) }
+        inputs = alternatives.joined().flatMap(\.criteria).reduce([]) { $0.union($1.expression.inputs) }
     }
 }

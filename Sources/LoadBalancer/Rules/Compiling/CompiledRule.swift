@@ -63,16 +63,28 @@ final class CompiledRule: Sendable {
         case setStatus(Int, reason: [UInt8])
     }
 
+    /// An action that changes a stick table or a variable; evaluation goes on after it.
+    enum Effect: Sendable {
+        /// An empty name stands for the table of the rule's owner.
+        case track(Int, key: CompiledExpression, table: [UInt8], countsRequest: Bool)
+        case count(CounterOperation, tracker: Int)
+        case set(Variable, CompiledExpression)
+        case setText(Variable, CompiledFormat)
+        case unset(Variable)
+    }
+
     /// An action that ends its list.
     enum Ending: Sendable {
-        case allow, reject, failMonitor, exportMetrics
+        case allow, reject, failMonitor, exportMetrics, ignorePersistence
         case reply(CompiledReply, ReplyCause)
         case redirect(Redirect, CompiledFormat)
         case usePool(CompiledFormat)
+        case useServer(CompiledFormat)
     }
 
     enum Step: Sendable {
         case edit(Edit)
+        case effect(Effect)
         case end(Ending)
     }
 
@@ -80,8 +92,11 @@ final class CompiledRule: Sendable {
     let condition: CompiledCondition?
     let id: RuleID
     let text: String
+    /// The counters that its condition tests, such as `http_err_rate over 20`.
+    let limits: [String]
 
-    init(_ step: Step, condition: CompiledCondition?, id: RuleID, text: String) {
+    init(_ step: Step, condition: CompiledCondition?, id: RuleID, text: String, limits: [String]) {
+        self.limits = limits
         self.step = step
         self.condition = condition
         self.id = id

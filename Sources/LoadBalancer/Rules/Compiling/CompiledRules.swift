@@ -14,7 +14,13 @@ public final class CompiledRules: Sendable {
     let stats: [CompiledRule]
     let redirects: [CompiledRule]
     let routing: [CompiledRule]
+    let persistence: [CompiledRule]
+    let serverChoice: [CompiledRule]
     let response: [CompiledRule]
+    let forwarded: ForwardedHeader?
+    let compression: CompressionPolicy?
+    /// Whether a `tcp-request` rule tracks, so that its entry must be told of each request.
+    let tracksConnections: Bool
     /// The target to match, and the line that names it.
     let monitorURI: (target: [UInt8], rule: CompiledRule)?
     let errorPages: [Int: CompiledReply]
@@ -32,7 +38,7 @@ public final class CompiledRules: Sendable {
     public let filtersConnections: Bool
     /// Whether a request, or in TCP mode a connection, needs the engine to get to its pool.
     public let filtersRequests: Bool
-    /// Whether there are `http-response` rules.
+    /// Whether there are `http-response` rules or `compression`.
     public let filtersResponses: Bool
 
     /// Parses and compiles stored rules.
@@ -73,7 +79,7 @@ public final class CompiledRules: Sendable {
         session = try compiler.compile(parsed.session)
         content = try compiler.compile(parsed.content)
         monitor = try compiler.compile(parsed.monitor)
-        request = try compiler.compile(parsed.request)
+        request = try compiler.compile(parsed.request, isHTTP: true)
         stats = try compiler.compile(parsed.stats)
         site = ServiceSite(source, owner: compiler.owner)
         siteRule = try site.map { site in
@@ -82,7 +88,14 @@ public final class CompiledRules: Sendable {
         }
         redirects = try compiler.compile(parsed.redirects)
         routing = try compiler.compile(parsed.routing)
-        response = try compiler.compile(parsed.response)
+        persistence = try compiler.compile(parsed.persistence)
+        serverChoice = try compiler.compile(parsed.serverChoice)
+        response = try compiler.compile(parsed.response, isHTTP: true)
+        forwarded = try parsed.forwarded.map { try ForwardedHeader($0, &compiler.expressions) }
+        compression = parsed.compression.map(CompressionPolicy.init)
+        tracksConnections = (connection + session + content).contains { rule in
+            if case .effect(.track) = rule.step { true } else { false }
+        }
         monitorURI = try source.monitorURI.map { target in
             (Array(target.utf8), try compiler.compile([Rule(.allow, text: "monitor-uri \(target)")])[0])
         }
@@ -95,20 +108,22 @@ public final class CompiledRules: Sendable {
         forwardForHeader = source.forwardForHeader.map(HeaderName.init)
         forwardsForIfNone = source.forwardForIfNone == true
         filtersConnections = !connection.isEmpty || !session.isEmpty
-        filtersResponses = !response.isEmpty
+        filtersResponses = !response.isEmpty || compression != nil
         let refinesForwardFor: Bool = forwardForExcept != nil || forwardForHeader != nil || forwardsForIfNone
         // Response rules may read the request's method and ID, which the engine records.
         filtersRequests =
-            [content, request, redirects, routing, response].contains { !$0.isEmpty } || monitorURI != nil
+            [content, request, redirects, routing, persistence, serverChoice].contains { !$0.isEmpty }
+            || filtersResponses || tracksConnections || forwarded != nil || monitorURI != nil
             || uniqueID != nil || refinesForwardFor || site != nil
     }
 
-    /// The line of a rule, if it is one of these.
+    /// The line of a rule with the limits that it tests, if it is one of these.
     public func text(of id: RuleID) -> String? {
         let lists: [[CompiledRule]] = [
-            connection, session, content, monitor, request, redirects, routing, response,
+            connection, session, content, monitor, request, redirects, routing, persistence, serverChoice, response,
             stats, monitorURI.map { [$0.rule] } ?? [], siteRule.map { [$0.rule] } ?? [],
         ]
-        return lists.joined().first { $0.id == id }?.text
+        guard let rule: CompiledRule = lists.joined().first(where: { $0.id == id }) else { return nil }
+        return rule.limits.isEmpty ? rule.text : "\(rule.text) (limit: \(rule.limits.joined(separator: ", ")))"
     }
 }

@@ -90,14 +90,15 @@ struct ExpressionCompiler {
         return try cache.compiled(use, contents: contents, compile)
     }
 
-    private mutating func compile(_ expression: Expression) throws -> CompiledExpression {
+    mutating func compile(_ expression: Expression) throws -> CompiledExpression {
         var argument: [UInt8] = []
         var users: [UserList.User] = []
         switch expression.fetch {
         case .header(let selector), .headerCount(let selector), .headerAddress(let selector),
             .headerInteger(let selector):
             argument = selector.name.utf8.map(\.lowercase)
-        case .urlParameter(let text), .cookie(let text), .text(let text), .usableServers(let text?):
+        case .urlParameter(let text), .cookie(let text), .text(let text), .usableServers(let text?),
+            .counter(_, _, let text?), .variable(_, let text?):
             argument = Array(text.utf8)
         case .isAuthenticated(let name), .groups(let name):
             guard let list: UserList = userLists.first(where: { $0.name == name }) else {
@@ -112,6 +113,7 @@ struct ExpressionCompiler {
 
     private mutating func compile(_ converter: Converter) throws -> CompiledExpression.Step {
         switch converter {
+        case .value(let converter): return .value(converter)
         case .lower: return .lower
         case .upper: return .upper
         case .urlDecode: return .urlDecode

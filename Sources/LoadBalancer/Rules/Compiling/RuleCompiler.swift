@@ -6,13 +6,14 @@ struct RuleCompiler {
     let owner: String
     var expressions: ExpressionCompiler
 
-    mutating func compile(_ rules: [Rule]) throws -> [CompiledRule] {
+    mutating func compile(_ rules: [Rule], isHTTP: Bool = false) throws -> [CompiledRule] {
         try rules.map { rule in
             CompiledRule(
-                try compile(rule.action),
+                try compile(rule.action, isHTTPRule: isHTTP),
                 condition: try rule.condition.map { try expressions.compile($0) },
                 id: RuleID(owner: owner, text: rule.text),
-                text: rule.text
+                text: rule.text,
+                limits: (rule.condition?.alternatives ?? []).joined().flatMap(\.criteria).compactMap(Self.limit)
             )
         }
     }
@@ -32,14 +33,35 @@ struct RuleCompiler {
         )
     }
 
+    private static func limit(in criterion: Criterion) -> String? {
+        var operation: CounterOperation?
+        if case .counter(let fetched, _, _) = criterion.expression.fetch { operation = fetched }
+        for case .value(.counter(let converted, _)) in criterion.expression.converters { operation = converted }
+        guard let name: String = operation?.counter?.name else { return nil }
+        guard case .range(let range) = criterion.patterns.first else { return name }
+        if range.upperBound == .max, range.lowerBound > 0 { return "\(name) over \(range.lowerBound - 1)" }
+        return range.lowerBound == .min ? "\(name) up to \(range.upperBound)" : name
+    }
+
     private static func literal(_ bytes: [UInt8]) -> CompiledFormat { CompiledFormat([.literal(bytes)]) }
 
-    private mutating func compile(_ action: Action) throws -> CompiledRule.Step {
+    private mutating func compile(_ action: Action, isHTTPRule: Bool) throws -> CompiledRule.Step {
         switch action {
         case .allow: return .end(.allow)
         case .reject: return .end(.reject)
         case .failMonitor: return .end(.failMonitor)
         case .exportMetrics: return .end(.exportMetrics)
+        case .ignorePersistence: return .end(.ignorePersistence)
+        case .useServer(let name): return .end(.useServer(try expressions.compile(name)))
+        case .track(let tracker, let key, let table):
+            let name: [UInt8] = Array((table ?? "").utf8)
+            return .effect(.track(tracker, key: try expressions.compile(key), table: name, countsRequest: isHTTPRule))
+        case .count(let operation, let tracker): return .effect(.count(operation, tracker: tracker))
+        case .setVariable(let variable, .none): return .effect(.unset(variable))
+        case .setVariable(let variable, .value(let value)):
+            return .effect(.set(variable, try expressions.compile(value)))
+        case .setVariable(let variable, .text(let text)):
+            return .effect(.setText(variable, try expressions.compile(text)))
         case .setHeader(let name, let value):
             return .edit(.addHeader(HeaderName(name), try expressions.compile(value), replaces: true))
         case .addHeader(let name, let value):

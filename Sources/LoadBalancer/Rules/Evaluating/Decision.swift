@@ -1,3 +1,5 @@
+public import RuleLanguage
+
 /// Why the proxy replies instead of a server.
 public enum ReplyCause: Sendable {
     case denied, returned, redirected, unauthorized, monitored
@@ -39,6 +41,12 @@ public struct Decision: Sendable {
     public var rule: RuleID?
     /// Whether the caller appends the standard `X-Forwarded-For`.
     public var addsForwardedFor: Bool = false
+    /// Whether `ignore-persist` applies.
+    public var ignoresPersistence: Bool = false
+    /// How the caller compresses the response body, which the head announces as chunked.
+    public var compression: CompressionAlgorithm?
+    /// The host's number for the server that `use-server` chose; -1 for none.
+    public var server: Int32 = -1
 }
 
 /// What the engine remembers of a request, for later rules and for those of the response.
@@ -52,6 +60,8 @@ public struct RequestMemo: Sendable, BitwiseCopyable {
     private var idLength: Int = -1
     /// `%rt`, once it is drawn.
     var number: UInt32?
+    /// What the client accepts of the algorithms of `compression`.
+    var compression: CompressionAlgorithm?
 
     /// Nothing yet.
     public init() {}

@@ -15,8 +15,6 @@ struct Evaluator {
     /// The listener's `unique-id-format`.
     var uniqueID: CompiledFormat?
     private var matcher: PatternMatcher = PatternMatcher()
-    /// How paths are read at the moment; nil for literally.
-    private var reading: PathReading?
     /// The parts of the formats that are being expanded, innermost last.
     private var parts: [(text: Text, isData: Bool)] = []
 
@@ -29,16 +27,20 @@ struct Evaluator {
         let mark: Int = sampler.arena.end
         defer { sampler.arena.truncate(to: mark) }
         let result: Bool = test(condition)
-        guard condition.readsPath, !isPathPlain else { return result }
-        defer { reading = nil }
-        for other in PathReading.all {
-            reading = other
+        guard dependsOnReading(condition.inputs) else { return result }
+        defer { sampler.reading = -1 }
+        for other in PathReading.all.indices {
+            sampler.reading = other
             if test(condition) != result { return nil }
         }
         return result
     }
 
-    private var isPathPlain: Bool { PathReading.isPlain(sampler.message.path, in: sampler.arena) }
+    @inline(__always)
+    private func dependsOnReading(_ inputs: ExpressionInputs) -> Bool {
+        (inputs.contains(.path) && !PathReading.isPlain(sampler.message.path, in: sampler.arena))
+            || (inputs.contains(.variables) && sampler.hasAmbiguousVariables)
+    }
 
     private mutating func test(_ condition: CompiledCondition) -> Bool {
         alternatives: for terms in condition.alternatives {
@@ -68,7 +70,8 @@ struct Evaluator {
     /// - Returns: The path in the current reading.
     private mutating func prepare(_ expression: CompiledExpression, keepsReserved: Bool = false) -> Text {
         if case .uniqueID = expression.fetch { _ = id() }
-        guard expression.readsPath, var reading else { return sampler.message.path }
+        guard expression.readsPath, sampler.reading >= 0 else { return sampler.message.path }
+        var reading: PathReading = PathReading.all[sampler.reading]
         if keepsReserved { reading.decodesReserved = false }
         return reading.apply(to: sampler.message.path, in: &sampler.arena)
     }
@@ -125,10 +128,10 @@ struct Evaluator {
     /// The pool that a format names, or nil; `isAmbiguous` if that depends on how a server reads the path.
     mutating func pool(_ format: CompiledFormat) -> (pool: RuleOwner?, isAmbiguous: Bool) {
         let result: RuleOwner? = lookUp(format)
-        guard format.readsPath, !isPathPlain else { return (result, false) }
-        defer { reading = nil }
-        for other in PathReading.all {
-            reading = other
+        guard dependsOnReading(format.inputs) else { return (result, false) }
+        defer { sampler.reading = -1 }
+        for other in PathReading.all.indices {
+            sampler.reading = other
             if lookUp(format)?.number != result?.number { return (nil, true) }
         }
         return (result, false)
@@ -143,11 +146,13 @@ struct Evaluator {
         return format.isLiteral ? sampler.host.serviceListener(named: sampler.arena.storage.span.extracting(name)) : nil
     }
 
-    private mutating func text(of expression: CompiledExpression, isHexadecimal: Bool) -> Text {
+    mutating func value(of expression: CompiledExpression) -> Sample? {
         let path: Text = prepare(expression)
-        guard let fetched: Sample = sampler.single(expression, path: path),
-            let sample: Sample = convert(fetched, expression)
-        else { return 0..<0 }
+        return sampler.single(expression, path: path).flatMap { convert($0, expression) }
+    }
+
+    private mutating func text(of expression: CompiledExpression, isHexadecimal: Bool) -> Text {
+        guard let sample: Sample = value(of: expression) else { return 0..<0 }
         let start: Int = sampler.arena.end
         switch sample {
         case .address(let address) where isHexadecimal: address.write(to: &sampler.arena, isHexadecimal: true)
@@ -158,6 +163,50 @@ struct Evaluator {
         default: return sample.text(in: &sampler.arena)
         }
         return start..<sampler.arena.end
+    }
+
+    // MARK: Effects
+
+    /// Changes a stick table or a variable.
+    mutating func apply(_ effect: CompiledRule.Effect) {
+        let mark: Int = sampler.arena.end
+        defer { sampler.arena.truncate(to: mark) }
+        switch effect {
+        case .track(let tracker, let expression, let name, let countsRequest):
+            guard
+                let (table, shape): (Int32, CounterKeyShape) = sampler.host.counterTable(
+                    named: name,
+                    or: sampler.owner
+                ),
+                let sample: Sample = value(of: expression), let key: Text = shape.key(of: sample, in: &sampler.arena)
+            else { return }
+            sampler.host.track(sampler.arena.storage.span.extracting(key), table: table, as: tracker)
+            if countsRequest { sampler.host.countRequest() }
+        case .count(let operation, let tracker): _ = sampler.host.count(operation, tracker: tracker, table: nil)
+        case .unset(let variable):
+            sampler.host.variables(ofConnection: variable.scope == .session, creating: false)?.remove(variable)
+        case .set(let variable, let expression): set(variable, inputs: expression.inputs) { $0.value(of: expression) }
+        case .setText(let variable, let format):
+            set(variable, inputs: format.inputs) { .text($0.expand(format, .none)) }
+        }
+    }
+
+    /// Keeps a value for each reading of the path, so that a condition on the variable is as safe as one on the path.
+    private mutating func set(_ variable: Variable, inputs: ExpressionInputs, _ compute: (inout Evaluator) -> Sample?) {
+        guard let literal: Sample = compute(&self) else { return }
+        var values: [Sample?] = [literal]
+        for other in dependsOnReading(inputs) ? PathReading.all.indices : 0..<0 {
+            sampler.reading = other
+            values.append(compute(&self))
+        }
+        sampler.reading = -1
+        guard
+            let variables: Variables = sampler.host.variables(ofConnection: variable.scope == .session, creating: true)
+        else { return }
+        variables.remove(variable)
+        for case (let index, let value?) in values.enumerated() {
+            if !variables.add(value, as: variable, reading: index - 1, from: sampler.arena) { sampler.arena.overflow() }
+        }
     }
 
     // MARK: Matches
@@ -184,14 +233,21 @@ struct Evaluator {
     private mutating func convert(_ fetched: Sample, _ expression: CompiledExpression) -> Sample? {
         var sample: Sample = fetched
         for step in expression.steps {
-            guard let text: Text = apply(step, to: sample) else { return nil }
-            sample = .text(text)
+            let result: Sample? =
+                if case .value(let converter) = step {
+                    sampler.convert(sample, by: converter)
+                } else {
+                    apply(step, to: sample).map(Sample.text)
+                }
+            guard let result else { return nil }
+            sample = result
         }
         return sample
     }
 
     private mutating func apply(_ step: CompiledExpression.Step, to sample: Sample) -> Text? {
         switch step {
+        case .value: return nil
         case .lower: return mapBytes(sample, \.lowercase)
         case .upper: return mapBytes(sample, \.uppercase)
         case .urlDecode:

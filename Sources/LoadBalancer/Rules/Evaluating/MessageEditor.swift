@@ -51,7 +51,7 @@ enum MessageEditor {
     }
 
     /// In a request, `X_Name` goes with `X-Name`: CGI and WSGI servers give both to the application as one.
-    private static func remove(_ name: HeaderName, _ sampler: inout Sampler) {
+    static func remove(_ name: HeaderName, _ sampler: inout Sampler) {
         let wanted: [UInt8] = name.lowercase
         let underscore: UInt8 = sampler.message.kind == .request ? UInt8(ascii: "-") : UInt8(ascii: "_")
         headers: for index in sampler.message.headers.indices.reversed() {

@@ -23,6 +23,10 @@ struct Sampler {
     var payload: Text = 0..<0
     /// Whether a fetch found the payload incomplete.
     var needsBytes: Bool = false
+    /// Whether a rule may wait for more of the client's bytes.
+    var mayWait: Bool = false
+    /// How paths are read at the moment: an index in `PathReading.all`, or -1 for literally.
+    var reading: Int = -1
 
     private static let hostHeader: [UInt8] = Array("host".utf8)
     private static let cookieHeader: [UInt8] = Array("cookie".utf8)
@@ -95,8 +99,8 @@ struct Sampler {
         case .usableServers(nil): return .integer(Int64(host.usableServers(in: owner)))
         case .usableServers:
             let name: [UInt8] = expression.argument
-            guard let count: Int = host.usableServers(inPoolNamed: name.span) else { return nil }
-            return .integer(Int64(count))
+            guard let number: Int32 = host.number(ofOwnerNamed: name.span) else { return nil }
+            return .integer(Int64(host.usableServers(in: number)))
         case .listenerName: return .text(arena.append(host.name(of: listener)))
         case .poolName: return .text(arena.append(host.name(of: pool)))
         case .chosenServerName: return host.chosenServerName.map { .text(arena.append($0)) }
@@ -105,6 +109,8 @@ struct Sampler {
         case .milliseconds: return .integer(host.wallClock % 1000)
         case .processID: return .integer(host.processID)
         case .uuid: return .text(uuid())
+        case .counter, .variable, .tls, .headerBlock, .baseAndSource, .isServerUp, .hasWaited, .payloadLength:
+            return stateValue(expression, path: path)
         case .requestCounter:
             let number: UInt32 = memo.number ?? host.nextRequestNumber()
             memo.number = number

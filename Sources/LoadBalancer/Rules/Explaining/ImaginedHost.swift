@@ -17,6 +17,12 @@ final class ImaginedHost: RuleHost {
     var serverName: [UInt8]?
     let chosenServerName: [UInt8]? = nil
     let processID: Int64 = 0
+    let canCompress: Bool = true
+    private let connection: Variables = Variables()
+    private let request: Variables = Variables()
+    private var tables: [Int32: CounterStore] = [:]
+    private var tracked: [Int: (table: Int32, entry: CounterStore.Entry)] = [:]
+    private var countedTrackers: Set<Int> = []
     private(set) var wasAskedForPassword: Bool = false
 
     init(_ setting: DryRun, _ request: ImaginedRequest) {
@@ -66,7 +72,58 @@ final class ImaginedHost: RuleHost {
         return active > 0 ? active : listener.allBackups ? usable.count : min(1, usable.count)
     }
 
-    func usableServers(inPoolNamed name: Span<UInt8>) -> Int? { index(of: name).map { usableServers(in: Int32($0)) } }
+    func number(ofOwnerNamed name: Span<UInt8>) -> Int32? { index(of: name).map(Int32.init) }
+
+    /// Servers are numbered by their position in the pool.
+    func server(named name: Span<UInt8>, in pool: Int32) -> NamedServer {
+        let (listener, bytes): (Listener, [UInt8]) = (setting.listeners[Int(pool)], Self.copy(name))
+        guard let index: Int = listener.servers.firstIndex(where: { $0.name.utf8.elementsEqual(bytes) }) else {
+            return .unknown
+        }
+        let server: Server = listener.servers[index]
+        let isDown: Bool =
+            server.state == .ready && setting.unusableServers[listener.name]?.contains(server.name) == true
+        return isDown || server.state == .maint ? .unusable : .usable(Int32(index))
+    }
+
+    /// The client has no certificate.
+    func tlsValue(of property: TLSProperty) -> TLSValue? {
+        guard isTLS else { return nil }
+        if property == .hasServerName { return .integer(serverName == nil ? 0 : 1) }
+        return [.usesCertificate, .sentCertificate, .verifyResult, .isResumed].contains(property) ? .integer(0) : nil
+    }
+
+    func variables(ofConnection: Bool, creating: Bool) -> Variables? { ofConnection ? connection : request }
+
+    // MARK: Counters, as for a client's first request
+
+    func counterTable(named name: [UInt8], or owner: Int32) -> (number: Int32, shape: CounterKeyShape)? {
+        guard let number: Int32 = name.isEmpty ? owner : number(ofOwnerNamed: name.span),
+            let settings: CounterTableSettings = setting.listeners[Int(number)].rules?.counterTable
+        else { return nil }
+        if tables[number] == nil { tables[number] = CounterStore(settings, seed: 0) }
+        return (number, CounterKeyShape(settings))
+    }
+
+    func track(_ key: Span<UInt8>, table: Int32, as tracker: Int) {
+        guard tracked[tracker] == nil, let entry: CounterStore.Entry = tables[table]?.track(key, now: 0) else { return }
+        tracked[tracker] = (table, entry)
+    }
+
+    func countRequest() {
+        for (tracker, (table, entry)) in tracked where countedTrackers.insert(tracker).inserted {
+            tables[table]?.add(1, to: .requests, of: entry, now: 0)
+        }
+    }
+
+    func count(_ operation: CounterOperation, tracker: Int, table: Int32?) -> Int64? {
+        guard let (own, entry) = tracked[tracker], let key: [UInt8] = tables[own]?.key(of: entry) else { return nil }
+        return count(operation, key: key.span, table: table ?? own)
+    }
+
+    func count(_ operation: CounterOperation, key: Span<UInt8>, table: Int32) -> Int64? {
+        tables[table]?.perform(operation, key: key, now: 0)
+    }
 
     func nextRequestNumber() -> UInt32 { 0 }
     func nextRandom() -> UInt64 { 0 }
@@ -76,9 +133,14 @@ final class ImaginedHost: RuleHost {
         return true
     }
 
-    private func index(of name: Span<UInt8>) -> Int? {
+    private static func copy(_ name: Span<UInt8>) -> [UInt8] {
         var bytes: [UInt8] = []
         for index in name.indices { bytes.append(name[index]) }
+        return bytes
+    }
+
+    private func index(of name: Span<UInt8>) -> Int? {
+        let bytes: [UInt8] = Self.copy(name)
         return setting.listeners.firstIndex { $0.name.utf8.elementsEqual(bytes) }
     }
 }

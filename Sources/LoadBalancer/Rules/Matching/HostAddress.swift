@@ -24,13 +24,19 @@ public struct HostAddress: Hashable, Sendable {
         self.init(address.bytes.span)
     }
 
+    private init(bits: UInt128) { self.bits = bits }
+
+    var isV4: Bool { bits >> 32 == Self.mappedPrefix >> 32 }
+
+    func masked(by mask: [UInt8]) -> HostAddress { HostAddress(bits: bits & Self.mask(mask)) }
+
     /// The mask of a network, from 4 or 16 bytes.
     static func mask(_ bytes: [UInt8]) -> UInt128 {
         HostAddress(bytes.span).bits | (bytes.count == 4 ? UInt128.max << 32 : 0)
     }
 
     func write(to arena: inout Arena, isHexadecimal: Bool) {
-        guard bits >> 32 == Self.mappedPrefix >> 32 else {
+        guard isV4 else {
             let bytes: [UInt8] = (0..<16).map { UInt8(truncatingIfNeeded: bits >> (120 - 8 * $0)) }
             if isHexadecimal {
                 for byte in bytes { arena.append(number: UInt64(byte), radix: 16, width: 2) }

@@ -85,6 +85,19 @@ extension Arena {
         return start..<end
     }
 
+    /// With padding (RFC 4648 §4).
+    mutating func base64Encoded(_ text: Text) -> Text {
+        let digits: [UInt8] = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
+        let start: Int = end
+        for first in stride(from: text.lowerBound, to: text.upperBound, by: 3) {
+            let count: Int = min(3, text.upperBound - first)
+            var bits: Int = 0
+            for offset in 0..<count { bits |= Int(self[first + offset]) << (16 - 8 * offset) }
+            for digit in 0..<4 { append(digit > count ? UInt8(ascii: "=") : digits[bits >> (18 - 6 * digit) & 63]) }
+        }
+        return start..<end
+    }
+
     /// Nil if it is not base64 (RFC 4648 §4).
     mutating func base64Decoded(_ text: Text) -> Text? {
         let start: Int = end

@@ -2,7 +2,7 @@
 public struct MetricsScope: Hashable, Sendable {
     /// A value of `scope`.
     public enum Part: String, CaseIterable, Sendable {
-        case global, frontend, listener, backend, server
+        case global, frontend, listener, backend, server, sticktable
     }
 
     /// The parts to write; `global` also stands for the cluster's own metrics.

@@ -1,4 +1,5 @@
 import Balancing
+import LoadBalancerModel
 
 /// The metrics of HAProxy's built-in exporter, and Haven's latency histograms.
 extension ProxyStatistics {
@@ -10,6 +11,7 @@ extension ProxyStatistics {
             writer.write(.backend, labelled(\.backend))
             writer.writePools(listeners.filter { $0.backend != nil })
         }
+        if scope.parts.contains(.sticktable) { writer.write(tables) }
         guard scope.parts.contains(.server) else { return }
         var servers: [LabelledRow] = []
         for listener in listeners {
@@ -97,6 +99,17 @@ extension MetricsWriter {
                 if let value: Int64 = entry.row[field] { sample(value, entry.labels, label) }
             }
         }
+    }
+
+    fileprivate mutating func write(_ all: [TableUsage]) {
+        // A listener with both counters and persistence has two tables, and the first stands for it.
+        var names: Set<String> = []
+        let tables: [TableUsage] = all.filter { names.insert($0.name).inserted }
+        guard !tables.isEmpty else { return }
+        family("haproxy_sticktable_size", help: "The most entries of a stick table.")
+        for table in tables { sample(Int64(table.size), ["name": table.name, "type": table.type]) }
+        family("haproxy_sticktable_used", help: "The entries of a stick table.")
+        for table in tables { sample(Int64(table.used), ["name": table.name, "type": table.type]) }
     }
 
     fileprivate mutating func writeChecks(_ servers: [LabelledRow]) {

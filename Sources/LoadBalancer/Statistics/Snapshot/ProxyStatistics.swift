@@ -1,9 +1,14 @@
+public import LoadBalancerModel
+
 /// A snapshot of one proxy's counters, in the terms of HAProxy's statistics.
 public struct ProxyStatistics: Hashable, Sendable {
     /// The process as a whole.
     public var process: ProcessStatistics
     /// Listeners and pools, in the order of the configuration.
     public var listeners: [ListenerStatistics]
+
+    /// The stick tables, for the proxy's own metrics; the binary form leaves them out.
+    public var tables: [TableUsage] = []
 
     /// Assembles a snapshot.
     public init(process: ProcessStatistics = ProcessStatistics(), listeners: [ListenerStatistics] = []) {

@@ -9,6 +9,8 @@ struct RuleValidation {
     private let modes: [String: ListenerMode]
     private let files: [String: String]
     private let userLists: Set<String>
+    /// The listeners and pools whose stick tables have counters.
+    private let tables: Set<String>
     /// Whether the files that are missing are still to be read.
     private let awaitsFiles: Bool
     private let otherListeners: [String: Listener]
@@ -22,6 +24,8 @@ struct RuleValidation {
         let modes: [String: ListenerMode] = Dictionary(configuration.listeners.map { ($0.name, $0.mode) }) { $1 }
         let files: [String: String] = Dictionary((configuration.ruleFiles ?? []).map { ($0.path, $0.content) }) { $1 }
         let userLists: Set<String> = Set((configuration.userLists ?? []).map(\.name))
+        let tables: Set<String> = Set(configuration.listeners.filter { $0.rules?.counterTable != nil }.map(\.name))
+        self.tables = tables
         let otherFiles: [RuleFile] = other?.ruleFiles ?? []
         (self.modes, self.files, self.userLists, self.awaitsFiles) = (modes, files, userLists, awaitsFiles)
         fileChecker = FileChecker(files: files)
@@ -30,13 +34,15 @@ struct RuleValidation {
         hasChangedTargets =
             unchangedFiles.count != otherFiles.count
             || (other?.listeners ?? []).contains { modes[$0.name] != $0.mode }
+            || (other?.listeners ?? []).contains { $0.rules?.counterTable != nil && !tables.contains($0.name) }
             || (other?.userLists ?? []).contains { !userLists.contains($0.name) }
     }
 
     mutating func check(_ listener: Listener, _ place: ConfigurationPlace, _ findings: inout Findings) {
         guard let rules: ListenerRules = listener.rules else { return }
         let other: Listener? = otherListeners[listener.name]
-        if !hasChangedTargets, other?.rules == rules, other?.mode == listener.mode { return }
+        let hasSameServers: Bool = rules.useServer == nil || other?.servers.map(\.name) == listener.servers.map(\.name)
+        if !hasChangedTargets, other?.rules == rules, other?.mode == listener.mode, hasSameServers { return }
         if let name: String = rules.defaultBackend {
             checkTarget(name, of: listener, place.at("default_backend"), &findings)
         }
@@ -64,6 +70,18 @@ struct RuleValidation {
             let remedy: String = "create it with haven lb user add \(name) USER, or under \"userlists\""
             let text: String = "there is no user list \"\(name)\""
             findings.add(place.at(firstMentionOf: name, in: rules), text, remedy: remedy)
+        }
+        for name in references.tables + (references.usesOwnTable ? [listener.name] : [])
+        where modes[name] != nil && !tables.contains(name) {
+            let text: String = "its rules use the counters of \"\(name)\", which has none"
+            let remedy: String = "give \(name) one such as stick-table='type ipv6 expire 1m store http_req_rate(10s)'"
+            let field: ConfigurationPlace =
+                name == listener.name ? place.at("stick-table") : place.at(firstMentionOf: name, in: rules)
+            findings.add(field, text, remedy: remedy)
+        }
+        for (index, rule) in parsed.serverChoice.enumerated() {
+            guard case .useServer(let format) = rule.action, let name: String = format.fixedText else { continue }
+            findings.checkKnown(name, Set(listener.servers.map(\.name)), "server", place.at("use-server", item: index))
         }
         checkFiles(parsed, of: rules, other: other, place, &findings)
     }

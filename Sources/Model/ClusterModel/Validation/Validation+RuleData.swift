@@ -54,7 +54,7 @@ extension ClusterConfiguration {
         }
     }
 
-    /// With `stick on dst`, all listeners that lead to the servers must be on one node, which alone picks the server.
+    /// With `stick on dst`, all listeners that lead to the servers must share one address, or all bind wildcards.
     func validateSingleWriters(_ findings: inout Findings) {
         guard listeners.contains(where: \.sticksTogether) else { return }
         let routing: PoolRouting = PoolRouting(listeners, files: ruleFiles ?? [])
@@ -64,7 +64,7 @@ extension ClusterConfiguration {
             let place: ConfigurationPlace = target.place(at: index).at("stick")
             for entrance in entrances where entrance.name != target.name {
                 let isElsewhere: Bool = entrance.binds.contains { bind in
-                    bind.address != first || bind.address.isUnspecified
+                    bind.address != first && !(bind.address.isUnspecified && first?.isUnspecified == true)
                 }
                 guard isElsewhere || entrance.localBinds != nil else { continue }
                 let text: String =

@@ -1,4 +1,5 @@
 import ConfigurationSchema
+import RuleLanguage
 
 extension Listener {
     /// The protocol level that the listener and its servers need, or `floor` if that is higher.
@@ -8,6 +9,18 @@ extension Listener {
             if level < 2, server.host != nil || server.path != nil || server.drain != nil { level = 2 }
             level = Server.options.level(of: server, atLeast: level)
         }
-        return level < 4 && hasPerNodeTLSPath ? 4 : level
+        return level < 4 && (hasPerNodeTLSPath || hasLevel4Rules) ? 4 : level
+    }
+
+    /// Whether a proxy from before protocol level 4 would reject or ignore some of its rules.
+    public var hasLevel4Rules: Bool {
+        if let settings: AccessLogSettings = accessLog, let text: String = settings.format, text.contains("%["),
+            let format: LogFormat = try? settings.parse(text, isHTTP: mode == .http)
+        {
+            for case .sample(let expression, _, _) in format.pieces where expression.needsLevel4 { return true }
+        }
+        guard let rules else { return false }
+        return rules.counterTable != nil || rules.useServer != nil || rules.ignorePersist != nil
+            || rules.forwarded != nil || rules.compression != nil || parsedRules?.references.needsLevel4 == true
     }
 }

@@ -211,7 +211,7 @@ enum ListenerOptions {
 
                 - `on src`: each client address stays with its server.
                 - `on dst`: all clients use one server until it is down, and do not return when it recovers. This suits
-                  a database with one writer. The listener must bind one address, which is not a wildcard, and have no
+                  a database with one writer. The listener must bind one address or a wildcard, and have no
                   `cookie`. Every server needs an IP address and `check`, `agent-check` or `track`. Clients are not
                   redispatched while the server is up, and its connections are closed when it goes down or into
                   maintenance.
@@ -219,25 +219,9 @@ enum ListenerOptions {
             isSet: { $0.stick != nil },
             parse: { setting, _, listener throws(WordProblem) in try StickWords.setKey(setting.value, of: &listener) },
             render: { $0.stick.map { "on \($0.key.rawValue)" } }
-        ),
-        .custom(
-            "stick-table",
-            .text(syntax: "'[size N] [expire TIME]'", examples: ["size 50000 expire 30m"]),
-            default: "size \(Stickiness.usualSize), no expiry",
-            level: 2,
-            help: """
-                The size of the stick table and the lifetime of its entries.
-                `size` is at most 256k, where `k` is 1024; a full table evicts the least recently used entry. `expire`
-                counts from the last use, is at least 10s, and is refused with `stick='on dst'`. `type ip` and
-                `type ipv6` are accepted; the table always holds both.
-                """,
-            isSet: { $0.stick?.size != nil || $0.stick?.expire != nil },
-            parse: { setting, bare, listener throws(WordProblem) in
-                try StickWords.setTable(setting.value, of: &listener, bare)
-            },
-            render: { $0.stick.map(StickWords.table) }
         )
-        .refining("stick"),
+        .level(4, for: "`on dst` with a wildcard bind") { $0.sticksTogether && $0.hasWildcardBind },
+        StickTableWords.option,
         .custom(
             "forwardfor",
             .boolean,
@@ -308,9 +292,6 @@ enum ListenerOptions {
     static let unsupported: [String: String] = [
         "dynamic-cookie-key": "use cookie='NAME insert indirect dynamic'; the cluster generates and stores the key",
         "force-persist": "use persist=true, which applies to every client",
-        "ignore-persist": "use a separate listener for the paths that need no cookie",
-        "timeout-client-fin": "use timeout-client",
-        "timeout-server-fin": "use timeout-server",
         "timeout-tarpit": "remove it",
         "ssl": "use crt=/path/to/certificate.pem, which enables TLS on all binds of the listener",
         "no-sslv3": "remove it; the lowest version is TLSv1.2",

@@ -46,10 +46,10 @@ enum ListenerRuleOptions {
         .unset(by: "0"),
         list(
             .tcpRequest,
-            syntax: "connection|session|content accept|reject [CONDITION]",
+            syntax: "connection|session|content ACTION [CONDITION]",
             examples: ["connection reject unless { src 10.0.0.0/8 }"],
             help: """
-                Rules that accept or close a client's connection.
+                Rules that accept, close or track a client's connection.
                 A pool can have only `content` rules.
                 """
         ),
@@ -106,9 +106,42 @@ enum ListenerRuleOptions {
                 """
         )
         .unset(by: ""),
+        list(
+            .ignorePersist,
+            syntax: "if|unless CONDITION",
+            examples: ["if { path_beg /static }"],
+            level: 4,
+            help: """
+                Conditions under which a request is balanced whatever its persistence cookie says.
+                Its response gets no cookie either.
+                """
+        ),
+        list(
+            .useServer,
+            syntax: "SERVER [CONDITION]",
+            examples: ["ctl1 if { req.cook(SESSION) -m end ctl1 }"],
+            level: 4,
+            help: """
+                Rules that choose one of the own servers, before cookies, stick tables and `balance`.
+                The first rule whose server is usable decides, even if that server drains or has weight 0. The name may
+                be computed; if it is no server's, the request is balanced.
+                """
+        ),
     ]
 
     private static let responses: [OptionEntry<ListenerRules>] = [
+        list(
+            .compression,
+            syntax: "algo ALGORITHM…|type CONTENT-TYPE…|offload",
+            examples: ["algo gzip; type text/html application/json"],
+            level: 4,
+            help: """
+                Compress responses for clients that accept it.
+                The algorithms are `gzip`, `deflate` and `raw-deflate`. Without `type`, all content types but
+                `multipart` are compressed. `offload` hides `Accept-Encoding` from the servers. The pool's `algo` and
+                `type` replace the listener's. [Rules](rules.md#compression) has the conditions.
+                """
+        ),
         list(
             .httpResponse,
             syntax: "ACTION [ARGUMENT…] [CONDITION]",
@@ -144,6 +177,19 @@ enum ListenerRuleOptions {
     ]
 
     private static let forwarding: [OptionEntry<ListenerRules>] = [
+        text(
+            "forwarded",
+            \.forwarded,
+            syntax: "'PARAMETER…'",
+            example: "proto host for",
+            level: 4,
+            help: """
+                Add the `Forwarded` header of RFC 7239 to requests for the own servers.
+                The parameters are `proto`, `host`, `by`, `by_port`, `for` and `for_port`; HAProxy's plain
+                `option forwarded` is `proto for`. All but `proto` also take an expression, as in
+                `for-expr req.hdr_ip(X-Real-IP)`. A header that the client sent stays in front of it.
+                """
+        ),
         text(
             "forwardfor-except",
             \.forwardForExcept,
@@ -214,13 +260,14 @@ enum ListenerRuleOptions {
         _ list: RuleList,
         syntax: String,
         examples: [String],
+        level: UInt8 = 3,
         help: String
     ) -> OptionEntry<ListenerRules> {
         .custom(
             list.rawValue,
             .rules(syntax: "'\(syntax)[; …]'", examples: examples),
             default: "none",
-            level: 3,
+            level: level,
             help: help,
             isSet: { !$0[list].isEmpty },
             parse: { setting, _, rules throws(WordProblem) in
@@ -244,6 +291,7 @@ enum ListenerRuleOptions {
         _ field: any WritableKeyPath<ListenerRules, String?> & Sendable,
         syntax: String,
         example: String,
+        level: UInt8 = 3,
         help: String
     ) -> OptionEntry<ListenerRules> {
         let type: OptionType<String> = OptionType(
@@ -252,6 +300,6 @@ enum ListenerRuleOptions {
             render: { $0 },
             validate: OptionType<String>.textViolation
         )
-        return .optional(name, field, type, default: .text("none"), level: 3, help: help).unset(by: "")
+        return .optional(name, field, type, default: .text("none"), level: level, help: help).unset(by: "")
     }
 }

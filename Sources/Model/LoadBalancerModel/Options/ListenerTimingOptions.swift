@@ -84,6 +84,29 @@ enum ListenerTimingOptions {
                 """
         ),
         .optional(
+            "timeout-client-fin",
+            \.timeouts.clientFin,
+            .timeout,
+            default: .text("none"),
+            level: 4,
+            help: """
+                The longest inactivity of a client after the server has closed its side of a tunnel or TCP connection.
+                It frees the connections of clients that have vanished, which `timeout-tunnel` would keep for long. It
+                also applies to a client that has closed its side and does not read the rest.
+                """
+        ),
+        .optional(
+            "timeout-server-fin",
+            \.timeouts.serverFin,
+            .timeout,
+            default: .text("none"),
+            level: 4,
+            help: """
+                The longest inactivity of a server after the client has closed its side of a tunnel or TCP connection.
+                It also applies to a server that has closed its side and does not read the rest.
+                """
+        ),
+        .optional(
             "timeout-queue",
             \.timeouts.queue,
             .timeout,

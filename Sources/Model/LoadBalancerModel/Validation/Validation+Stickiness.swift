@@ -1,9 +1,13 @@
 import ConfigurationSchema
 import Primitives
+import RuleLanguage
 
 /// What does not fit together about listeners that remember who goes where.
 extension Findings {
     mutating func checkStickiness(_ listener: Listener, _ place: ConfigurationPlace) {
+        if let counters: CounterTableSettings = listener.rules?.counterTable {
+            check(counters, place.at("stick-table"))
+        }
         guard let stick = listener.stick else { return }
         let table = place.at("stick-table")
         if let size = stick.size { checkRange(size, ConfigurationLimits.stickTableSize, "size", table) }
@@ -11,16 +15,27 @@ extension Findings {
         if stick.key == .destination { checkOneServer(listener, place) }
     }
 
+    private mutating func check(_ table: CounterTableSettings, _ place: ConfigurationPlace) {
+        let times: ClosedRange<Milliseconds> = 1...Milliseconds.longest
+        checkRange(table.size, RuleLimits.counterTableSize, "size", place)
+        if let length: Int = table.keyBytes { checkRange(length, RuleLimits.counterKeyBytes, "len", place) }
+        if let expire: Milliseconds = table.expire { checkRange(expire, times, "expire", place) }
+        for column in table.columns where column.counter.isRate {
+            checkRange(column.period ?? 0, times, "the period of \(column.counter.name)", place)
+        }
+    }
+
     /// Whoever sends everybody to one server for good reason must not end up with two of them, nor with a dead one.
     private mutating func checkOneServer(_ listener: Listener, _ place: ConfigurationPlace) {
         let field = place.at("stick")
         let addresses = Set(listener.binds.map(\.address))
-        if addresses.count > 1 {
+        if addresses.count > 1, !addresses.allSatisfy(\.isUnspecified) {
             let what = "stick on dst sends all clients to one server, but several addresses may be on different nodes"
             add(field, what, remedy: "bind one address, a virtual IP")
-        } else if let address = addresses.first, address.isUnspecified {
-            let what = "stick on dst sends all clients to one server, but every node listens on \(address)"
-            add(field, what, remedy: "bind a virtual IP")
+        }
+        if listener.rules?.useServer != nil {
+            let what: String = "stick on dst sends all clients to one server, but use-server would send some to others"
+            add(field, what, remedy: "remove one of them")
         }
         if listener.localBinds != nil {
             let what = "stick on dst sends all clients to one server, but every node has its own Unix socket"

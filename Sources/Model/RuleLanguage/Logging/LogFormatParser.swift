@@ -97,7 +97,9 @@ struct LogFormatParser {
         }
         let name: String = fetch.name
         fetch.name = Self.aliases[name] ?? name
-        if Self.fields[fetch.name] != nil, name != "ssl_fc_sni" { throw Self.unsupported("a converter after \(name)") }
+        if Self.fields[fetch.name] != nil, !name.hasPrefix("ssl_fc_") {
+            throw Self.unsupported("a converter after \(name)")
+        }
         return try sample(try Expression(fetch: fetch, converters: converters, isCriterion: false), name, flags)
     }
 
@@ -131,8 +133,15 @@ struct LogFormatParser {
         var collector: ReferenceCollector = ReferenceCollector()
         try collector.add(expression)
         guard collector.references.files.isEmpty else { throw Self.unsupported("a map") }
+        // The log has no owner, so it cannot check a table's name or default to its own.
+        guard collector.references.tables.isEmpty, !collector.references.usesOwnTable else {
+            throw Self.unsupported("a stick table other than the tracked one")
+        }
         switch expression.fetch {
-        case .isAuthenticated, .groups, .usableServers, .helloServerName, .helloType, .isHTTP:
+        case .isAuthenticated, .groups, .usableServers, .helloServerName, .helloType, .isHTTP, .isServerUp, .hasWaited,
+            .payloadLength:
+            throw Self.unsupported(name)
+        case .counter(let operation, _, _) where operation.isChange:
             throw Self.unsupported(name)
         default: break
         }

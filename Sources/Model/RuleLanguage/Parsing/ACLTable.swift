@@ -75,7 +75,8 @@ struct ACLTable {
             guard termCount <= RuleLimits.termsPerCondition else {
                 throw .tooMany("ACLs in a condition", limit: RuleLimits.termsPerCondition, remedy: "split the rule")
             }
-            let acl: ACL = name == "{" ? try anonymous(&words, collector: &collector) : try resolve(String(name))
+            let acl: ACL =
+                name == "{" ? try anonymous(&words, collector: &collector) : try resolve(String(name), &collector)
             try use(acl, named: name, in: phase)
             condition.alternatives[condition.alternatives.count - 1].append(.init(acl.criteria, isNegated: isNegated))
             (isNegated, expectsTerm) = (false, false)
@@ -115,11 +116,12 @@ struct ACLTable {
         return acl
     }
 
-    private mutating func resolve(_ name: String) throws(RuleError) -> ACL {
+    private mutating func resolve(_ name: String, _ collector: inout ReferenceCollector) throws(RuleError) -> ACL {
         if let acl: ACL = named[name] { return acl }
         if let definition: String = Keywords.predefinedACLs[name] {
             var acl: ACL = ACL()
             acl.add(try CriterionSyntax(try RuleText.words(definition)))
+            if acl.criteria.contains(where: \.expression.needsLevel4) { collector.requireLevel4() }
             return acl
         }
         if Keywords.unsupportedACLs.contains(name) { throw .unsupported("the predefined ACL \(name)") }

@@ -46,12 +46,13 @@ struct ActionParser {
     }
 
     /// The action of a `tcp-request` rule.
-    func tcpAction(_ words: inout Words) throws(RuleError) -> Action {
+    mutating func tcpAction(_ words: inout Words) throws(RuleError) -> Action {
         let name: String = try words.require("the action", usage: "accept or reject")
+        if let action: Action = try stateAction(name, &words) { return action }
         switch name {
         case "accept": return .allow
         case "reject": return .reject
-        default: throw Self.unknownAction(name, among: ["accept", "reject"])
+        default: throw Self.unknownAction(name, among: ["accept", "reject"] + Self.stateActions)
         }
     }
 
@@ -68,10 +69,11 @@ struct ActionParser {
     /// The action of an `http-request` or `http-response` rule.
     mutating func httpAction(_ words: inout Words) throws(RuleError) -> Action {
         let name: String = try words.require("the action", usage: "ACTION [ARGUMENT…] [if CONDITION]")
+        if let action: Action = try stateAction(name, &words) { return action }
         let known: [String] = Self.sharedActions + (phase == .response ? Self.responseActions : Self.requestActions)
         guard known.contains(name) else {
             guard (Self.requestActions + Self.responseActions).contains(name) else {
-                throw Self.unknownAction(name, among: known)
+                throw Self.unknownAction(name, among: known + Self.stateActions)
             }
             let other: Phase = phase == .response ? .request : .response
             throw RuleError("\(name) is not available in \(phase.rawValue)", remedy: "use it in \(other.rawValue)")

@@ -7,7 +7,8 @@ extension Fetch {
         "path": .path, "pathq": .pathAndQuery, "query": .query, "base": .base, "status": .status,
         "unique-id": .uniqueID, "uuid": .uuid, "fe_name": .listenerName, "be_name": .poolName,
         "srv_name": .chosenServerName, "hostname": .hostName, "date": .seconds, "always_true": .boolean(true),
-        "always_false": .boolean(false),
+        "always_false": .boolean(false), "req.hdrs": .headerBlock, "base32+src": .baseAndSource,
+        "wait_end": .hasWaited, "req.len": .payloadLength, "req_len": .payloadLength,
     ]
 
     private static let headerFamilies: [String: HeaderSelector.Message] = [
@@ -20,7 +21,8 @@ extension Fetch {
     }
 
     private static let names: [String] =
-        Array(plain.keys) + headerNames + [
+        Array(plain.keys) + headerNames + stateNames + [
+            "srv_is_up",
             "url_param", "urlp", "req.cook", "cook", "nbsrv", "http_auth", "http_auth_group", "str", "int", "bool",
         ]
 
@@ -35,6 +37,8 @@ extension Fetch {
         } else if Self.headerNames.contains(call.name) {
             self = try Self.header(call)
         } else if let fetch: Fetch = try Self.withArgument(call) {
+            self = fetch
+        } else if let fetch: Fetch = try Fetch(state: call) {
             self = fetch
         } else if Keywords.isUnsupported(fetch: call.name) {
             throw .unsupported("the fetch \(call.name.quotedExcerpt)")
@@ -54,6 +58,10 @@ extension Fetch {
         case "nbsrv":
             try call.expect(0...1, "POOL")
             return .usableServers(pool: call.argument(0))
+        case "srv_is_up":
+            try call.expect(1...1, "[POOL/]SERVER")
+            let parts: [String] = call.arguments[0].split(separator: "/", maxSplits: 1).map(String.init)
+            return .isServerUp(pool: parts.count == 2 ? parts[0] : nil, server: parts.last ?? "")
         case "http_auth", "http_auth_group":
             try call.expect(1...1, "USERLIST")
             let list: String = call.arguments[0]
@@ -125,6 +133,10 @@ extension Converter {
             self = .map(method, path: call.arguments[0], fallback: call.argument(1))
             return
         }
+        if let converter: ValueConverter = try ValueConverter(call) {
+            self = .value(converter)
+            return
+        }
         switch call.name {
         case "lower", "upper":
             try call.expect(0...0)
@@ -158,7 +170,7 @@ extension Converter {
             throw .unsupported("the converter \(call.name.quotedExcerpt)")
         default:
             let others: [String] = ["lower", "upper", "url_dec", "host_only", "field", "word", "regsub"]
-            throw .unknown("converter", call.name, among: others + Self.maps.keys)
+            throw .unknown("converter", call.name, among: others + Self.maps.keys + ValueConverter.names)
         }
     }
 
@@ -174,15 +186,16 @@ extension Expression {
     }
 
     /// The match method for the type of the result.
-    ///
-    /// Every converter returns text.
     var defaultMethod: MatchMethod {
+        if case .value(let converter) = converters.last { return converter.defaultMethod }
         guard converters.isEmpty else { return .exact }
         switch fetch {
         case .source, .destination, .headerAddress: return .address
-        case .isTLS, .isHTTP, .isAuthenticated, .boolean: return .boolean
+        case .isTLS, .isHTTP, .isAuthenticated, .boolean, .isServerUp, .hasWaited, .counter(.exists, _, _):
+            return .boolean
+        case .tls(let property): return property.defaultMethod
         case .sourcePort, .destinationPort, .helloType, .headerCount, .headerInteger, .status, .usableServers, .seconds,
-            .milliseconds, .requestCounter, .processID, .integer:
+            .milliseconds, .requestCounter, .processID, .integer, .counter, .payloadLength:
             return .integer
         default: return .exact
         }

@@ -23,7 +23,7 @@ enum Keywords {
         "HTTP_URL_SLASH": "url_beg /", "HTTP_URL_STAR": "url *", "METH_CONNECT": "method CONNECT",
         "METH_DELETE": "method DELETE", "METH_GET": "method GET HEAD", "METH_HEAD": "method HEAD",
         "METH_OPTIONS": "method OPTIONS", "METH_POST": "method POST", "METH_PUT": "method PUT",
-        "METH_TRACE": "method TRACE",
+        "METH_TRACE": "method TRACE", "WAIT_END": "wait_end", "REQ_CONTENT": "req.len gt 0",
     ]
 
     /// The statuses that have an error page.
@@ -31,7 +31,7 @@ enum Keywords {
         200, 400, 401, 403, 404, 405, 407, 408, 410, 413, 421, 422, 425, 429, 500, 501, 502, 503, 504,
     ]
 
-    static let unsupportedACLs: [String] = list("RDP_COOKIE REQ_CONTENT WAIT_END")
+    static let unsupportedACLs: [String] = ["RDP_COOKIE"]
 
     static let unsupportedTags: [String] = list(
         """
@@ -51,29 +51,29 @@ enum Keywords {
 
     private static let fetches: [String] = list(
         """
-        avg_queue base32 base32+src baseq bc_* be_conn be_conn_free be_id be_server_timeout be_sess_rate
+        avg_queue base32 baseq bc_* be_conn be_conn_free be_id be_server_timeout be_sess_rate
         be_tunnel_timeout bin capture.* connslots cook_cnt cook_val cookie cpu_* cur_* date_us distcc_* dst_conn
         dst_is_local env fc_* fcgi.* fe_client_timeout fe_conn fe_defbe fe_id fe_req_rate fe_sess_rate http_auth_bearer
         http_auth_pass http_auth_type http_auth_user http_first_req internal.* ipv4 ipv6 last_rule_* lat_ns_* lua.*
         meth nbproc payload* prio_* proc queue rand rdp_cookie* rep_ssl_hello_type req.body* req.cook_cnt req.cook_val
-        req.hdr_names req.hdrs req.hdrs_bin req.len req.payload* req.rdp_cookie* req.ssl_alpn req.ssl_ec_ext
-        req.ssl_st_ext req.ssl_ver req_len req_rdp_cookie* req_ssl_ver res.body* res.cache_* res.comp* res.cook*
+        req.hdr_names req.hdrs_bin req.payload* req.rdp_cookie* req.ssl_alpn req.ssl_ec_ext
+        req.ssl_st_ext req.ssl_ver req_rdp_cookie* req_ssl_ver res.body* res.cache_* res.comp* res.cook*
         res.hdr_names res.hdrs res.hdrs_bin res.len res.payload* res.ssl_hello_type res.ver resp_ver sc_* sc0_* sc1_*
         sc2_* scook* set-cookie so_id so_name src_bytes_* src_clr_* src_conn_* src_get_* src_gpc* src_http_* src_inc_*
-        src_is_local src_kbytes_* src_sess_* src_updt_conn_cnt srv_conn* srv_id srv_is_up srv_iweight srv_queue
+        src_is_local src_kbytes_* src_sess_* src_updt_conn_cnt srv_conn* srv_id srv_iweight srv_queue
         srv_sess_rate srv_uweight srv_weight ssl_bc* ssl_c_* ssl_f_* ssl_fc_al* ssl_fc_ci* ssl_fc_client_* ssl_fc_e*
         ssl_fc_has_* ssl_fc_is_resumed ssl_fc_npn ssl_fc_protocol* ssl_fc_se* ssl_fc_u* ssl_s_* stopping table_*
-        thread url32 url32+src url_ip url_port urlp_val var wait_end
+        thread url32 url32+src url_ip url_port urlp_val
         """
     )
 
     private static let converters: [String] = list(
         """
-        add add_item aes_gcm_dec and b64dec base64 be2dec be2hex bool bytes capture-req capture-res concat cpl crc32
-        crc32c cut_crlf debug digest div djb2 even fix_* hex hex2i hmac htonl http_date iif in_table ipmask json
-        json_query jwt_* language length ltime ltrim lua.* map_beg_* map_dir_* map_dom_* map_end_* map_int_* map_ip_*
-        map_reg_* map_regm map_str_* map_sub_* mod mqtt_* mul nbsrv neg not odd or port_only protobuf rtrim sdbm
-        secure_memcmp set-var sha1 sha2 srv_queue strcmp sub table_* ub64dec ub64enc ungrpc unset-var url_enc utime wt6
+        add_item aes_gcm_dec and be2dec be2hex bytes capture-req capture-res cpl crc32
+        crc32c cut_crlf debug digest djb2 even fix_* hex2i hmac htonl http_date json
+        json_query jwt_* language ltime ltrim lua.* map_beg_* map_dir_* map_dom_* map_end_* map_int_* map_ip_*
+        map_reg_* map_regm map_str_* map_sub_* mqtt_* nbsrv neg odd or port_only protobuf rtrim sdbm
+        secure_memcmp set-var sha1 sha2 srv_queue table_* ub64dec ub64enc ungrpc unset-var url_enc utime wt6
         xor xxh3 xxh32 xxh64
         """
     )
@@ -83,8 +83,8 @@ enum Keywords {
         add-acl cache-store cache-use capture del-acl del-map disable-l7-retry do-resolve early-hint
         expect-netscaler-cip expect-proxy lua.* normalize-uri ot-group replace-pathq replace-uri sc-inc-* sc-set-*
         send-spoe-group set-dst set-dst-port set-log-level set-map set-mark set-method set-nice set-pathq
-        set-priority-* set-src set-src-port set-timeout set-tos set-uri set-var set-var-fmt silent-drop strict-mode
-        switch-mode tarpit track-sc* unset-var wait-for-body wait-for-handshake
+        set-priority-* set-src set-src-port set-timeout set-tos set-uri silent-drop strict-mode
+        switch-mode tarpit track-sc* wait-for-body wait-for-handshake
         """
     )
 }

@@ -7,6 +7,8 @@ enum Phase: String {
     case request = "http-request"
     case redirect
     case routing = "use_backend"
+    case persistence = "ignore-persist"
+    case serverChoice = "use-server"
     case uniqueID = "unique-id-format"
     case response = "http-response"
 }
@@ -18,14 +20,16 @@ enum FetchSource: Hashable {
     init(_ fetch: Fetch) {
         switch fetch {
         case .source, .destination, .sourcePort, .destinationPort, .usableServers, .uuid, .listenerName, .hostName,
-            .seconds, .milliseconds, .requestCounter, .processID, .text, .integer, .boolean:
+            .seconds, .milliseconds, .requestCounter, .processID, .text, .integer, .boolean, .counter, .variable,
+            .isServerUp:
             self = .connection
-        case .isTLS, .serverName: self = .handshake
+        case .isTLS, .serverName, .tls: self = .handshake
         case .helloServerName, .helloType: self = .clientHello
-        case .isHTTP, .poolName: self = .stream
+        case .isHTTP, .poolName, .hasWaited, .payloadLength: self = .stream
         case .method: self = .transaction
         case .uniqueID: self = .uniqueID
-        case .version, .url, .path, .pathAndQuery, .query, .base, .urlParameter, .cookie, .isAuthenticated, .groups:
+        case .version, .url, .path, .pathAndQuery, .query, .base, .urlParameter, .cookie, .isAuthenticated, .groups,
+            .headerBlock, .baseAndSource:
             self = .request
         case .status, .chosenServerName: self = .response
         case .header(let header), .headerCount(let header), .headerAddress(let header), .headerInteger(let header):

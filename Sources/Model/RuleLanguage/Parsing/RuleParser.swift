@@ -29,7 +29,9 @@ private struct RuleParser {
     }
 
     private enum List: String {
-        case acl, redirect, errorfile
+        case acl, redirect, errorfile, compression
+        case ignorePersist = "ignore-persist"
+        case useServer = "use-server"
         case tcpRequest = "tcp-request"
         case monitorFail = "monitor-fail"
         case httpRequest = "http-request"
@@ -37,10 +39,11 @@ private struct RuleParser {
         case useBackend = "use_backend"
         case httpResponse = "http-response"
 
-        var needsHTTP: Bool { self != .acl && self != .tcpRequest && self != .useBackend }
+        var needsHTTP: Bool { ![.acl, .tcpRequest, .useBackend, .useServer, .ignorePersist].contains(self) }
     }
 
     private enum Setting: String {
+        case forwarded
         case monitorURI = "monitor-uri"
         case uniqueIDFormat = "unique-id-format"
         case uniqueIDHeader = "unique-id-header"
@@ -57,6 +60,9 @@ private struct RuleParser {
         readStatsAuth(text)
         read(.redirect, text.redirects)
         read(.useBackend, text.useBackend)
+        read(.ignorePersist, text.ignorePersist)
+        read(.useServer, text.useServer)
+        read(.compression, text.compression)
         read(.httpResponse, text.httpResponse)
         read(.errorfile, text.errorFiles)
     }
@@ -65,7 +71,7 @@ private struct RuleParser {
         let settings: [(Setting, String?)] = [
             (.monitorURI, text.monitorURI), (.uniqueIDFormat, text.uniqueIDFormat),
             (.uniqueIDHeader, text.uniqueIDHeader), (.forwardForExcept, text.forwardForExcept),
-            (.forwardForHeader, text.forwardForHeader),
+            (.forwardForHeader, text.forwardForHeader), (.forwarded, text.forwarded),
         ]
         for case (let setting, let value?) in settings {
             actions.collector.location = RuleLocation(option: setting.rawValue)
@@ -136,6 +142,12 @@ private struct RuleParser {
             rules.stats.append(access)
         case .redirect: rules.redirects.append(try rule(.redirect, &words))
         case .useBackend: rules.routing.append(try rule(.routing, &words))
+        case .ignorePersist: rules.persistence.append(try rule(.persistence, &words))
+        case .useServer: rules.serverChoice.append(try rule(.serverChoice, &words))
+        case .compression:
+            var compression: Compression = rules.compression ?? Compression()
+            try compression.read(&words)
+            rules.compression = compression
         case .httpResponse: rules.response.append(try rule(.response, &words))
         }
     }
@@ -148,6 +160,8 @@ private struct RuleParser {
             case .monitor: .failMonitor
             case .redirect: .redirect(try actions.redirect(&words))
             case .routing: try actions.poolChoice(&words)
+            case .persistence: .ignorePersistence
+            case .serverChoice: try actions.serverChoice(&words)
             default: try actions.httpAction(&words)
             }
         let condition: Condition? = try acls.condition(&words, in: phase, collector: &actions.collector)
@@ -173,6 +187,9 @@ private struct RuleParser {
     private mutating func parse(_ setting: Setting, _ value: String) throws(RuleError) {
         guard !value.isEmpty else { throw RuleError("the value is empty", remedy: "give a value, or unset the option") }
         switch setting {
+        case .forwarded:
+            var words: Words = try Words(value)
+            rules.forwarded = try actions.forwarded(&words)
         case .monitorURI: try HTTPText.checkTarget(value, of: "the URI")
         case .uniqueIDHeader, .forwardForHeader: try HTTPText.checkWritableName(value)
         case .forwardForExcept: rules.forwardForExcept = try MatchPattern(value, method: .address)

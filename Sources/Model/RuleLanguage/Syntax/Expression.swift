@@ -50,6 +50,22 @@ public enum Fetch: Hashable, Sendable {
     case integer(Int64)
     /// `always_true`, `always_false`.
     case boolean(Bool)
+    /// `sc_*`, or `src_*` if `tracker` is nil. Without `table`, the tracked table or that of the rule's owner.
+    case counter(CounterOperation, tracker: Int?, table: String?)
+    /// `var(NAME[,DEFAULT])`.
+    case variable(Variable, fallback: String?)
+    /// `ssl_c_*`, and the details of `ssl_fc`.
+    case tls(TLSProperty)
+    /// `req.hdrs`.
+    case headerBlock
+    /// `base32+src`: a hash of `base`, and the client's address.
+    case baseAndSource
+    /// `srv_is_up([POOL/]SERVER)`.
+    case isServerUp(pool: String?, server: String)
+    /// `wait_end`: true once `inspect-delay` has passed.
+    case hasWaited
+    /// `req.len`: the bytes that a client has sent so far in TCP mode.
+    case payloadLength
 }
 
 /// Which values of which header a fetch reads.
@@ -94,6 +110,33 @@ public enum Converter: Hashable, Sendable {
     case substitute(regex: String, replacement: String, ignoresCase: Bool, isGlobal: Bool)
     /// `map(PATH[,DEFAULT])`, `map_beg` and so on.
     case map(MatchMethod, path: String, fallback: String?)
+    /// One that needs no file or regular expression.
+    case value(ValueConverter)
+}
+
+/// A converter that encodes or computes, or that reads a variable or a stick table.
+public enum ValueConverter: Hashable, Sendable {
+    /// An operation on integers.
+    public enum Arithmetic: String, CaseIterable, Hashable, Sendable {
+        case add, sub, mul, div, mod
+    }
+
+    /// `base64`, `b64dec`, `hex`, `length`.
+    case base64, base64Decode, hexadecimal, length
+    /// `bool`, `not`.
+    case truth(isNegated: Bool)
+    /// `iif(TRUE,FALSE)`.
+    case choice([UInt8], [UInt8])
+    /// `add(N)` and its relatives.
+    case arithmetic(Arithmetic, Operand)
+    /// `strcmp(VARIABLE)`.
+    case comparison(Variable)
+    /// `concat(START,VARIABLE,END)`.
+    case concatenation([UInt8], Variable?, [UInt8])
+    /// `ipmask`, with masks of 4 and 16 bytes.
+    case network(v4: [UInt8], v6: [UInt8]?)
+    /// `table_*` and `in_table`.
+    case counter(CounterOperation, table: String?)
 }
 
 /// A fetch with its converters.

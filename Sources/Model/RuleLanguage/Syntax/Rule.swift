@@ -34,6 +34,23 @@ public enum Action: Hashable, Sendable {
     case failMonitor
     /// `use-service prometheus-exporter`.
     case exportMetrics
+    /// `track-sc0 KEY [table NAME]` and its relatives.
+    case track(Int, key: Expression, table: String?)
+    /// `sc-inc-gpc0`, `sc-inc-gpc1`, `sc-set-gpt0`.
+    case count(CounterOperation, tracker: Int)
+    /// `set-var`, `set-var-fmt`, `unset-var`.
+    case setVariable(Variable, VariableSource)
+    /// `use-server`.
+    case useServer(Format)
+    /// `ignore-persist`.
+    case ignorePersistence
+}
+
+/// What a variable is set to.
+public enum VariableSource: Hashable, Sendable {
+    case none
+    case value(Expression)
+    case text(Format)
 }
 
 /// The response of `return` or `deny`.
@@ -150,6 +167,14 @@ public struct ParsedRules: Hashable, Sendable {
     public var redirects: [Rule] = []
     /// `use_backend`.
     public var routing: [Rule] = []
+    /// `ignore-persist`.
+    public var persistence: [Rule] = []
+    /// `use-server`.
+    public var serverChoice: [Rule] = []
+    /// `forwarded`.
+    public var forwarded: ForwardedParameters?
+    /// `compression`.
+    public var compression: Compression?
     /// `http-response`.
     public var response: [Rule] = []
     /// `errorfile`: the path for each status.

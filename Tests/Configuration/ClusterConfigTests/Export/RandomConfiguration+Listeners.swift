@@ -18,6 +18,7 @@ extension RandomConfiguration {
         ["httpchk=/", "http-check=send hdr A 'b c' hdr D e; expect ! string down; expect status 200"],
         ["bind=10.8.0.1:94,10.8.0.1:443 ssl crt /a.pem"], ["retry-on=none"], ["stick=on dst"], ["stick=on src"],
         ["crt=/a.pem", "httpslog=true"], ["bind=10.8.0.1:95,unix@/run/b.sock accept-proxy"],
+        ["stick-table=type string len 9 size 7 nopurge store gpc0"], ["stick-table=store conn_rate(3s)"],
         ["httpchk=POST / HTTP/1.0", "http-check=send body 'a b'"], ["bind=10.8.0.1:96 interface eth0,10.8.0.1:97"],
     ]
 

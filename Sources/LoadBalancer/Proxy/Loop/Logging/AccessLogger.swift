@@ -28,8 +28,8 @@ struct AccessLogger {
     // MARK: Expressions
 
     /// Makes a client the subject of the expressions that follow.
-    func focus(on client: SlotPointer, _ routes: Routes) {
-        facts.takeUnretainedValue().subject = ClientFacts.Subject(client: client, routes: routes, server: -1)
+    func focus(on client: SlotPointer, _ routes: Routes, now: Int64) {
+        facts.takeUnretainedValue().subject = ClientFacts.Subject(client: client, routes: routes, server: -1, now: now)
     }
 
     /// The value of an expression for the sampler's message; valid until the next call.
@@ -57,7 +57,7 @@ struct AccessLogger {
         _ routes: Routes,
         now: Int64
     ) {
-        let text: ByteView = format(entry, failure: failure, program, routes)
+        let text: ByteView = format(entry, failure: failure, program, routes, now: now)
         let record: LineRing.Record = LineRing.Record(
             time: entry.pointee.time,
             listener: entry.pointee.client.pointee.listener,
@@ -90,7 +90,8 @@ struct AccessLogger {
         _ entry: UnsafePointer<LogEntry>,
         failure: StaticString?,
         _ program: LogPointer,
-        _ routes: Routes
+        _ routes: Routes,
+        now: Int64
     ) -> ByteView {
         let out: LineWriter = LineWriter(base: line, capacity: LogLimits.lineBytes)
         if program.pointee.isJSON {
@@ -104,7 +105,7 @@ struct AccessLogger {
             return text.out.bytes
         }
         if program.pointee.samples != nil {
-            focus(on: entry.pointee.client, routes)
+            focus(on: entry.pointee.client, routes, now: now)
             sampler.pointee.begin()
         }
         text.write { sample($0, program) }

@@ -32,7 +32,7 @@ extension Loop {
         if stream.pointee.excerpt.isCut { keep(.requestLine, line.first(LogLimits.valueBytes), for: stream) }
         capture(program.pointee.request, head, isResponse: false, for: stream)
         guard !program.pointee.request.samples.isEmpty else { return }
-        logger.focus(on: stream.client, routes)
+        logger.focus(on: stream.client, routes, now: now)
         logger.sampler.pointee.begin(&heads.request, head.span)
         for index in program.pointee.request.samples {
             keep(.sample(index), logger.sample(index, program), for: stream)
@@ -46,7 +46,7 @@ extension Loop {
         stream.set(.capturedResponse)
         capture(program.pointee.response, head, isResponse: true, for: stream)
         guard !program.pointee.response.samples.isEmpty else { return }
-        logger.focus(on: stream.client, routes)
+        logger.focus(on: stream.client, routes, now: now)
         logger.sampler.pointee.begin(&heads.response, head.span)
         for index in program.pointee.response.samples {
             keep(.sample(index), logger.sample(index, program), for: stream)

@@ -16,6 +16,8 @@ final class ClientFacts: RuleHost {
         let routes: Routes
         /// The server that responded; -1 for none.
         let server: Int32
+        /// The loop's clock, in milliseconds.
+        let now: Int64
     }
 
     /// `%rt`, over all loops.
@@ -25,6 +27,10 @@ final class ClientFacts: RuleHost {
     /// Both ends of the connection, once a rule has asked: that takes a system call.
     private var ends: ProxyHeader?
     private var passwords: PasswordChecker = PasswordChecker()
+
+    /// States of ended streams and connections, kept so that the next needs no allocation.
+    var spareStates: [RuleState] = []
+    var canCompress: Bool = true
 
     let processID: Int64 = Int64(getpid())
 
@@ -89,9 +95,23 @@ final class ClientFacts: RuleHost {
 
     func usableServers(in number: Int32) -> Int { Int(subject?.routes.pool(number).pointee.eligible ?? 0) }
 
-    func usableServers(inPoolNamed name: Span<UInt8>) -> Int? {
-        guard let entry: RuleBook.Entry = subject?.routes.book?.entry(named: name) else { return nil }
-        return usableServers(in: entry.owner.number)
+    func number(ofOwnerNamed name: Span<UInt8>) -> Int32? { subject?.routes.book?.entry(named: name)?.owner.number }
+
+    func server(named name: Span<UInt8>, in number: Int32) -> NamedServer {
+        guard let routes: Routes = subject?.routes else { return .unknown }
+        let pool: PoolPointer = routes.pool(number)
+        rows: for row in 0..<Int(pool.pointee.rowCount) {
+            let server: Int32 = routes.serverNumber(pool, row: row)
+            let label: ByteView = routes.text(routes.server(server).pointee.label)
+            guard label.count == name.count else { continue }
+            for index in name.indices where label[index] != name[index] { continue rows }
+            return routes.server(server).pointee.isUsable ? .usable(server) : .unusable
+        }
+        return .unknown
+    }
+
+    func tlsValue(of property: TLSProperty) -> TLSValue? {
+        subject?.client.pointee.tls.flatMap { SessionProperties(session: $0).value(of: property) }
     }
 
     func accepts(_ password: Span<UInt8>, for user: UserList.User) -> Bool { passwords.accepts(password, for: user) }

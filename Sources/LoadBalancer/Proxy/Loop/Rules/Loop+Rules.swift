@@ -1,6 +1,7 @@
 import CLinux
 import HTTP1
 import ProxyControl
+import RuleLanguage
 import Rules
 
 /// The rule phases of connections and streams. A listener without rules never gets here.
@@ -8,8 +9,11 @@ extension Loop {
     /// Runs `tcp-request connection` or `session`; false if the client was rejected.
     @inline(never)
     mutating func passesRules(_ client: SlotPointer, at stage: RuleEngine.ConnectionStage) -> Bool {
-        let decision: Decision = rules.admit(client, at: stage, routes)
-        if decision.outcome == .pass { return true }
+        let decision: Decision = rules.admit(client, at: stage, routes, now: now)
+        if decision.outcome == .pass {
+            if stage == .session, client.pointee.ruleState != nil { client.addToTrackers(to: .sessions, now: now) }
+            return true
+        }
         counters.traffic.noteRejected(listener: client.pointee.listener, at: stage)
         let stream: StreamPointer = openStream(client)
         stream.pointee.notes.rule = decision.rule
@@ -27,18 +31,27 @@ extension Loop {
         let canGrow: Bool = count == -Int(EAGAIN) || (count > 0 && count < ProxyLimits.headReadBytes)
         let payload: ByteView = ByteView(start: transport.scratch, count: max(0, count))
         let isOpen: Bool = canGrow && !client.has(.hup)
-        var decision: Decision = rules.filterConnection(stream, payload, mayWait: isOpen && now < deadline, routes)
+        var decision: Decision = rules.filterConnection(
+            stream,
+            payload,
+            mayWait: isOpen && now < deadline,
+            routes,
+            now: now
+        )
         if decision.outcome == .wait { return wheel.set(client, deadline) }
         // Which pool's `inspect-delay` applies is known only now.
         let poolDeadline: Int64 = stream.pointee.notes.begun + routes.frontend(decision.pool).pointee.inspectDelay
         if isOpen, now >= deadline, now < poolDeadline {
-            decision = rules.filterConnection(stream, payload, mayWait: false, poolMayWait: true, routes)
+            decision = rules.filterConnection(stream, payload, mayWait: false, poolMayWait: true, routes, now: now)
             if decision.outcome == .wait { return wheel.set(client, poolDeadline) }
         }
         client.pointee.deadline = .max
         stream.pointee.notes.rule = decision.rule
         choosePool(stream, decision.pool)
-        if decision.outcome == .pass { return connectSession(stream) }
+        if decision.outcome == .pass {
+            steer(stream, by: decision)
+            return connectSession(stream)
+        }
         if decision.pool != stream.pointee.listener { counters.traffic.enterPool(stream, now: now) }
         if decision.outcome == .reject { reject(stream) } else { fail(stream, .ruleFailed) }
     }
@@ -46,7 +59,7 @@ extension Loop {
     /// Runs the request rules and chooses the pool; false if the stream has ended or the proxy serves it.
     @inline(never)
     mutating func passesRules(_ stream: StreamPointer, request: inout Message) -> Bool {
-        let decision: Decision = rules.filterRequest(stream, &request, &heads.request, routes)
+        let decision: Decision = rules.filterRequest(stream, &request, &heads.request, routes, now: now)
         if stream.has(.logged) { captureUniqueID(stream) }
         stream.pointee.notes.rule = decision.rule
         choosePool(stream, decision.pool)
@@ -56,10 +69,20 @@ extension Loop {
             end(stream, by: decision)
             return false
         }
+        steer(stream, by: decision)
         if decision.addsForwardedFor { stream.set(.forwardsFor) }
         if heads.request.wantsUpgrade { stream.set(.upgrading) } else { stream.clear(.upgrading) }
         keepMemo(stream)
         return true
+    }
+
+    /// Records what `use-server` and `ignore-persist` have decided, for the choice of the server.
+    @inline(__always)
+    private func steer(_ stream: StreamPointer, by decision: Decision) {
+        if decision.ignoresPersistence { stream.set([.steered, .ignoresPersistence]) }
+        guard decision.server >= 0 else { return }
+        stream.set(.steered)
+        stream.pointee.server = decision.server
     }
 
     /// Keeps what the response rules need to know of the request.
@@ -75,8 +98,22 @@ extension Loop {
     /// Runs the response rules; false if the stream has ended.
     @inline(never)
     mutating func passesRules(_ stream: StreamPointer, response: inout Message) -> Bool {
-        let decision: Decision = rules.filterResponse(stream, &response, &heads.response, routes)
-        guard decision.outcome != .pass else { return true }
+        let wasChunked: Bool = heads.response.framing == .chunked
+        let decision: Decision = rules.filterResponse(
+            stream,
+            &response,
+            &heads.response,
+            routes,
+            canCompress: transport.canCompress,
+            now: now
+        )
+        guard decision.outcome != .pass else {
+            guard let algorithm: CompressionAlgorithm = decision.compression,
+                !transport.startCompressing(&stream.pointee.responseBody, algorithm, isChunked: wasChunked)
+            else { return true }
+            answer(stream, .noMemory)
+            return false
+        }
         counters.traffic.noteDiscardedResponse(stream, status: heads.response.status)
         stream.pointee.notes.rule = decision.rule
         end(stream, by: decision)

@@ -1,4 +1,5 @@
 import HTTP1
+import RuleLanguage
 import Rules
 
 /// A loop's rule engine, fed from slots and streams.
@@ -18,12 +19,31 @@ struct RuleRunner {
         rewritten.deallocate()
     }
 
-    private func begin(_ client: SlotPointer, _ routes: Routes, server: Int32 = -1) {
-        facts.takeUnretainedValue().subject = ClientFacts.Subject(client: client, routes: routes, server: server)
+    private func begin(_ client: SlotPointer, _ routes: Routes, server: Int32 = -1, now: Int64) {
+        facts.takeUnretainedValue().subject = ClientFacts.Subject(
+            client: client,
+            routes: routes,
+            server: server,
+            now: now
+        )
     }
 
-    func admit(_ client: SlotPointer, at stage: RuleEngine.ConnectionStage, _ routes: Routes) -> Decision {
-        begin(client, routes)
+    /// Counts a stream's request in the tracked entries that have not counted it.
+    func countRequest(of stream: StreamPointer, _ routes: Routes, now: Int64) {
+        begin(stream.client, routes, now: now)
+        facts.takeUnretainedValue().countRequest()
+    }
+
+    /// Releases the entries and variables of a stream or connection.
+    func release(_ field: inout Unmanaged<RuleState>?, now: Int64) {
+        guard let state: RuleState = field.take()?.takeRetainedValue() else { return }
+        state.reset(now: now)
+        let host: ClientFacts = facts.takeUnretainedValue()
+        if host.spareStates.count < ProxyLimits.spareRuleStates { host.spareStates.append(state) }
+    }
+
+    func admit(_ client: SlotPointer, at stage: RuleEngine.ConnectionStage, _ routes: Routes, now: Int64) -> Decision {
+        begin(client, routes, now: now)
         return engine.pointee.admit(stage, listener: routes.owner(client.pointee.listener))
     }
 
@@ -32,9 +52,12 @@ struct RuleRunner {
         _ payload: ByteView,
         mayWait: Bool,
         poolMayWait: Bool = false,
-        _ routes: Routes
+        _ routes: Routes,
+        now: Int64
     ) -> Decision {
-        begin(stream.client, routes)
+        begin(stream.client, routes, now: now)
+        // The stream's bytes count for what its connection tracks.
+        if stream.client.pointee.ruleState != nil { _ = facts.takeUnretainedValue().state(ofConnection: false) }
         return engine.pointee.filterConnection(
             payload.span,
             mayWait: mayWait,
@@ -51,9 +74,10 @@ struct RuleRunner {
         _ stream: StreamPointer,
         _ message: inout Message,
         _ head: inout RequestHead,
-        _ routes: Routes
+        _ routes: Routes,
+        now: Int64
     ) -> Decision {
-        begin(stream.client, routes)
+        begin(stream.client, routes, now: now)
         let received: ByteView = message.head
         var decision: Decision = engine.pointee.filterRequest(
             &head,
@@ -80,9 +104,12 @@ struct RuleRunner {
         _ stream: StreamPointer,
         _ message: inout Message,
         _ head: inout ResponseHead,
-        _ routes: Routes
+        _ routes: Routes,
+        canCompress: Bool,
+        now: Int64
     ) -> Decision {
-        begin(stream.client, routes, server: stream.pointee.server)
+        begin(stream.client, routes, server: stream.pointee.server, now: now)
+        facts.takeUnretainedValue().canCompress = canCompress
         let received: ByteView = message.head
         let memo: RequestMemo? = stream.pointee.memo.base.map {
             UnsafeRawPointer($0).loadUnaligned(as: RequestMemo.self)
@@ -103,7 +130,8 @@ struct RuleRunner {
             mayUpgrade: stream.has(.upgrading),
             within: .widest
         )
-        if progress.ends(at: bytes.count), Self.bodyShape(&head) == before {
+        let isFramed: Bool = decision.compression == nil ? Self.bodyShape(&head) == before : head.framing == .chunked
+        if progress.ends(at: bytes.count), isFramed {
             message.head = bytes
         } else {
             decision.outcome = .failed

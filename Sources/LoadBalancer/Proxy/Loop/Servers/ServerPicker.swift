@@ -67,6 +67,15 @@ struct ServerPicker {
         return pick(for: stream, by: entry, avoiding: avoided, reason, routes, now)
     }
 
+    /// Keeps the server that `use-server` has set, or else picks one.
+    mutating func pickSteered(_ stream: StreamPointer, _ routes: Routes, now: Int64) -> Bool {
+        guard stream.pointee.server >= 0 else {
+            return pick(for: stream, reason: routes.pool(of: stream).pointee.usualPick, routes, now: now)
+        }
+        let verdict: PersistenceCookie.Verdict = PersistenceCookie.Verdict(reason: .rule, server: stream.pointee.server)
+        return pick(for: stream, following: verdict, routes, now: now)
+    }
+
     /// Picks another server than the stream's own, whose queue is full, whatever its cookie or hash says.
     mutating func pickForOverflow(_ stream: StreamPointer, _ routes: Routes, now: Int64) -> Bool {
         let pool: PoolPointer = routes.pool(of: stream)

@@ -160,6 +160,8 @@ struct Slot {
     /// `bind` or `multiplexer`, which no slot has both of.
     private var attachment: UnsafeMutableRawPointer?
 
+    /// Client: the entries and variables that last as long as the connection, once a rule needs them.
+    var ruleState: Unmanaged<RuleState>?
     /// Client: the source address.
     var clientAddress: ClientAddress = ClientAddress()
     /// Client: the hash of the source address, for `balance source`.

@@ -24,6 +24,10 @@ enum PumpResult {
 struct Transport {
     /// Space for reads and other short-lived bytes; valid until the next read.
     let scratch: BytePointer = .allocate(capacity: ProxyLimits.scratchBytes)
+    /// What a `Compressor` wrote last.
+    let compressed: BytePointer = .allocate(capacity: Compressor.outputBytes)
+    /// How many bodies are being compressed.
+    var compressors: Int = 0
     private let poller: SlotPoller
     private var blocks: Blocks = Blocks()
     private var pipes: Pipes
@@ -37,6 +41,7 @@ struct Transport {
         pipes.destroy()
         blocks.destroy()
         scratch.deallocate()
+        compressed.deallocate()
     }
 
     /// Where messages are read to.
@@ -171,7 +176,7 @@ struct Transport {
     }
 
     /// Queues bytes behind pending output, such as an interim response; rare.
-    private mutating func append(_ bytes: BytePointer, _ count: Int, to sink: SlotPointer) -> PumpResult {
+    mutating func append(_ bytes: BytePointer, _ count: Int, to sink: SlotPointer) -> PumpResult {
         guard let base = sink.pointee.output.base else { return send(sink, bytes, count) }
         let pending: Int = sink.pointee.output.count
         var joined: Buffer = buffer(copying: base + Int(sink.pointee.output.start), pending, capacity: pending + count)
@@ -255,6 +260,7 @@ struct Transport {
         if body.needsRepair { return sendRepaired(&body, count, from: source, to: sink) }
         guard let used = body.consume(target, count) else { return .malformed }
         if used < count { keepInput(source, target + used, count - used) }
+        if body.compressor != nil { return sendCompressed(&body, ByteView(start: target, count: used), to: sink) }
         body.relayed &+= Int64(used)
         return send(sink, target, used)
     }
@@ -273,6 +279,7 @@ struct Transport {
             return .malformed
         }
         if used < count { keepInput(source, readArea + used, count - used) }
+        if body.compressor != nil { return sendCompressed(&body, ByteView(start: repaired, count: written), to: sink) }
         body.relayed &+= Int64(written)
         return written > 0 ? send(sink, repaired, written) : .done
     }
@@ -300,7 +307,7 @@ struct Transport {
     static func wantsSplice(_ body: Body, _ source: SlotPointer, _ sink: SlotPointer) -> Bool {
         if source.pointee.layer != nil || sink.pointee.layer != nil { return false }
         return switch body.framing {
-        case .length: body.remaining >= ProxyLimits.spliceBytes
+        case .length: body.remaining >= ProxyLimits.spliceBytes && body.compressor == nil
         case .untilClose: source.pointee.fullReads >= (source.has(.bulk) ? 1 : ProxyLimits.fullReadsBeforeSplice)
         case .none, .chunked: false
         }

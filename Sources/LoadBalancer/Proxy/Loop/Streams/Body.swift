@@ -11,6 +11,8 @@ struct Body {
     private(set) var remaining: Int64
     /// The bytes read so far, including chunk framing.
     var relayed: Int64 = 0
+    /// What compresses the body on its way to the client; nil if it passes unchanged.
+    var compressor: Unmanaged<Compressor>?
     private var chunks: ChunkScanner = ChunkScanner()
 
     @inline(__always)

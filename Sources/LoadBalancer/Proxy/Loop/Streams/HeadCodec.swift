@@ -61,7 +61,8 @@ struct HeadCodec {
     mutating func writeResponse(_ head: ByteView, for stream: StreamPointer, _ routes: Routes) -> Int? {
         let pool: PoolPointer = routes.pool(of: stream)
         // Constants, because the compiler moves a variable to the heap if a span borrows it.
-        let hasCookie: Bool = pool.pointee.hasCookie && !stream.has(.served)
+        let hasCookie: Bool =
+            pool.pointee.hasCookie && stream.pointee.flags.isDisjoint(with: [.served, .ignoresPersistence])
         let name: ByteView = hasCookie ? routes.text(pool.pointee.cookieName) : Self.nothing
         let value: ByteView = hasCookie ? routes.text(routes.server(of: stream).pointee.cookieValue) : Self.nothing
         let isSet: Bool = hasCookie && response.hasSetCookie && response.sets(name.span, head.span)

@@ -33,6 +33,7 @@ extension Loop {
     /// `keepsAlive` requires that the request has been read to its end and consumed with `keepPipelined`.
     mutating func sendAnswer(_ stream: StreamPointer, _ count: Int, keepsAlive: Bool) {
         let client: SlotPointer = stream.client
+        countAnswer(stream)
         if let upstream = stream.pointee.upstream { closeServer(upstream) }
         if !stream.pointee.requestBody.isComplete, stream.pointee.notes.answer?.endsUpload != true {
             client.set(.uploading)

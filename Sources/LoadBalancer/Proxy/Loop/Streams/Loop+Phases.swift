@@ -55,9 +55,11 @@ extension Loop {
         let client: SlotPointer = stream.client
         let pool: PoolPointer = routes.pool(of: stream)
         counters.traffic.enterPool(stream, now: now)
-        guard picker.pick(for: stream, reason: pool.pointee.usualPick, routes, now: now) else {
-            return fail(stream, pool.pointee.whyNobody)
-        }
+        let hasServer: Bool =
+            stream.has(.steered)
+            ? picker.pickSteered(stream, routes, now: now)
+            : picker.pick(for: stream, reason: pool.pointee.usualPick, routes, now: now)
+        guard hasServer else { return fail(stream, pool.pointee.whyNobody) }
         guard holdFirstBytes(stream) else { return discardClient(client, reset: true) }
         if acquirePlace(stream) { connect(stream) }
     }
@@ -112,6 +114,10 @@ extension Loop {
         if pool.pointee.method.isByPath {
             stream.pointee.pathHash = ServerPicker.hash(path: heads.request.targetRange, in: head)
         }
+        if stream.has(.steered) {
+            if pool.pointee.hasCookie { PersistenceCookie.ignore(&heads.request, head, for: stream, routes) }
+            return picker.pickSteered(stream, routes, now: now)
+        }
         guard pool.pointee.hasCookie else {
             return picker.pick(for: stream, reason: pool.pointee.usualPick, routes, now: now)
         }
@@ -141,6 +147,7 @@ extension Loop {
     mutating func writeResponseHead(_ stream: StreamPointer, _ received: Message) -> Int? {
         var response: Message = received
         if stream.has(.logged) { captureResponse(stream, response.head) }
+        if stream.pointee.ruleState != nil { countResponse(stream, status: heads.response.status) }
         if routes.filtersResponse(of: stream), !passesRules(stream, response: &response) { return nil }
         stream.pointee.notes.noteAnswered(now, status: heads.response.status)
         guard let count = heads.writeResponse(response.head, for: stream, routes) else {
@@ -162,6 +169,8 @@ extension Loop {
         if let program: LogPointer = routes.frontend(of: stream).pointee.log {
             logStream(stream, isCut: isCut, program)
         }
+        if stream.pointee.ruleState != nil { endRuleState(of: stream) }
+        if stream.pointee.responseBody.compressor != nil { transport.stopCompressing(&stream.pointee.responseBody) }
         (stream.client.pointee.idleSince, stream.client.pointee.handshake) = (now, 0)
         transport.release(&stream.pointee.texts.buffer)
         queues.release(stream, &runQueue)

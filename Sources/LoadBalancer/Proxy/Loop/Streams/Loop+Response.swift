@@ -161,14 +161,23 @@ extension Loop {
             isWhole
             ? !client.has(.keepAlive) && !stream.has(.acceptedEarly)
             : transport.spliceAhead(&stream.pointee.responseBody, from: upstream, to: client)
-        let sent: PumpResult = transport.send(
-            client,
-            head: heads.output,
-            count,
-            body: response.body,
-            response.bodyCount,
-            isCorked: isCorked
-        )
+        let sent: PumpResult =
+            stream.pointee.responseBody.compressor == nil
+            ? transport.send(
+                client,
+                head: heads.output,
+                count,
+                body: response.body,
+                response.bodyCount,
+                isCorked: isCorked
+            )
+            : transport.sendCompressed(
+                &stream.pointee.responseBody,
+                head: heads.output,
+                count,
+                of: response,
+                to: client
+            )
         transport.release(&upstream.pointee.input)
         if sent == .sinkFailed { return closeClient(client) }
         if isWhole { finishResponse(stream, upstream) } else { pumpResponseBody(stream, upstream) }

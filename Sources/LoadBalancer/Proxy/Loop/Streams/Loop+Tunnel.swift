@@ -78,11 +78,34 @@ extension Loop {
         let pool: PoolPointer = routes.pool(of: stream)
         wheel.set(client, now + (pool.pointee.tunnel ?? routes.frontend(of: stream).pointee.client))
         wheel.set(upstream, now + (pool.pointee.tunnel ?? pool.pointee.server))
+        guard client.has(.shut) || upstream.has(.shut) else { return }
+        if let time: Int64 = finTimeout(of: client, stream) { wheel.set(client, now + time) }
+        if let time: Int64 = finTimeout(of: upstream, stream) { wheel.set(upstream, now + time) }
+    }
+
+    /// The `timeout-client-fin` or `timeout-server-fin` of one side, if a half-closed tunnel waits for that side.
+    private mutating func finTimeout(of side: SlotPointer, _ stream: StreamPointer) -> Int64? {
+        let isClient: Bool = side == stream.client
+        guard let other: SlotPointer = isClient ? stream.pointee.upstream : stream.client else { return nil }
+        let hasUnsent: Bool = !side.pointee.output.isEmpty || other.pointee.pipeCount > 0
+        // A side is not idle while the other one does not take what it has sent.
+        let isHeldUp: Bool = !other.pointee.output.isEmpty || side.pointee.pipeCount > 0
+        guard side.has(.shut) ? !isHeldUp : other.has(.shut) && hasUnsent else { return nil }
+        let time: Int64 =
+            isClient ? routes.frontend(of: stream).pointee.clientFin : routes.pool(of: stream).pointee.serverFin
+        return time > 0 ? time : nil
     }
 
     /// `reason` names the timeout that applies where the pool has no `timeout-tunnel`.
     mutating func expireTunnel(_ stream: StreamPointer, _ reason: AnswerReason) {
-        cut(stream.client, routes.pool(of: stream).pointee.tunnel != nil ? .tunnelTimeout : reason)
+        let side: SlotPointer? = reason == .clientTimeout ? stream.client : stream.pointee.upstream
+        guard let side, finTimeout(of: side, stream) != nil else {
+            return cut(stream.client, routes.pool(of: stream).pointee.tunnel != nil ? .tunnelTimeout : reason)
+        }
+        guard stream.client.has(.shut) else { return cut(stream.client, reason) }
+        // The kernel may still hold the end of the server's data, which a reset would discard.
+        log.noteReason(stream, reason)
+        closeClient(stream.client)
     }
 
     /// Returns false if the tunnel is broken.

@@ -33,6 +33,11 @@ struct PersistenceCookie {
         return verdict
     }
 
+    /// Notes that a rule decides instead of the request's cookie.
+    static func ignore(_ request: inout RequestHead, _ head: ByteView, for stream: StreamPointer, _ routes: Routes) {
+        if read(&request, head, for: stream, routes).cookie != .none { stream.pointee.notes.clientCookie = .unused }
+    }
+
     private static func scan(
         _ request: inout RequestHead,
         _ head: ByteView,

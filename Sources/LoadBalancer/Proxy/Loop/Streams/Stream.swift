@@ -45,7 +45,7 @@ struct Stream {
         static let stopped: Flags = Flags(rawValue: 1 << 5)
         /// `held` may be sent twice.
         static let replayable: Flags = Flags(rawValue: 1 << 6)
-        /// A cookie chose the server.
+        /// A cookie or `use-server` chose the server.
         static let followsCookie: Flags = Flags(rawValue: 1 << 7)
         /// A stick table chose the server.
         static let stuck: Flags = Flags(rawValue: 1 << 8)
@@ -71,6 +71,10 @@ struct Stream {
         static let refused: Flags = Flags(rawValue: 1 << 18)
         /// Its next attempt must not join an existing HTTP/2 connection.
         static let needsNewConnection: Flags = Flags(rawValue: 1 << 19)
+        /// `use-server` has set its server, or `ignore-persist` applies.
+        static let steered: Flags = Flags(rawValue: 1 << 28)
+        /// Its request's cookie does not count, and its response gets none.
+        static let ignoresPersistence: Flags = Flags(rawValue: 1 << 29)
         /// The proxy's dashboard or metrics answer it, over a connection that belongs to no pool.
         static let served: Flags = Flags(rawValue: 1 << 30)
         /// The request gets an `X-Forwarded-For` header.
@@ -106,6 +110,8 @@ struct Stream {
     var held: Buffer = Buffer()
     /// A `RequestMemo`, if there are response rules.
     var memo: Buffer = Buffer()
+    /// Its tracked entries and variables, once a rule needs them.
+    var ruleState: Unmanaged<RuleState>?
     var notes: ExchangeNotes
     var waiter: Waiter = Waiter()
     var texts: StreamTexts = StreamTexts()
