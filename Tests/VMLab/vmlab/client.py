@@ -100,6 +100,14 @@ class Load:
         times: list[float] = [start, *sorted(moment for moment in self._answer_times if moment < end), end]
         return max(later - earlier for earlier, later in zip(times, times[1:]))
 
+    def describe_failures(self) -> str:
+        """Each kind of failure with its count and its times, for a comparison with the guests' journals."""
+        times: dict[str, list[str]] = {}
+        for failure in self.failures:
+            moment, _, reason = failure.partition(" ")
+            times.setdefault(reason, []).append(moment)
+        return "; ".join(f"{len(found)} from {min(found)} to {max(found)}: {reason}" for reason, found in times.items())
+
     def _pace(self) -> None:
         while not self._stopped.wait(REQUEST_INTERVAL):
             self._requests.append(threading.Thread(target=self._request, daemon=True))

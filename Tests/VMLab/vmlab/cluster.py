@@ -78,12 +78,12 @@ def observed(
     fenced: Collection[Guest] = (),
     power_cycled: Collection[Guest] = (),
     outage_limit: float = OUTAGE_LIMIT,
-    lossless: bool = False,
+    lossless: bool = True,
 ) -> Iterator[None]:
     """Runs a block under client load, then waits for a healthy cluster.
 
     Exactly the guests named must have booted again, have been fenced according to Haven, and have been switched by
-    their BMC. With `lossless`, no request may fail.
+    their BMC. No request may fail, unless the block injects a fault or stops the service, and turns `lossless` off.
     """
     before: dict[Guest, _Evidence] = {guest: _Evidence.of(guest) for guest in GUESTS}
     earlier_fences: set[tuple[str, int]] = fence_history(GUESTS[0])
@@ -108,4 +108,4 @@ def observed(
         f" longest time without an answer {load.longest_outage:.1f} s"
     )
     require(load.longest_outage <= outage_limit, f"the outage is longer than {outage_limit:.0f} s")
-    require(not (lossless and load.failures), f"no request may fail: {load.failures[:5]}")
+    require(not (lossless and load.failures), f"no request may fail: {load.describe_failures()}")

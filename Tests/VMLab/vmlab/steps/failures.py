@@ -14,7 +14,7 @@ def power_off() -> None:
     """the active node loses power, is fenced over IPMI, is powered on again and rejoins"""
     victim: Guest = cluster.wait_until_healthy()
     boot: str = victim.boot_id()
-    with cluster.observed(rebooted=[victim], fenced=[victim], power_cycled=[victim]):
+    with cluster.observed(rebooted=[victim], fenced=[victim], power_cycled=[victim], lossless=False):
         qemu.power_off(victim.node)
         _wait_for_recovery(victim, victim.node.fence_device)
         victim.wait_for_boot(boot)
@@ -25,7 +25,7 @@ def hang() -> None:
     victim: Guest = cluster.wait_until_healthy()
     survivors: list[Guest] = others(victim)
     boot: str = victim.boot_id()
-    with cluster.observed(rebooted=[victim], fenced=[victim], power_cycled=[victim]):
+    with cluster.observed(rebooted=[victim], fenced=[victim], power_cycled=[victim], lossless=False):
         # Holds the fence back, which would otherwise end the node before its kernel has anything to prove.
         survivors[0].run(f"haven stonith disable {victim.node.fence_device}")
         victim.freeze_haven()
@@ -49,7 +49,7 @@ def watchdog() -> None:
     for guest in GUESTS:
         # Debian's cloud kernel has no driver for the watchdog cards that QEMU emulates.
         guest.run("modprobe softdog && echo softdog >/etc/modules-load.d/watchdog.conf && sync")
-    with cluster.observed(rebooted=[victim], fenced=[victim]):
+    with cluster.observed(rebooted=[victim], fenced=[victim], lossless=False):
         bystander.run(f"haven property set stonith-watchdog-timeout={WATCHDOG_TIMEOUT}s self-fence=watchdog")
         bystander.run(f"haven stonith disable {devices}")
         _wait_for_watchdogs(GUESTS, "active")

@@ -28,7 +28,7 @@ def firewalld() -> None:
     active: Guest = cluster.wait_until_healthy()
     _require_filtering()
     singleton: str = active.unit_property("singleton", "InvocationID")
-    with cluster.observed():
+    with cluster.observed(lossless=False):
         for guest in GUESTS:
             guest.run("firewall-cmd --reload")
             cluster.wait_until_healthy()
@@ -47,7 +47,7 @@ def ruleset() -> None:
         require(changes == 0, f"{changes} ruleset generations in {STEADY_STATE_WINDOW} s on {guest}")
     note(f"no ruleset generation in {STEADY_STATE_WINDOW} s on any node")
     _require_haven_tables()
-    with cluster.observed():
+    with cluster.observed(lossless=False):
         for guest in GUESTS:
             guest.run("{ echo 'flush ruleset'; nft list ruleset; } >/root/saved.nft && nft -f /root/saved.nft")
     require(cluster.vip_holder(GUESTS) is active, "the VIP has moved")

@@ -50,7 +50,7 @@ def upgrade() -> None:
     cluster.wait_until_healthy()
     version: str = _installed_version(GUESTS[0]) + "+1"
     newer: Path = package.repack(version)
-    with cluster.observed(lossless=True):
+    with cluster.observed():
         for guest in GUESTS:
             agent: str = guest.unit_property("havend", "MainPID")
             guest.upload(newer, "/root")
@@ -69,7 +69,7 @@ def upgrade() -> None:
 def stop_all() -> None:
     """`haven cluster stop --all` stops everything before it returns, and `start --all` brings it back"""
     cluster.wait_until_healthy()
-    with cluster.observed(outage_limit=math.inf):
+    with cluster.observed(outage_limit=math.inf, lossless=False):
         GUESTS[0].run("haven cluster stop --all")
         for guest in GUESTS:
             left: str = guest.attempt("ps -o comm= -C havend,haven-proxy,nginx").stdout

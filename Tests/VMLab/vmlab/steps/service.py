@@ -22,7 +22,7 @@ def vip() -> None:
         return active.run("cat /sys/class/net/bond0/bonding/active_slave")
 
     port: str = active_port()
-    with cluster.observed():
+    with cluster.observed(lossless=False):
         qemu.set_cable(active.node, port, plugged=False)
         eventually("the bond fails over", lambda: require(active_port() not in (port, ""), f"{port} is still active"))
         eventually("the VIP answers over the other port", client.fetch)
@@ -50,7 +50,7 @@ def systemd_resource() -> None:
     def restarted() -> None:
         require(victim.unit_property("nginx", "MainPID") not in (killed, "0"), "it has no new process")
 
-    with cluster.observed():
+    with cluster.observed(lossless=False):
         victim.run("systemctl kill --signal KILL nginx")
         eventually(f"nginx runs again on {victim}", restarted)
     failures: list[str] = [

@@ -36,7 +36,7 @@ def vrf() -> None:
     """the kernel silences a VIP in a VRF when its lease ends, and on a node that does not hold it"""
     node: Guest = others(cluster.wait_until_healthy())[0]
     node.run(CREATE)
-    with cluster.observed():
+    with cluster.observed(lossless=False):
         node.run(f"haven resource create Red IPaddr2 ip={ADDRESS} cidr_netmask=24 nic=inner --wait=120")
         node.run(f"{PING} {ADDRESS}")
         require(node.attempt(FALLS_SILENT).returncode == 0, f"{ADDRESS} still answers while the agent hangs")
