@@ -65,6 +65,11 @@ public struct FieldTable: Sendable {
     /// One line, in order.
     public subscript(index: Int) -> Field { rows[index] }
 
+    /// Drops the end of the Host value.
+    mutating func shortenHost(to value: Range<Int>) {
+        for index in 0..<count where rows[index].kind == .host { rows[index].valueEnd = UInt32(value.upperBound) }
+    }
+
     /// Reads field lines from `start` up to and including the empty line, `most` of them at most.
     mutating func read(_ bytes: Span<UInt8>, from start: Int, most: Int) -> HeadProgress {
         let limit = bytes.count

@@ -277,8 +277,15 @@ public struct RequestHead: Sendable {
             while end < target.upperBound, bytes[end] != UInt8(ascii: "/"), bytes[end] != UInt8(ascii: "?") { end += 1 }
             guard HostText.isValid(bytes, start..<end) else { throw .target }
             // Routing by one name and serving by another is how caches get poisoned.
-            if let host, !Characters.equals(bytes, host, start..<end) { throw .hostMismatch }
-            if host == nil { missingHost = start..<end }
+            let name: Range<Int> = DefaultPort.removed(from: start..<end, in: bytes, isHTTPS: index == 1)
+            if let host {
+                let hostName: Range<Int> = DefaultPort.removed(from: host, in: bytes, isHTTPS: index == 1)
+                guard Characters.equals(bytes, hostName, name) else { throw .hostMismatch }
+                // As in HAProxy, Host loses the port only together with the target.
+                if name.upperBound < end { fields.shortenHost(to: hostName) }
+            } else {
+                missingHost = name
+            }
             targetRange = end..<target.upperBound
             if targetRange.isEmpty {
                 // Without path and query OPTIONS is about the server as a whole (RFC 9112 §3.2.4).

@@ -31,25 +31,15 @@ extension RequestHead {
     ///
     /// It changes nothing; but what may only look at a head is handed a copy of it by the compiler.
     public mutating func write(_ bytes: Span<UInt8>, edits: borrowing RequestEdits, into out: inout HeadWriter) {
+        var first: Int = 0
         if targetRange.lowerBound == methodRange.upperBound + 1 {
             out.append(bytes, methodRange.lowerBound..<targetRange.upperBound)
             appendVersion(into: &out)
         } else {
             appendRelative(bytes, into: &out)
+            first = appendThroughHost(bytes, edits, into: &out)
         }
-        var run = LineRun()
-        for index in 0..<fields.count {
-            let field = fields[index]
-            if passes(field, bytes, edits) {
-                run.keep(field)
-                continue
-            }
-            run.flush(bytes, into: &out)
-            if field.kind == .cookie, !(nominates && fields.connectionNames(field, bytes)) {
-                CookieScan.copy(field, edits.cookie, edits.treatment, bytes, into: &out)
-            }
-        }
-        run.flush(bytes, into: &out)
+        appendFields(first..<fields.count, bytes, edits, into: &out)
         FramingLines.append(framing, contentLength, into: &out)
         if minorVersion == 0 || (edits.closesConnection && !wantsUpgrade && method != .connect) {
             out.append("Connection: close\r\n")
@@ -69,6 +59,42 @@ extension RequestHead {
         out.append(minorVersion == 1 ? " HTTP/1.1\r\n" : " HTTP/1.0\r\n")
     }
 
+    @inline(__always)
+    private mutating func appendFields(
+        _ indices: Range<Int>,
+        _ bytes: Span<UInt8>,
+        _ edits: borrowing RequestEdits,
+        into out: inout HeadWriter
+    ) {
+        var run = LineRun()
+        for index in indices {
+            let field = fields[index]
+            if passes(field, bytes, edits) {
+                run.keep(field)
+                continue
+            }
+            run.flush(bytes, into: &out)
+            if field.kind == .cookie, !(nominates && fields.connectionNames(field, bytes)) {
+                CookieScan.copy(field, edits.cookie, edits.treatment, bytes, into: &out)
+            }
+        }
+        run.flush(bytes, into: &out)
+    }
+
+    /// Writes the fields up to Host and returns their number, so that no run of lines includes a port that was dropped.
+    @inline(never)
+    private mutating func appendThroughHost(
+        _ bytes: Span<UInt8>,
+        _ edits: borrowing RequestEdits,
+        into out: inout HeadWriter
+    ) -> Int {
+        for index in 0..<fields.count where fields[index].kind == .host {
+            appendFields(0..<(index + 1), bytes, edits, into: &out)
+            return index + 1
+        }
+        return 0
+    }
+
     /// The request line, where the client gave an absolute target.
     private func appendRelative(_ bytes: Span<UInt8>, into out: inout HeadWriter) {
         out.append(bytes, methodRange)
@@ -86,6 +112,7 @@ extension RequestHead {
         out.append("\r\n")
     }
 
+    @inline(__always)
     private mutating func passes(_ field: Field, _ bytes: Span<UInt8>, _ edits: borrowing RequestEdits) -> Bool {
         switch field.kind {
         case .hop, .upgrade, .connection, .contentLength, .transferEncoding: return false

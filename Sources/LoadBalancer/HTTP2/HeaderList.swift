@@ -135,7 +135,9 @@ public struct HeaderList: Sendable {
         text.append(pseudoValues, method)
         text.append(0x20)
         text.append(pseudoValues, path)
-        guard let authority: Range<Int> = pseudo.authority else { return text.append(literal: " HTTP/1.1\r\n") }
+        guard var authority: Range<Int> = pseudo.authority else { return text.append(literal: " HTTP/1.1\r\n") }
+        authority = DefaultPort.removed(from: authority, in: pseudoValues.span, isHTTPS: isHTTPS)
+        pseudo.authority = authority
         text.append(literal: " HTTP/1.1\r\nhost: ")
         text.append(pseudoValues, authority)
         text.append(literal: "\r\n")
@@ -153,6 +155,9 @@ public struct HeaderList: Sendable {
         text.append(literal: StatusPhrase.of(findings.status))
         text.append(literal: "\r\n")
     }
+
+    /// The scheme is `http` or `https`, so its length tells which.
+    private var isHTTPS: Bool { pseudo.scheme?.count == 5 }
 
     private func isMethod(_ word: StaticString) -> Bool {
         guard let method: Range<Int> = pseudo.method, method.count == word.utf8CodeUnitCount else { return false }
@@ -195,8 +200,9 @@ public struct HeaderList: Sendable {
 
     /// Rules must not route by one name while the server reads another.
     private func requireEqual(_ host: Span<UInt8>, _ authority: Range<Int>) throws(MessageFault) {
-        guard host.count == authority.count else { throw .malformed }
-        for index in host.indices {
+        let name: Range<Int> = DefaultPort.removed(from: host.indices, in: host, isHTTPS: isHTTPS)
+        guard name.count == authority.count else { throw .malformed }
+        for index in name {
             let (one, other): (UInt8, UInt8) = (host[index], pseudoValues[authority.lowerBound + index])
             guard one == other || (one ^ other == 0x20 && (one | 0x20) &- 0x61 < 26) else { throw .malformed }
         }

@@ -106,9 +106,11 @@ private struct TranslatedStream {
         let crumbs: [UInt8] = Array(values("cookie").filter { !$0.isEmpty }.joined(separator: "; ".utf8))
         let cookies: [[UInt8]] = crumbs.isEmpty ? [] : [PlainHead.trimmed(crumbs[...])]
         try BrokenPromise.unless(plain.values("cookie") == cookies, "other cookies: \(text(written))")
+        let defaultPorts: [String] = [":", values(":scheme").first?.count == 5 ? ":443" : ":80"]
         let hosts: Set<String> = Set(
             (values(":authority") + values("host") + plain.values("host")).map {
-                text(PlainHead.trimmed($0[...])).lowercased()
+                let host: String = text(PlainHead.trimmed($0[...])).lowercased()
+                return String(host.dropLast(defaultPorts.first(where: host.hasSuffix)?.count ?? 0))
             }
         )
         try BrokenPromise.unless(hosts.count <= 1, "two hosts: \(text(written))")

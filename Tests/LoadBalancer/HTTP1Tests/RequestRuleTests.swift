@@ -36,11 +36,24 @@ struct RequestRuleTests {
         ("GET http:///x HTTP/1.1\r\n", .target),
         ("GET http://u@a.test/ HTTP/1.1\r\n", .target),
         ("GET http://b.test/ HTTP/1.1\r\n", .hostMismatch),
+        ("GET http://a.test:443/ HTTP/1.1\r\n", .hostMismatch),
         // Methods that are not relayed.
         ("TRACE / HTTP/1.1\r\n", .forbiddenMethod),
     ])
     func `A request line that breaks a rule is refused`(line: String, fault: HeadFault) {
         #expect(HeadReading.request(line + Self.rest).progress == .refused(fault))
+    }
+
+    /// The expected hosts are those that a server behind HAProxy 2.6 got.
+    @Test(arguments: [
+        ("http://a:80/p", "a:80", "a"), ("https://a:443/p", "a:443", "a"), ("http://a:443/p", "a:443", "a:443"),
+        ("http://a:80/p", "a", "a"), ("http://a/p", "a:80", "a:80"), ("http://a:/p", "a:", "a"), ("/p", "a:80", "a:80"),
+    ])
+    func `Host loses the default port with an absolute target`(target: String, host: String, expected: String) {
+        #expect(
+            HeadReading.forwarded("GET \(target) HTTP/1.1\r\nX: 1\r\nHost: \(host)\r\nY: 2\r\n\r\n")
+                == "GET /p HTTP/1.1\r\nX: 1\r\nHost: \(expected)\r\nY: 2\r\n\r\n"
+        )
     }
 
     @Test(arguments: [

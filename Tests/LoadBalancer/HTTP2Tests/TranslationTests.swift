@@ -41,6 +41,18 @@ struct HeaderListTests {
     }
 
     @Test(arguments: [
+        ("https", "A.test:443", "A.test"), ("https", "a:80", "a:80"), ("http", "a:80", "a"), ("http", "a:443", "a:443"),
+        ("https", "a:", "a"), ("https", "a:0443", "a:0443"), ("https", "[::1]:443", "[::1]"),
+        ("https", "a:1:443", "a:1:443"), ("https", ":443", ":443"),
+    ])
+    func `The authority loses the default port of its scheme`(scheme: String, host: String, expected: String) throws {
+        for fields: Fields in [[], [("host", host)], [("host", expected)]] {
+            let text: String = try request(pseudo(scheme: scheme, host: host) + fields)
+            #expect(text == "GET / HTTP/1.1\r\nhost: \(expected)\r\n\r\n")
+        }
+    }
+
+    @Test(arguments: [
         ("x", "a\rb"), ("x", "a\nb"), ("x", "a\0b"), ("x", "a long value\u{7F}"), ("X", "a"), ("a-long-Name", "a"),
         ("", "a"), ("x y", "a"), ("x:y", "a"), ("x\r\ny", "a"), ("connection", "close"), ("keep-alive", "1"),
         ("proxy-connection", "x"), ("upgrade", "websocket"), ("transfer-encoding", "chunked"), ("te", "gzip"),
