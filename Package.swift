@@ -438,7 +438,7 @@ targets += group(
                 "FenceRunner", "Guard", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF",
                 "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
                 "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
-                "TransportCore", "XML", "NodeChecks", logging,
+                "TransportCore", "XML", "NodeChecks", "Netlink", logging,
             ]
         ),
         tests(

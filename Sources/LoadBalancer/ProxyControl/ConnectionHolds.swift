@@ -12,6 +12,8 @@ struct ConnectionHolds: ~Copyable {
     private var held: [Endpoint: Set<IPAddress>] = [:]
     /// Why the last filter could not be attached.
     private(set) var failure: String?
+    /// When the last query that the proxy has answered was sent.
+    private var queriedAt: Instant?
 
     deinit {
         for socket in sockets.values.joined() {
@@ -40,6 +42,16 @@ struct ConnectionHolds: ~Copyable {
             }
         }
         keep(only: used)
+    }
+
+    /// The proxy has answered a query: restores the filters if it may have removed them because that came late.
+    mutating func noteAnswer(toQuerySentAt sent: Instant) {
+        defer { queriedAt = sent }
+        guard let queriedAt, (Clock.monotonic() - queriedAt).milliseconds >= DrainLimits.queryLifetime else { return }
+        for (bind, addresses) in held {
+            held[bind] = nil
+            hold(addresses, at: bind)
+        }
     }
 
     private mutating func hold(_ addresses: Set<IPAddress>, at bind: Endpoint) {

@@ -5,6 +5,11 @@ internal import Primitives
 
 /// One end of a control connection that sends and receives whole frames, waiting up to a deadline.
 struct ControlChannel: ~Copyable {
+    /// The longest time that a stall of this thread can count as silence of the proxy.
+    static let slice: Duration = .milliseconds(100)
+
+    /// The peer, and how long past a deadline it is waited for while it runs or waits for a processor.
+    var starvation: (process: Int32, time: Duration)?
     private let socket: Descriptor
     private var buffer: [UInt8] = []
     /// Room for one read.
@@ -83,7 +88,19 @@ struct ControlChannel: ~Copyable {
         let left = max(0, (deadline - Clock.monotonic()).milliseconds + 1)
         let result = haven_poll_one(socket.number, Int16(events), Int32(min(left, 60_000)))
         if result < 0, result != -Int(EINTR) { throw .system("\(SystemError(call: "poll", code: Int32(-result)))") }
-        if result == 0, left == 0 { throw .timeout }
+        if result == 0, left == 0, !outlastsStarvation(for: events) { throw .timeout }
+    }
+
+    /// Waits on while the peer is merely late; false if the socket has not become ready.
+    private func outlastsStarvation(for events: Int32) -> Bool {
+        guard let starvation else { return false }
+        for _ in 0..<starvation.time.milliseconds / Self.slice.milliseconds {
+            // Read before the poll, because the peer falls asleep as soon as it has answered.
+            let isBusy: Bool = ProcessActivity.isBusy(starvation.process)
+            if haven_poll_one(socket.number, Int16(events), Int32(Self.slice.milliseconds)) > 0 { return true }
+            if !isBusy { break }
+        }
+        return false
     }
 }
 

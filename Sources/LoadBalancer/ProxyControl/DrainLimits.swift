@@ -8,6 +8,8 @@ public enum DrainLimits {
     public static let answerWait: Int64 = 5000
     /// How long after any activity a TCP session is taken to be between two steps of one transaction.
     public static let activeSession: Int64 = 100
+    /// How long a query stays in force, so that an agent that hangs cannot keep clients out.
+    public static let queryLifetime: Int64 = 3000
     /// How long a writer's listener accepts nothing at most.
     public static let writerPause: Int64 = 1000
 

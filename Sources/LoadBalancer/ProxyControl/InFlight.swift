@@ -8,6 +8,8 @@ public struct InFlight: Hashable, Codable, Sendable {
     public var oldest: Int64?
     /// The time since the last activity of any session, counted or not; nil without sessions.
     public var quiet: Int64?
+    /// For an address: how long the slowest request took that has finished since the previous report; nil for none.
+    public var longestFinished: Int64?
 
     /// Nothing is in flight.
     public init() {}
@@ -31,5 +33,6 @@ public struct InFlight: Hashable, Codable, Sendable {
         sessions += other.sessions
         if let age = other.oldest { oldest = max(oldest ?? age, age) }
         if let time = other.quiet { quiet = min(quiet ?? time, time) }
+        if let time = other.longestFinished { longestFinished = max(longestFinished ?? time, time) }
     }
 }

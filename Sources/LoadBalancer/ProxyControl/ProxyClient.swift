@@ -45,6 +45,11 @@ public final class ProxyClient: Sendable {
         state = Mutex(State(channel: channel, held: Set(hello.held), interfaces: interfaces))
     }
 
+    /// Extends the deadlines of all calls by up to `time` while the proxy runs or waits for a processor.
+    public func tolerateStarvation(for time: Duration) {
+        state.withLock { $0.channel.starvation = (hello.process, time) }
+    }
+
     /// Makes the proxy run a plan; places that cannot be bound are named in the result and do not stop the rest.
     public func apply(_ plan: ProxyPlan, deadline: Instant) throws(ProxyControlError) -> PlanResult {
         // An older proxy would ignore rules, and serve clear text on a bind that has its own certificate.
@@ -228,7 +233,9 @@ public final class ProxyClient: Sendable {
         return try state.withLock { (state) throws(ProxyControlError) -> DrainReport in
             let listeners: [PlannedListener] = state.isLeaving ? [] : state.known?.listeners ?? []
             try state.holds.enforce(query, on: listeners, borrowingFrom: &state.channel, deadline: deadline)
+            let sent: Instant = Clock.monotonic()
             try state.channel.send(ControlFrame(.drainQuery, query), deadline: deadline)
+            defer { state.holds.noteAnswer(toQuerySentAt: sent) }
             return try Self.expect(.drainReport, DrainReport.self, from: &state.channel, deadline: deadline)
         }
     }
@@ -290,13 +297,15 @@ public final class ProxyClient: Sendable {
     public func heartbeat(patience: Duration, busyPatience: Duration = .zero) throws(ProxyControlError) {
         try state.withLock { (state) throws(ProxyControlError) in
             try state.channel.send(ControlFrame(.ping), deadline: Clock.monotonic() + patience)
-            let slices = max(1, patience.milliseconds / Self.slice.milliseconds)
-            let busySlices = busyPatience.milliseconds / Self.slice.milliseconds
+            let starvation: (process: Int32, time: Duration)? = state.channel.starvation.take()
+            defer { state.channel.starvation = starvation }
+            let slices = max(1, patience.milliseconds / ControlChannel.slice.milliseconds)
+            let busySlices = busyPatience.milliseconds / ControlChannel.slice.milliseconds
             var waited: Int64 = 0
             while waited < slices || (waited < busySlices && ProcessActivity.isBusy(hello.process)) {
                 waited += 1
                 do throws(ProxyControlError) {
-                    let frame = try state.channel.receive(deadline: Clock.monotonic() + Self.slice)
+                    let frame = try state.channel.receive(deadline: Clock.monotonic() + ControlChannel.slice)
                     guard frame.kind == .pong else { throw .protocolBreach("a response to a different request") }
                     return
                 } catch {
@@ -306,9 +315,6 @@ public final class ProxyClient: Sendable {
             throw .timeout
         }
     }
-
-    /// The longest time that a stall of this thread can count as silence of the proxy.
-    private static let slice = Duration.milliseconds(100)
 
     /// Opens one socket per thread and sends them; nil when that went well.
     private static func hand(

@@ -25,6 +25,8 @@ public struct TCPSockets: ~Copyable, Sendable {
     private static let identitySize: Int = 48
     /// ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK and CLOSING: the other end may still wait for this one.
     private static let openStates: UInt32 = [1, 3, 4, 8, 9, 11].reduce(0) { $0 | 1 << $1 }
+    /// SYN_RECV.
+    private static let handshakeStates: UInt32 = 1 << 3
     /// INET_DIAG_BC_JMP, INET_DIAG_BC_S_COND and INET_DIAG_BC_D_COND.
     private static let jump: UInt8 = 1
     private static let localCondition: UInt8 = 7
@@ -35,6 +37,19 @@ public struct TCPSockets: ~Copyable, Sendable {
 
     /// The open sockets that have one of these local or remote addresses; about 100,000 per address family at most.
     public mutating func list(local: Set<IPAddress>, remote: Set<IPAddress> = []) throws(SystemError) -> [Entry] {
+        try list(Self.openStates, local: local, remote: remote)
+    }
+
+    /// The connections to these addresses whose handshake has begun and is not complete.
+    public mutating func handshakes(at local: Set<IPAddress>) throws(SystemError) -> [Entry] {
+        try list(Self.handshakeStates, local: local, remote: [])
+    }
+
+    private mutating func list(
+        _ states: UInt32,
+        local: Set<IPAddress>,
+        remote: Set<IPAddress>
+    ) throws(SystemError) -> [Entry] {
         let all: Set<IPAddress> = local.union(remote)
         guard !all.isEmpty else { return [] }
         let filter: [UInt8] = Self.filter(
@@ -44,7 +59,7 @@ public struct TCPSockets: ~Copyable, Sendable {
         // An IPv6 socket can have an IPv4 connection.
         for family in all.contains(where: { $0.family == .v4 }) ? [AF_INET, AF_INET6] : [AF_INET6] {
             let anySocket: [UInt8] = [UInt8](repeating: 0, count: Self.identitySize)
-            var message: NetlinkMessage = request(Self.listType, flags: NLM_F_DUMP, UInt8(family), anySocket)
+            var message: NetlinkMessage = request(Self.listType, flags: NLM_F_DUMP, UInt8(family), anySocket, states)
             // INET_DIAG_REQ_BYTECODE.
             message.appendAttribute(1, filter)
             do throws(SystemError) {
@@ -73,15 +88,20 @@ public struct TCPSockets: ~Copyable, Sendable {
     }
 
     /// An `inet_diag_req_v2`.
-    private mutating func request(_ type: UInt16, flags: Int32, _ family: UInt8, _ identity: [UInt8]) -> NetlinkMessage
-    {
+    private mutating func request(
+        _ type: UInt16,
+        flags: Int32,
+        _ family: UInt8,
+        _ identity: [UInt8],
+        _ states: UInt32 = openStates
+    ) -> NetlinkMessage {
         var message: NetlinkMessage = NetlinkMessage(
             type: type,
             flags: UInt16(NLM_F_REQUEST | flags),
             sequence: socket.nextSequence()
         )
         message.append([family, UInt8(IPPROTO_TCP), 0, 0])
-        message.append(Self.openStates)
+        message.append(states)
         message.append(identity)
         return message
     }

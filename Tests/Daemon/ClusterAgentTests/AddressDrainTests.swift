@@ -49,6 +49,47 @@ struct AddressDrainTests {
         #expect(steps { time, _ in InFlight(requestAge: time + 1) } == ["9100 http"])
     }
 
+    /// Drains for up to 30 s while each client repeats a request of its duration; returns the end and the requests cut.
+    private func drain(clients durations: [Int64], hasWatch: Bool = false) -> (end: Int64, cut: Int) {
+        var drain: AddressDrain = AddressDrain()
+        drain.add(address, timeout: .seconds(30), now: at(0))
+        var starts: [Int64?] = durations.enumerated().map { -$1 * Int64($0) / Int64(durations.count) - 5 }
+        for time: Int64 in stride(from: 0, to: 30_000, by: 5) {
+            var load: InFlight = hasWatch ? InFlight(requestAge: time + 60_000) : InFlight()
+            for (index, duration) in durations.enumerated() {
+                if let start = starts[index], time - start >= duration {
+                    (load.longestFinished, starts[index]) = (time - start, nil)
+                }
+                if drain.hold == .nothing { starts[index] = starts[index] ?? time }
+                if let start = starts[index] { load.add(InFlight(requestAge: time - start)) }
+            }
+            if drain.take(load, now: at(time)) { return (time, starts.count { $0 != nil }) }
+        }
+        return (30_000, starts.count { $0 != nil })
+    }
+
+    @Test(arguments: [1500, 4000, 6400, 10_000, 12_000] as [Int64], [false, true])
+    func `Slow requests that always overlap are not cut`(duration: Int64, hasWatch: Bool) {
+        let result = drain(clients: (0..<8).map { duration - 50 * $0 }, hasWatch: hasWatch)
+        #expect(result.cut == 0 && (result.end == 30_000) == hasWatch)
+    }
+
+    @Test
+    func `Neither one slow request nor those that waited for a hold make the holds longer`() {
+        let single = steps { time, _ in
+            var load: InFlight = InFlight(requestAge: time + 1)
+            if time == 4500 { load.longestFinished = 4000 }
+            return load
+        }
+        #expect(single == ["9100 http"])
+        let nested = steps { time, hold in
+            var load: InFlight = hold == .nothing && time < 1 ? InFlight() : InFlight(requestAge: 0)
+            if (5000...5010).contains(time) { load.longestFinished = 3050 }
+            return load
+        }
+        #expect(nested == ["0 all", "1 http", "900 nothing", "2000 http", "4900 nothing", "7000 http"])
+    }
+
     @Test
     func `Sessions that never pause are held for half a second`() {
         #expect(steps { _, _ in InFlight(sessionQuiet: 0, isBusy: true) } == ["100 all", "600 stop"])

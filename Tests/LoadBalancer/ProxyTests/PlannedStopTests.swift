@@ -203,5 +203,16 @@ struct PlannedStopTests {
         #expect(try isHeld(endpoint))
         #expect(try eventually { try !isHeld(endpoint) })
         #expect(try TestClient(endpoint).get("/x")["connection"] == nil)
+        // The agent was only slow.
+        _ = try drain(.all)
+        #expect(try isHeld(endpoint))
+    }
+
+    @Test
+    func `A proxy that is late but busy does not time out`() throws {
+        try proxy.apply([PlannedListener(.test(endpoint, origins))])
+        proxy.client.tolerateStarvation(for: .seconds(30))
+        // The proxy is part of this process, which counts as busy while it asks.
+        for _ in 0..<20 { #expect(try proxy.client.drain(DrainQuery(), deadline: .zero) == DrainReport()) }
     }
 }

@@ -7,15 +7,16 @@ import ProxyControl
 /// held until no request is left. TCP listeners are held last, because a request may need a new database connection
 /// through the same address. Addresses that drain at the same time do so together, for the same reason.
 struct AddressDrain {
-    /// The limits of the first hold and of later ones, each just short of a SYN retransmission (1 s and 3 s).
-    ///
     /// A hold that does not succeed is released: a request may be waiting for a nested call that is being held.
-    static let holdLimits: (first: Duration, later: Duration) = (.milliseconds(900), .milliseconds(2900))
-    /// How long connections are accepted after the first hold and after later ones, so that each held client gets in.
-    static let releaseTimes: (first: Duration, later: Duration) = (.milliseconds(1100), .milliseconds(2100))
+    private typealias Attempt = (hold: Duration, release: Duration)
+
+    /// Each hold ends just short of a SYN retransmission (1, 3, 7 and 15 s), and its release lets each held client in.
+    private static let attempts: [Attempt] = [1000, 2000, 4000, 8000].map { (interval: Int64) in
+        (.milliseconds(2 * interval - 1100), .milliseconds(interval + 100))
+    }
     /// The longest hold of TCP listeners.
     static let sessionHold: Duration = .milliseconds(500)
-    /// How long a handshake that began before a hold is given to complete.
+    /// The time between the reports that show that no handshake from before the hold is left.
     static let handshakeTime: Duration = .milliseconds(2)
 
     private enum Phase: Equatable {
@@ -29,9 +30,28 @@ struct AddressDrain {
     private(set) var addresses: Set<IPAddress> = []
     private var phase: Phase = .open
     private var since: Instant = .zero
-    private var failedHolds: Int = 0
+    /// The last hold that has failed, and when it began.
+    private var failed: (attempt: Attempt, began: Instant)?
+    private var began: Instant = .zero
+    private var deadline: Instant = .zero
+    /// The times of the two slowest requests that have begun and finished during the drain.
+    private var slowest: (first: Duration, second: Duration) = (.zero, .zero)
+
+    /// How long new requests are expected to take at most, with a margin; a single slow one is not expected to recur.
+    private var requestTime: Duration { slowest.second * 5 / 4 }
+
+    /// The limits of the current or next hold: a short one first, then the shortest that outlasts the requests.
+    private var attempt: Attempt {
+        guard failed != nil else { return Self.attempts[0] }
+        return Self.attempts.dropFirst().first { $0.hold >= requestTime } ?? Self.attempts[Self.attempts.count - 1]
+    }
+
     /// From then on a hold is not released again, so that the newest requests still finish before the timeout.
-    private var lastHold: Instant = .zero
+    private var lastHold: Instant {
+        let timeout: Duration = deadline - began
+        let least: Duration = min(Self.attempts[0].hold, timeout / 4)
+        return began + (timeout - max(least, min(requestTime, timeout / 2)))
+    }
 
     /// Which new connections are to be held.
     var hold: DrainQuery.Hold {
@@ -44,10 +64,10 @@ struct AddressDrain {
 
     /// Begins to drain an address; the caller enforces the timeout.
     mutating func add(_ address: IPAddress, timeout: Duration, now: Instant) {
-        let last: Instant = now + (timeout - min(Self.holdLimits.first, timeout / 4))
-        lastHold = addresses.isEmpty ? last : min(lastHold, last)
+        if addresses.isEmpty { (began, deadline, slowest) = (now, now + timeout, (.zero, .zero)) }
+        deadline = min(deadline, now + timeout)
         addresses.insert(address)
-        (phase, since, failedHolds) = (.open, now, 0)
+        (phase, since, failed) = (.open, now, nil)
     }
 
     /// Ends the drain of an address.
@@ -61,10 +81,10 @@ struct AddressDrain {
     /// - Returns: Whether `addresses` may stop now.
     mutating func take(_ load: InFlight, now: Instant) -> Bool {
         let waited: Duration = now - since
+        let isReleased: Bool = phase != .open || waited >= failed?.attempt.release ?? .zero
+        if let time: Int64 = load.longestFinished { noteFinished(after: .milliseconds(time), isReleased, now: now) }
         switch phase {
         case .open:
-            let release: Duration = failedHolds == 1 ? Self.releaseTimes.first : Self.releaseTimes.later
-            let isReleased: Bool = failedHolds == 0 || waited >= release
             let hasOlder: Bool = load.oldest ?? -1 >= waited.milliseconds
             let hasPaused: Bool = load.quiet ?? .max >= DrainLimits.activeSession - waited.milliseconds
             guard now >= lastHold || (isReleased && !hasOlder && hasPaused) else { break }
@@ -72,8 +92,8 @@ struct AddressDrain {
         case .holdingHTTP:
             if load.requests == 0 {
                 (phase, since) = (.holdingAll(effective: nil), now)
-            } else if now < lastHold, waited >= (failedHolds == 0 ? Self.holdLimits.first : Self.holdLimits.later) {
-                (phase, since, failedHolds) = (.open, now, failedHolds + 1)
+            } else if now < lastHold, waited >= attempt.hold {
+                (phase, since, failed) = (.open, now, (attempt, since))
             }
         case .holdingAll where load.requests > 0: phase = .holdingHTTP
         case .holdingAll(nil): phase = .holdingAll(effective: now)
@@ -81,5 +101,14 @@ struct AddressDrain {
             return now - effective >= Self.handshakeTime && (load.sessions == 0 || waited >= Self.sessionHold)
         }
         return false
+    }
+
+    private mutating func noteFinished(after time: Duration, _ isReleased: Bool, now: Instant) {
+        // An older request may be a download or a watch, which says nothing about new ones.
+        guard time <= now - began else { return }
+        var own: Duration = time
+        // A request that ends during the release may only have waited for a call that was held.
+        if !isReleased, let failed { own -= now - failed.began }
+        slowest = (max(slowest.first, own), max(slowest.second, min(slowest.first, own)))
     }
 }

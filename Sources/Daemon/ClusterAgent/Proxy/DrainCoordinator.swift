@@ -1,5 +1,6 @@
 import LinuxIO
 import LoadBalancerModel
+import Netlink
 import Primitives
 import ProxyControl
 import Synchronization
@@ -94,7 +95,10 @@ final class DrainCoordinator: Sendable {
         guard let due = nextQuery, due <= Clock.monotonic() else { return }
         var deadline: Instant { Clock.monotonic() + ProxySupervisor.patience }
         let query: DrainQuery = state.withLock { $0.query }
+        // Before the query, so that the proxy counts a connection that opens in between.
+        let isOpening: Bool = query.hold == .all && Self.hasHandshakes(at: query.addresses)
         var report: DrainReport = try client.drain(query, deadline: deadline)
+        if isOpening { report.clients.add(InFlight(sessionQuiet: 0, isBusy: true)) }
         // The hand-over ends a predecessor that does not answer.
         for former in leaving { report.add((try? former.drain(query, deadline: deadline)) ?? DrainReport()) }
         let now: Instant = Clock.monotonic()
@@ -107,6 +111,12 @@ final class DrainCoordinator: Sendable {
             for address in query.addresses { state.addresses.remove(address) }
             state.stopping.formUnion(query.addresses)
         }
+    }
+
+    /// Whether a client has had a SYN-ACK and is not connected yet, which the proxy cannot know.
+    private static func hasHandshakes(at addresses: Set<IPAddress>) -> Bool {
+        guard var sockets: TCPSockets = try? TCPSockets() else { return false }
+        return (try? sockets.handshakes(at: addresses))?.isEmpty == false
     }
 
     private func update(_ change: (inout State) -> Void) {

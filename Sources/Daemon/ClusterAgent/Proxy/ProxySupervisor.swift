@@ -239,6 +239,7 @@ final class ProxySupervisor: Sendable {
         _ known: [PlannedListener]?,
         _ handover: ProxyHandover
     ) throws -> (ProxyClient, [PlannedListener]?) {
+        client.tolerateStarvation(for: Self.busyPatience - Self.patience)
         var applied = known
         var (seen, sentFeed): (ProxyView?, ClusterFeed?) = (nil, nil)
         var seenWithdrawn: Set<ServerKey> = []

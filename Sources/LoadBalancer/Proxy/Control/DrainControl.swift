@@ -8,9 +8,6 @@ import Synchronization
 
 /// Carries out the agent's drain queries on the control thread: ends keep-alive and has the loops count.
 struct DrainControl {
-    /// How long a query stays in force, so that an agent that hangs cannot keep clients out.
-    private static let lifetime: Duration = .seconds(3)
-
     private var query: DrainQuery = DrainQuery()
     /// The control session that sent `query`, and when the query expires; nil while nothing has to be undone.
     private(set) var owner: (session: UInt64, expiry: Instant)?
@@ -27,7 +24,7 @@ struct DrainControl {
         enforce(next, supervisor)
         owner =
             next.addresses.isEmpty && next.stopping.isEmpty && next.pausing.isEmpty
-            ? nil : (session, now + Self.lifetime)
+            ? nil : (session, now + .milliseconds(DrainLimits.queryLifetime))
         let pausing: [Int32] = reportedListeners(supervisor).flatMap { live in
             let names: Set<String> = next.pausing[live.planned.listener.name] ?? []
             return live.servers.filter { names.contains($0.configuration.name) }.map(\.id)
