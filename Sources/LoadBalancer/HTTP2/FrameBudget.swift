@@ -2,8 +2,10 @@
 public struct FrameBudget: Sendable {
     /// What is limited.
     public enum Kind: Int, CaseIterable, Sendable {
-        /// RST_STREAM frames from the client, and those that its errors cause.
+        /// RST_STREAM frames for requests that have not begun, and those that the client's errors cause.
         case resets
+        /// RST_STREAM frames for requests that began less than `freeCancellationAge` ago.
+        case cancellations
         /// CONTINUATION frames that follow a short fragment.
         case continuations
         /// PING frames.
@@ -16,7 +18,7 @@ public struct FrameBudget: Sendable {
         /// How many are allowed per second once the burst is used up.
         public var rate: Int {
             switch self {
-            case .resets, .emptyFrames: 100
+            case .resets, .cancellations, .emptyFrames: 100
             case .continuations, .pings, .settings: 10
             }
         }
@@ -24,7 +26,7 @@ public struct FrameBudget: Sendable {
         /// How many are allowed at once; a client may cancel all of its streams twice in a row.
         public func burst(streams: Int) -> Int {
             switch self {
-            case .resets: 200 + 2 * streams
+            case .resets, .cancellations: 200 + 2 * streams
             case .emptyFrames: 1000
             case .continuations, .pings, .settings: 100
             }
@@ -35,12 +37,14 @@ public struct FrameBudget: Sendable {
     public static let continuationsPerBlock: Int = 8
     /// A fragment of this many bytes justifies the CONTINUATION frame that follows it.
     public static let longFragment: Int = 1024
+    /// From this age in milliseconds a request is cancelled at no charge: the stream limit bounds that rate.
+    public static let freeCancellationAge: Int64 = 100
     /// One frame in the units of `debts`, so that a rate per second is paid off per millisecond.
     private static let frame: Int64 = 1000
 
     private let streams: Int
-    private var debts: InlineArray<5, Int64> = InlineArray(repeating: 0)
-    private var charged: InlineArray<5, Int64> = InlineArray(repeating: 0)
+    private var debts: InlineArray<6, Int64> = InlineArray(repeating: 0)
+    private var charged: InlineArray<6, Int64> = InlineArray(repeating: 0)
 
     /// Creates the full budget of a connection that allows so many concurrent streams.
     public init(streams: Int) { self.streams = streams }
@@ -60,7 +64,9 @@ public struct FrameBudget: Sendable {
     public mutating func noteProgress(endsResponse: Bool) {
         credit(.pings)
         credit(.emptyFrames)
-        if endsResponse { credit(.resets) }
+        guard endsResponse else { return }
+        credit(.resets)
+        credit(.cancellations)
     }
 
     private mutating func credit(_ kind: Kind) { debts[kind.rawValue] = max(0, debts[kind.rawValue] - Self.frame) }

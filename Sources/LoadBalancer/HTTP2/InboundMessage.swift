@@ -78,6 +78,13 @@ public struct InboundMessage: Sendable {
         phase = .ended
     }
 
+    /// Ends a body that lacks some of its declared bytes; false if it lacks none.
+    public mutating func abandonBody() -> Bool {
+        guard phase == .body, remaining > 0 else { return false }
+        phase = .ended
+        return true
+    }
+
     /// Writes the line that precedes a chunk of `count` bytes.
     public static func writeChunkSize(_ count: Int, into out: inout HeadWriter) {
         var shift: Int = max(0, Int.bitWidth - 1 - count.leadingZeroBitCount) & ~3

@@ -100,6 +100,8 @@ struct FrontendEntry {
     var keepsClients: Bool = true
     /// Whether a drain before a planned stop affects it.
     var isDraining: Bool = false
+    /// Whether it admits no request until its single writer has been switched.
+    var isPaused: Bool { isDraining && maxConnections == 0 }
     /// Whether its clients can reach a pool that sends all clients to one server.
     var reachesSharedServer: Bool = false
     /// Whether TLS clients' requests get `X-Forwarded-Proto: https`.
@@ -133,6 +135,8 @@ struct PoolEntry {
     var closesServers: Bool = false
     /// `accept-invalid-http-response`.
     var repairsResponses: Bool = false
+    /// `abortonclose`.
+    var abortsOnClose: Bool = false
     var forwardsFor: Bool = false
     /// No longer in the plan: it has no servers, and its streams finish with those that they have reached.
     var isRemoved: Bool = false
@@ -256,6 +260,8 @@ struct BindEntry {
     var acceptsProxy: Bool = false
     /// `proto h2`.
     var assumesHTTP2: Bool = false
+    /// `proto h1`.
+    var refusesHTTP2: Bool = false
     /// Where it is; known of those without sockets only.
     var address = ClientAddress()
 }

@@ -76,6 +76,8 @@ public struct Listener: Hashable, Codable, Sendable {
     public var connectionMode: HTTPConnectionMode?
     /// Whether malformed responses that have only one reading are accepted; nil: no.
     public var acceptsInvalidResponses: Bool?
+    /// Whether a request is aborted when its client closes its sending side; nil: no.
+    public var abortsOnClose: Bool?
     /// Access log settings; nil: none.
     public var accessLog: AccessLogSettings?
     /// The most concurrent streams of an HTTP/2 client connection; nil: `defaultStreamsPerConnection`.

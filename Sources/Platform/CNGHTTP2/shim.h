@@ -9,10 +9,14 @@
 /* Returned by versions that limit the CONTINUATION frames of a header block themselves. */
 #define HAVEN_NGHTTP2_TOO_MANY_CONTINUATIONS (-905)
 
-/* Turns off the limit on RST_STREAM frames in versions that have one, so that the proxy's own limit always applies. */
+/* Turns off the rate limits of newer versions, so that the proxy's own limits always apply. The one on "glitches" also
+   counts DATA frames that were on their way when the proxy reset a stream, and would end a shared connection for them. */
 static inline void haven_nghttp2_allow_resets(nghttp2_option *option) {
-    void (*set)(nghttp2_option *, uint64_t, uint64_t) = dlsym(NULL, "nghttp2_option_set_stream_reset_rate_limit");
-    if (set) set(option, UINT32_MAX, UINT32_MAX);
+    const char *names[] = {"nghttp2_option_set_stream_reset_rate_limit", "nghttp2_option_set_glitch_rate_limit"};
+    for (size_t index = 0; index < sizeof names / sizeof *names; index++) {
+        void (*set)(nghttp2_option *, uint64_t, uint64_t) = dlsym(NULL, names[index]);
+        if (set) set(option, UINT32_MAX, UINT32_MAX);
+    }
 }
 
 /* An allocator whose user data is the number of bytes in use. */

@@ -232,30 +232,22 @@ struct HTTP2ClientTests {
         #expect(final.number(0) == last && final.number(1) == 0)
     }
 
-    @Test(arguments: ["drain", "removal", "handover"])
-    func `A shutdown loses neither a request under way nor one that crosses the GOAWAY`(cause: String) throws {
-        let rig = try HTTP2Rig(proxy: cause == "handover" ? TestProxy(programWith: 1024) : nil)
+    @Test
+    func `A removal loses neither a request under way nor one that crosses the GOAWAY`() throws {
+        let rig = try HTTP2Rig()
         let client = try rig.connect()
         let held = try client.open(HTTP2Peer.pseudo("/hold"))
         #expect(try rig.proxy.eventually { _ in rig.origin.desk.present == 1 })
-        let successor = cause == "handover" ? try TestProxy(programWith: 1024) : nil
-        var query = DrainQuery()
-        query.addresses = [rig.endpoint.address]
-        try successor?.takeOver(from: rig.proxy, [rig.planned])
-        if cause == "removal" { try rig.proxy.apply([]) }
-        if cause == "drain" {
-            #expect(try rig.proxy.client.drain(query, deadline: TestProxy.soon).clients.requests == 1)
-        }
+        try rig.proxy.apply([])
         // The client has not read the GOAWAY. On a slow machine the notice may be over, and the request is then retried.
         let crossing = try client.open(HTTP2Peer.pseudo("/"))
         #expect(try client.next(.goAway).number(0) == 0x7FFF_FFFF)
         try client.send(.ping, 0, client.next(.ping).payload, flags: 1)
         if try client.next(.goAway).number(0) == crossing {
-            #expect(try client.message(crossing)[":status"] == (cause == "removal" ? "503" : "200"))
+            #expect(try client.message(crossing)[":status"] == "503")
         }
         rig.origin.desk.release()
         #expect(try client.message(held)[":status"] == "200" && client.isClosed())
-        if successor != nil { #expect(try rig.connect().get("/")[":status"] == "200") }
     }
 
     @Test

@@ -215,6 +215,7 @@ extension PoolEntry {
         forwardsFor = configuration.mode == .http && configuration.forwardFor
         closesServers = configuration.connectionMode ?? .keepAlive != .keepAlive
         repairsResponses = configuration.acceptsInvalidResponses == true
+        abortsOnClose = configuration.abortsOnClose == true
         redispatches = configuration.redispatch
         retries = Int32(configuration.retries)
         redispatchInterval = Int32(clamping: configuration.redispatchInterval ?? -1)

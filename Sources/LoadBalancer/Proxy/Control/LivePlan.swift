@@ -94,6 +94,7 @@ final class LiveListener {
         }
         entry.acceptsProxy = planned.listener.acceptsProxy(at: place)
         entry.assumesHTTP2 = planned.listener.mode == .http && planned.listener.httpProtocol(at: place) == .h2
+        entry.refusesHTTP2 = planned.listener.httpProtocol(at: place) == .h1
         return entry
     }
 }

@@ -1,3 +1,4 @@
+import HTTP2
 import ProxyControl
 
 /// A count of the work in flight that the control thread asks of one loop during a drain.
@@ -40,16 +41,30 @@ extension Loop {
                 census.servers[server, default: InFlight()].add(load)
             }
             guard request.drainsAddress(of: client) else { continue }
+            if let connection: MultiplexerPointer = client.pointee.multiplexer { retire(connection, for: request) }
             if let load = InFlight(client, now: now) {
                 census.clients.add(load)
                 if stream?.pointee.hasResponded == false { client.clear(.keepAlive) }
             } else if request.closesIdle, client.pointee.phase == .head {
                 closeClient(client)
-            } else if request.closesIdle, client.pointee.multiplexer?.pointee.channelCount == 0 {
-                client.pointee.multiplexer?.goAway()
             }
         }
+        census.clients.longestFinished = longestFinishedInDrain.take()
         return census
+    }
+
+    /// A response to a client of a draining address is complete.
+    @inline(never)
+    mutating func noteFinishedInDrain(_ client: SlotPointer) {
+        guard routes.frontend(of: client).pointee.isDraining, client.pointee.answered >= 0 else { return }
+        longestFinishedInDrain = max(longestFinishedInDrain ?? 0, now - client.pointee.started)
+    }
+
+    /// An HTTP/2 client is asked to leave only during a hold: before that it would come straight back.
+    private mutating func retire(_ connection: MultiplexerPointer, for request: Census.Request) {
+        guard request.closesIdle || routes.isLeaving else { return connection.pointee.retirement.cancel() }
+        connection.pointee.retirement.begin(now: now)
+        connection.schedule()
     }
 }
 

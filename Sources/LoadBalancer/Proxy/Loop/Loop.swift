@@ -42,6 +42,8 @@ struct Loop {
 
     /// Set before the thread starts.
     var memory: MemoryLimit = MemoryLimit(bytes: .max)
+    /// See `InFlight.longestFinished`; each census takes it.
+    var longestFinishedInDrain: Int64?
 
     private let mailbox: UnsafeMutablePointer<Mailbox>
     private let wakeUp: Int32

@@ -9,7 +9,8 @@ package enum ListenerConnectionOptions {
     package static let keepAliveSwitches: [String] = ["clitcpka", "srvtcpka"]
 
     static let entries: [OptionEntry<Listener>] =
-        http + HTTP2Options.listener + [bothSides] + keepAlive("clitcpka", \.clientKeepAlive, peer: "client")
+        http + [abortOnClose] + HTTP2Options.listener + [bothSides]
+        + keepAlive("clitcpka", \.clientKeepAlive, peer: "client")
         + keepAlive("srvtcpka", \.serverKeepAlive, peer: "server")
 
     private static let http: [OptionEntry<Listener>] = [
@@ -46,6 +47,20 @@ package enum ListenerConnectionOptions {
         )
         .requiring(.httpMode),
     ]
+
+    private static let abortOnClose: OptionEntry<Listener> = .optional(
+        "abortonclose",
+        \.abortsOnClose,
+        .boolean,
+        default: .omitted(false),
+        level: 4,
+        help: """
+            Abort a request as soon as its client closes the connection.
+            This frees the server's connection slot when a client abandons a slow request or a long poll. A client that
+            only closes its sending side looks the same, and gets 400. In TCP mode the option applies only while a
+            connection waits in a queue. The setting of the chosen pool counts.
+            """
+    )
 
     private static let bothSides: OptionEntry<Listener> = .custom(
         keepAliveShorthand,

@@ -37,7 +37,7 @@ extension Loop {
         client.pointee.kind = .client
         client.pointee.fd = fd
         client.pointee.listener = number
-        client.pointee.flags = listening.pointee.flags.intersection([.virtual, .http2]).union(.readable)
+        client.pointee.flags = listening.pointee.flags.intersection([.virtual, .http2, .http1Only]).union(.readable)
         client.pointee.started = now
         client.pointee.idleSince = now
         counters.add(.accepted, listener: number)

@@ -93,6 +93,7 @@ extension Loop {
             client.set(.headStarted)
             if !isBuffered { transport.keepInput(client, base, count) }
             return false
+        case .refused(.version) where client.beginsHTTP2(with: bytes): switchToHTTP2(client, base, count)
         case .refused(let fault): answer(openStream(client), AnswerReason(fault))
         case .complete(let end): startRequest(client, Message(base: base, count: count, headCount: end))
         }
@@ -155,6 +156,7 @@ extension Loop {
 
     /// Closes without a reset that could overtake the response: sends a FIN, then discards what still arrives.
     mutating func linger(_ client: SlotPointer) {
+        if client.pointee.drainMark > 0 { noteFinishedInDrain(client) }
         if client.has(.channel) { return finishClientChannel(client) }
         transport.release(&client.pointee.input)
         client.pointee.beginLingering()

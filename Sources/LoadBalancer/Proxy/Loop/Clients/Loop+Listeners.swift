@@ -32,6 +32,7 @@ extension Loop {
         slot.pointee.listener = bind.listener
         if bind.isVirtual { slot.set(.virtual) } else { slot.clear(.virtual) }
         if bind.assumesHTTP2 { slot.set(.http2) } else { slot.clear(.http2) }
+        if bind.refusesHTTP2 { slot.set(.http1Only) } else { slot.clear(.http1Only) }
         if !bind.isAway {
             slot.clear(.away)
         } else if !slot.has(.away) {

@@ -35,6 +35,12 @@ extension UnsafeMutablePointer<Channel> {
 
     /// Takes END_STREAM on a DATA frame.
     func acceptEnd() {
+        if isClient, !pointee.outbound.message.expectsHead, let connection: MultiplexerPointer = pointee.connection {
+            // curl 7.88 notices the end of such a stream only when another frame arrives.
+            if has(.sentEnd) { nghttp2_submit_window_update(connection.session, 0, 0, 1) }
+            // A client that has a response may stop short. The server sees an incomplete body, as with HTTP/1.1.
+            if pointee.inbound.message.abandonBody() { return signal() }
+        }
         do throws(MessageFault) { try pointee.inbound.message.receiveEnd() } catch { return fail(error) }
         appendEnd(trailers: ("\r\n" as StaticString).bytes)
         signal()

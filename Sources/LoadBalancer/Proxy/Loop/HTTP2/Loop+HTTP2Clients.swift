@@ -8,13 +8,19 @@ extension Loop {
     // MARK: Connections
 
     mutating func startClientConnection(_ socket: SlotPointer) {
+        if openClientConnection(socket) != nil { serveMultiplexer(socket) }
+    }
+
+    /// Nil if the client was reset for lack of memory.
+    mutating func openClientConnection(_ socket: SlotPointer) -> MultiplexerPointer? {
         let frontend: FrontendPointer = routes.frontend(of: socket)
         let (streams, headLimit): (Int, Int) = (Int(frontend.pointee.streams), frontend.pointee.heads.bytes)
-        guard MultiplexerPointer.open(on: socket, http2, streams: streams, headLimit: headLimit) != nil else {
-            return discardClient(socket, reset: true)
+        guard let connection = MultiplexerPointer.open(on: socket, http2, streams: streams, headLimit: headLimit) else {
+            discardClient(socket, reset: true)
+            return nil
         }
         poller.registerInput(socket)
-        serveMultiplexer(socket)
+        return connection
     }
 
     /// Acts on the connection's state and deadlines after its frames were written, and sets its timer.
@@ -39,12 +45,24 @@ extension Loop {
         }
         switch connection.pointee.shutdown {
         case .none:
+            if routes.isLeaving {
+                connection.pointee.retirement.begin(now: now)
+            } else if !frontend.pointee.isDraining {
+                connection.pointee.retirement.cancel()
+            }
             let mustClose: Bool =
-                frontend.pointee.isDraining || frontend.pointee.isRemoved || routes.isLeaving
-                || connection.pointee.hasRefusedHead
+                frontend.pointee.isRemoved || frontend.pointee.isPaused || connection.pointee.hasRefusedHead
+                || connection.pointee.cancelsTooOften
+            let retirement: Retirement = connection.pointee.retirement
             // A new connection may send its first request: its client would only connect again, or fail.
             if mustClose, socket.has(.reused) || hasPassed(socket.pointee.started + DrainLimits.freshConnection) {
                 connection.announceShutdown(until: now + HTTP2Limits.shutdownNotice)
+            } else if hasPassed(retirement.due(idleSince: isIdle ? socket.pointee.started : nil)) {
+                if retirement.expectsStreams(at: now) {
+                    connection.announceShutdown(until: now + HTTP2Limits.shutdownNotice)
+                } else {
+                    connection.goAway()
+                }
             } else if isIdle,
                 hasPassed(
                     socket.pointee.started

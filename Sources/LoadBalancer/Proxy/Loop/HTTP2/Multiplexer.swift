@@ -54,6 +54,10 @@ struct Multiplexer {
     var shutdown: Shutdown = .none
     /// Client: a request head was too long, which ends the connection gracefully.
     var hasRefusedHead: Bool = false
+    /// Client: it has used up its budget of cancellations, which also ends the connection gracefully.
+    var cancelsTooOften: Bool = false
+    /// Client: the end of the connection for a drain or a handover.
+    var retirement: Retirement = Retirement()
     /// Server: its first SETTINGS frame has arrived, and whether the loop has acted on that.
     var hasSettings: Bool = false
     var isEstablished: Bool = false

@@ -95,6 +95,17 @@ extension UnsafeMutablePointer<Multiplexer> {
         noteViolation(reason)
     }
 
+    /// Tells a client that abandons slow requests from one that resets streams to evade the limit on their number.
+    private func chargeReset(of id: Int32) {
+        let now: Int64 = pointee.context.pointee.now
+        if let slot: SlotPointer = channel(id)?.pointee.slot {
+            if now - slot.pointee.started >= FrameBudget.freeCancellationAge { return }
+            if pointee.budget.charge(.cancellations, now: now) { return }
+            pointee.cancelsTooOften = true
+        }
+        charge(.resets, else: .http2Resets)
+    }
+
     fileprivate func beginFrame(_ header: UnsafePointer<nghttp2_frame_hd>) {
         switch header.pointee.kind {
         case NGHTTP2_HEADERS: (pointee.continuations, pointee.lastFragment) = (0, header.pointee.length)
@@ -103,7 +114,7 @@ extension UnsafeMutablePointer<Multiplexer> {
             if pointee.continuations > FrameBudget.continuationsPerBlock { noteViolation(.http2Continuations) }
             if pointee.lastFragment < FrameBudget.longFragment { charge(.continuations, else: .http2Continuations) }
             pointee.lastFragment = header.pointee.length
-        case NGHTTP2_RST_STREAM: charge(.resets, else: .http2Resets)
+        case NGHTTP2_RST_STREAM where pointee.isClient: chargeReset(of: header.pointee.stream_id)
         case NGHTTP2_PING: charge(.pings, else: .http2Pings)
         case NGHTTP2_SETTINGS: charge(.settings, else: .http2Settings)
         case NGHTTP2_PRIORITY: charge(.emptyFrames, else: .http2EmptyFrames)
@@ -125,6 +136,10 @@ extension UnsafeMutablePointer<Multiplexer> {
         guard frame.pointee.hd.kind == NGHTTP2_HEADERS else { return }
         let id: Int32 = frame.pointee.hd.stream_id
         if pointee.isClient, frame.pointee.headers.cat == NGHTTP2_HCAT_REQUEST {
+            pointee.retirement.noteStream(
+                idleSince: pointee.channelCount == 0 ? socket.pointee.started : nil,
+                now: pointee.context.pointee.now
+            )
             pointee.listOwner = .open(on: self, id: id, .request, headLimit: pointee.headLimit)
             nghttp2_session_set_stream_user_data(session, id, pointee.listOwner)
             pointee.openStreams += 1
@@ -180,13 +195,15 @@ extension UnsafeMutablePointer<Multiplexer> {
             guard isEnd || !pointee.isClient, let channel: ChannelPointer = channel(header.stream_id) else { return }
             channel.set(isEnd ? [.sentHead, .sentEnd] : .sentHead)
             if isEnd, channel.pointee.slot?.pointee.phase == .closing { channel.signal() }
+            if isEnd, pointee.retirement.followsResponse, case .none = pointee.shutdown { goAway() }
         case NGHTTP2_RST_STREAM:
             // A client can cause the same work with invalid frames as with resets of its own.
             switch nghttp2_error_code(frame.pointee.rst_stream.error_code) {
             case NGHTTP2_REFUSED_STREAM: charge(.resets, else: .http2Streams)
             case NGHTTP2_PROTOCOL_ERROR, NGHTTP2_FLOW_CONTROL_ERROR, NGHTTP2_STREAM_CLOSED, NGHTTP2_FRAME_SIZE_ERROR:
                 charge(.resets, else: .http2Resets)
-            default: break
+            // Like the end of a response, this can cross the client's own reset.
+            default: pointee.budget.noteProgress(endsResponse: true)
             }
         case NGHTTP2_GOAWAY where frame.pointee.goaway.error_code != NGHTTP2_NO_ERROR.rawValue:
             noteViolation(.http2Protocol)

@@ -68,6 +68,7 @@ extension Loop {
         if client.has(.failed), stream.has(.http) || StreamSocket.error(of: client.pointee.fd) != 0 {
             return abort(client)
         }
+        if client.has(.hup), abortsAfterClose(stream) { return }
         guard stream.pointee.phase == .queued else { return }
         if stream.has(.holdsPlace) { return resume(stream) }
         // A client that closed after its request wants no response. A FIN behind data that is still unread, or behind

@@ -48,6 +48,7 @@ extension Loop {
 
     /// Sends the request in `heads.output` on an idle connection, or on a new one as soon as that is open.
     mutating func forward(_ stream: StreamPointer, _ count: Int) {
+        if routes.pool(of: stream).pointee.abortsOnClose { watchForClose(stream.client) }
         let isReplayable: Bool = mayReplay(stream)
         while !routes.isSuspect(stream.pointee.server, at: now), isReplayable || mayReuseForUnrepeatable(stream),
             let upstream = takeIdle(for: stream)

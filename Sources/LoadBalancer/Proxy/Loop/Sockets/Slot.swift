@@ -89,6 +89,8 @@ struct Slot {
         ///
         /// Its `fd` belongs to the connection, and serves only to ask for addresses.
         static let channel: Flags = Flags(rawValue: 1 << 21)
+        /// Listener or client: has `proto h1`.
+        static let http1Only: Flags = Flags(rawValue: 1 << 28)
     }
 
     var fd: Int32 = -1

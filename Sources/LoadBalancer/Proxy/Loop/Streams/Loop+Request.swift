@@ -32,6 +32,7 @@ extension Loop {
         // The stream may have ended, or moved to another server connection.
         guard stream.pointee.isRelaying, stream.pointee.upstream == upstream else { return }
         if stream.pointee.isSending { return pumpRequest(stream, upstream) }
+        if client.has(.hup), abortsAfterClose(stream) { return }
         if stream.has(.stopped) { _ = discardAvailableInput(client) }
     }
 
@@ -44,6 +45,7 @@ extension Loop {
             stream.set([.requestDone, .streamedBody])
             client.pointee.deadline = .max
             wheel.set(upstream, serverDeadline)
+            if routes.pool(of: stream).pointee.abortsOnClose { watchForClose(client) }
             if stream.has(.acceptedEarly) { pumpResponse(stream, upstream) }
         case .blocked, .yielded:
             // Only the side that is being waited for can time out.

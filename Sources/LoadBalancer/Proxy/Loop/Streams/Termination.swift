@@ -54,7 +54,9 @@ extension UnsafeMutablePointer<Stream> {
         case .redirected, .returned, .unauthorized, .monitored: return Termination(cause: .local, phase: phaseAtEnd)
         case .requestTimeout: return Termination(cause: .clientTimeout, phase: .request)
         case .clientTimeout, .tunnelTimeout: return Termination(cause: .clientTimeout, phase: .data)
-        case .clientClosed: return Termination(cause: .clientAbort, phase: .data)
+        case .clientClosed:
+            let isUploading: Bool = pointee.phase == .forwarding && !has(.requestDone)
+            return Termination(cause: .clientAbort, phase: isUploading ? .data : phaseAtEnd)
         case .noServer, .serversDown, .serversInMaintenance, .serversLost, .serversUnresolved, .connectRefused,
             .connectUnreachable,
             .handshakeFailed, .tlsFilesUnusable:
