@@ -9,7 +9,7 @@ struct BindConverter {
     private static let optional: [String: (arguments: Int, kind: ImportFinding.Kind)] = [
         "name": (1, .note), "id": (1, .note), "guid-prefix": (1, .note), "nice": (1, .note), "process": (1, .note),
         "thread": (1, .note), "shards": (1, .note), "backlog": (1, .note), "defer-accept": (0, .note),
-        "tfo": (0, .note), "mss": (1, .note), "npn": (1, .note), "no-alpn": (0, .note), "no-ca-names": (0, .note),
+        "tfo": (0, .note), "mss": (1, .note), "npn": (1, .note), "no-ca-names": (0, .note),
         "tls-ticket-keys": (1, .note), "allow-0rtt": (0, .note), "maxconn": (1, .missing), "tcp-ut": (1, .missing),
         "curves": (1, .missing), "ecdhe": (1, .missing), "sigalgs": (1, .missing),
         "uid": (1, .missing), "gid": (1, .missing), "ca-ignore-err": (1, .missing), "crt-ignore-err": (1, .missing),
@@ -30,11 +30,12 @@ struct BindConverter {
 
     func convert() {
         let directives: [Directive] = draft.take(["bind"])
+        let versions: BindVersions = BindVersions(draft: draft)
         guard let first: Directive = directives.first else { return }
         var problem: Obstacle?
         let lines: [BindLine] = directives.compactMap { directive in
             do throws(WordProblem) {
-                return try line(directive)
+                return try line(directive, versions)
             } catch {
                 draft.report.add(.missing, directive, error.text, error.remedy)
                 problem = Obstacle(directive, Explanation(error.text, error.remedy))
@@ -46,7 +47,7 @@ struct BindConverter {
         draft.origins["bind"] = first
     }
 
-    private func line(_ directive: Directive) throws(WordProblem) -> BindLine {
+    private func line(_ directive: Directive, _ versions: BindVersions) throws(WordProblem) -> BindLine {
         let resolve: (String) -> IPAddress? = draft.context.host.resolve
         var line: BindLine = try BindLine(addresses: directive.value) { [resolve($0)].compactMap(\.self) }
         let own: [String] = Array(directive.words.dropFirst(2))
@@ -62,6 +63,7 @@ struct BindConverter {
             line.httpProtocol = nil
             draft.report.add(.warning, directive, "proto has no effect in TCP mode")
         }
+        versions.complete(&line, of: directive)
         if line.usesTLS {
             finishTLS(&line.tls, of: directive)
         } else if own.contains("crt") || own.contains("verify") {
@@ -73,6 +75,10 @@ struct BindConverter {
     private func read(_ words: [String], of directive: Directive, into line: inout BindLine) {
         var rest: ArraySlice<String> = words[...]
         while let keyword: String = rest.popFirst() {
+            if keyword == "no-alpn" {
+                line.tls.protocols = []
+                continue
+            }
             if let (arguments, kind): (Int, ImportFinding.Kind) = Self.optional[keyword] {
                 rest = rest.dropFirst(arguments)
                 draft.report.add(kind, directive, "Haven has no bind keyword \(keyword)")

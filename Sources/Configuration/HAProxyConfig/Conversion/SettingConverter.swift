@@ -61,6 +61,9 @@ struct SettingConverter {
         convertRetries()
         if let option: Directive = draft.takeLast("option allbackups") { draft.set("allbackups", "true", from: option) }
         if let option: Directive = draft.takeLast("option persist") { draft.set("persist", "true", from: option) }
+        if let option: Directive = draft.takeLast("option abortonclose") {
+            draft.set("abortonclose", "true", from: option)
+        }
         if let load: Directive = draft.takeLast("fullconn") { draft.set("fullconn", load.value, from: load) }
         guard draft.isHTTP else { return }
         draft.listener.reuse = .safe

@@ -9,6 +9,7 @@ enum ProxyKeywords {
         "bind", "maxconn", "backlog", "default_backend", "use_backend", "monitor-uri", "monitor fail", "monitor-net",
         "timeout client", "timeout client-fin", "option clitcpka", "clitcpka-cnt", "clitcpka-idle", "clitcpka-intvl",
         "unique-id-format", "unique-id-header", "rate-limit", "option accept-invalid-http-request",
+        "option disable-h2-upgrade",
     ]
     static let backendOnly: Set<String> = Set(
         [
@@ -58,14 +59,13 @@ enum ProxyKeywords {
             [
                 "option splice-auto", "option splice-request", "option splice-response", "option tcp-smart-accept",
                 "option tcp-smart-connect", "option http-no-delay", "option nolinger", "option idle-close-on-response",
-                "option disable-h2-upgrade", "backlog", "bind-process", "grace", "max-keep-alive-queue",
+                "backlog", "bind-process", "grace", "max-keep-alive-queue",
             ]
         ),
     ])
 
     /// Keywords without an equivalent for which there is more to say than that.
     static let unsupported: [String: Listing] = table([
-        (.note, Explanation("Haven always drops a queued client that closes"), ["option abortonclose"]),
         (
             .note, Explanation("the cluster generates the key, so clients get new cookie values once"),
             ["dynamic-cookie-key"]
