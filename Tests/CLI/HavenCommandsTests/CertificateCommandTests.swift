@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 /// A command line whose agent stores certificates.
-private final class CertificateCluster {
+final class CertificateCluster {
     let cli = CommandLineHarness()
     var uid: UInt32 = 0
     var state: ClusterState

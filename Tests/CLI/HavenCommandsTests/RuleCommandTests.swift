@@ -130,16 +130,17 @@ struct RuleCommandTests {
 
     @Test
     func `Passwords come from standard input or a file, and are never shown`() {
-        cluster.files = ["-": "$6$salt$hash\n", "/bob": "hunter2\n"]
+        let hash = "$1$differen$8QfMLQ2tXXqagQ4rZd5FF0"
+        cluster.files = ["-": "\(hash)\n", "/bob": "hunter2\n"]
         #expect(cluster.run("lb user add admins alice --group a,b").code == 0)
         #expect(cluster.run("lb user add admins bob --password-file /bob").code == 0)
-        #expect(cluster.configuration.userLists?[0].users.map(\.password.exposed) == ["$6$salt$hash", "hunter2"])
+        #expect(cluster.configuration.userLists?[0].users.map(\.password.exposed) == [hash, "hunter2"])
         #expect(
             cluster.run("lb user list").output
                 == "User list: admins\n  alice password **** groups a,b\n  bob insecure-password ****"
         )
         #expect(cluster.run("lb user add admins a:b").code == 1 && cluster.run("lb user remove admins").code == 2)
-        #expect(cluster.run("lb user add admins bob --password-file /bob --hashed").errors.contains("cannot log in"))
+        #expect(cluster.run("lb user add admins bob --password-file /bob --hashed").errors.contains("is not a hash"))
         #expect(cluster.run("lb user remove admins bob").code == 0)
         #expect(cluster.run("lb user remove admins --all").code == 0 && cluster.configuration.userLists == nil)
     }

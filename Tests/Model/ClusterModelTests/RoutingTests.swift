@@ -16,7 +16,11 @@ struct RoutingTests {
         return pool
     }
 
-    private static let alice = UserList.User(name: "alice", password: Secret("$6$s$h"), isHashed: true)
+    private static let alice = UserList.User(
+        name: "alice",
+        password: Secret("$1$differen$8QfMLQ2tXXqagQ4rZd5FF0"),
+        isHashed: true
+    )
 
     private var routed: ClusterConfiguration {
         var configuration = exampleConfiguration()

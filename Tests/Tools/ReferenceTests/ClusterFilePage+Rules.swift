@@ -37,7 +37,7 @@ extension ClusterFilePage {
             keys: [
                 "name": "Required, for a list and for a user.",
                 "users": "The users of a list.",
-                "password": "A crypt(3) hash.",
+                "password": "A crypt(3) hash, or htpasswd's `$apr1$`.",
                 "insecure-password": "The password itself.",
                 "groups": "The user's groups, for `http_auth_group`.",
             ],

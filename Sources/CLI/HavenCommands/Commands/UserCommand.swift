@@ -21,8 +21,8 @@ struct UserCommand: ParsableCommand {
                 haven lb user add admins monitor --password-file /etc/haven/secrets/monitor --group readers
 
                 The password is the first line of standard input or of the file; a terminal prompts for it. A line of \
-                the form $ID$…$… is taken as a crypt(3) hash (HAProxy's password), and any other as the password \
-                itself (insecure-password).
+                the form $ID$…$…, or htpasswd's NAME:$ID$…$…, is taken as a hash (HAProxy's password), and any other \
+                as the password itself (insecure-password). A hash that cannot be verified is refused.
                 """
         )
 
@@ -44,15 +44,22 @@ struct UserCommand: ParsableCommand {
         @OptionGroup var script: CreateOptions
 
         func run(_ session: Session) throws(CommandFailure) {
-            let password: Secret = try session.readSecret("password", .file(passwordFile))
-            let looksHashed: Bool = password.exposed.hasPrefix("$") && password.exposed.count { $0 == "$" } >= 3
+            var password: Secret = try session.readSecret("password", .file(passwordFile))
+            // htpasswd prints NAME:HASH.
+            let rest: String = String(password.exposed.dropFirst(name.count + 1))
+            if password.exposed.hasPrefix("\(name):"), hashed ?? PasswordHash.resemblesHash(rest) {
+                password = Secret(rest)
+            }
             let user: UserList.User = UserList.User(
                 name: name,
                 password: password,
-                isHashed: hashed ?? looksHashed,
+                isHashed: hashed ?? PasswordHash.resemblesHash(password.exposed),
                 groups: groups.flatMap { $0.split(separator: ",").map(String.init) }
             )
-            session.warnOfUnusableHashes(in: [UserList(name: list, users: [user])])
+            if let fault: String = user.hashFault {
+                let remedy: String = "\(PasswordHash.remedy), or add --no-hashed if this is the password itself"
+                throw CommandFailure(.failed, "user \(list)/\(name): \(fault); \(remedy)")
+            }
             try session.edit(.storeUser(list: list, user))
         }
     }
@@ -107,23 +114,6 @@ struct UserCommand: ParsableCommand {
                     let groups: String = user.groups.isEmpty ? "" : " groups \(user.groups.joined(separator: ","))"
                     session.print("  \(user.name) \(kind) \(Secret.masked)\(groups)")
                 }
-            }
-        }
-    }
-}
-
-extension Session {
-    /// Names the users whose hash has none of crypt(3)'s forms, which is usually a password under the wrong keyword.
-    func warnOfUnusableHashes(in lists: [UserList]) {
-        for list in lists {
-            for user in list.users where user.isHashed && user.password != .masked {
-                let text: String = user.password.exposed
-                // DES hashes have 13 characters, or begin with "_".
-                if text.hasPrefix("$") || text.hasPrefix("_") || text.utf8.count == 13 { continue }
-                printError(
-                    "note: user \(list.name)/\(user.name) cannot log in, because its password is not a crypt(3) hash; "
-                        + "make one with openssl passwd -6"
-                )
             }
         }
     }

@@ -89,7 +89,6 @@ struct Proposal {
         var wanted: ClusterConfiguration = try document.resolved { _, parameter, source throws(CommandFailure) in
             try session.readSecret(parameter, source)
         }
-        session.warnOfUnusableHashes(in: wanted.userLists ?? [])
         let (current, version): (ClusterConfiguration, ConfigurationVersion) = try session.configuration()
         if StagedFile.isOutdated(text, by: current) {
             let remedy: String = "haven cluster cib-push keeps those changes, and --dry-run previews it"

@@ -168,7 +168,7 @@ struct ReplacementOptions: ParsableArguments {
         source: String,
         _ session: Session
     ) throws(CommandFailure) -> Bool {
-        let steps: StepwiseReplacement = StepwiseReplacement(from: base.0, to: wanted)
+        let steps: StepwiseReplacement = StepwiseReplacement(from: base.0, to: session.withoutLockedUsers(wanted))
         if let note: String = steps.note { session.printError(note) }
         var change: Proposal = try Proposal(steps.first, basedOn: base, source: source)
         change.hasReadInput = source == "-"

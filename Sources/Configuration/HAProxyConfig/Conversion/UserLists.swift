@@ -1,3 +1,4 @@
+import ClusterModel
 import ImportReport
 import Primitives
 import RuleLanguage
@@ -32,6 +33,10 @@ struct UserLists {
             }
             guard indices[user.name] == nil else {
                 report.add(.warning, directive, "HAProxy ignores a second user of the same name")
+                continue
+            }
+            if let fault: String = user.hashFault {
+                report.add(.missing, directive, "the user is left out: \(fault)", PasswordHash.remedy)
                 continue
             }
             indices[user.name] = users.count

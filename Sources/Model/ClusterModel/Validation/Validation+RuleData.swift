@@ -96,6 +96,8 @@ extension Findings {
         let password: String.UTF8View = user.password.exposed.utf8
         if password.count > ConfigurationLimits.passwordBytes || password.contains(0) {
             add(place, "its password is longer than \(ConfigurationLimits.passwordBytes) bytes or contains a NUL byte")
+        } else if let fault: String = user.hashFault {
+            add(place, fault, remedy: PasswordHash.remedy)
         }
     }
 }

@@ -34,7 +34,7 @@ extension RandomConfiguration {
         for name in ["alice", odd()] {
             attempt { state in
                 let isHashed = state.chance()
-                let password = isHashed ? Secret("$6$salt$s3cret") : state.secret()
+                let password = isHashed ? Secret("$1$s3cret$8QfMLQ2tXXqagQ4rZd5FF0") : state.secret()
                 let user = UserList.User(
                     name: name,
                     password: password,

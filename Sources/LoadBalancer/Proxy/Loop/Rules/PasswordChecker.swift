@@ -61,6 +61,7 @@ struct PasswordChecker {
     }
 
     private static func hash(_ password: [UInt8], like setting: String) -> [UInt8]? {
+        if setting.hasPrefix(ApacheMD5.prefix) { return ApacheMD5.hash(password, like: setting) }
         guard let crypt else { return nil }
         var work: [UInt8] = [UInt8](repeating: 0, count: workBytes)
         let phrase: [CChar] = password.map(CChar.init(truncatingIfNeeded:)) + [0]
