@@ -174,7 +174,7 @@ targets += group(
             ]
         ),
         // The commands of HAProxy's stats socket.
-        pure("RuntimeAPI", ["LoadBalancerModel", "Primitives", "Statistics"]),
+        pure("RuntimeAPI", ["Balancing", "LoadBalancerModel", "Primitives", "Statistics"]),
         // The protocol between the agent and the proxy.
         shell(
             "ProxyControl",
@@ -210,7 +210,8 @@ targets += group(
         tests(
             "ProxyTests",
             [
-                "Balancing", "CLinux", "CNGHTTP2", "CTLS", "Certificates", "ClusterModel", "ConfigurationSchema",
+                "Balancing", "Bytes", "CLinux", "CNGHTTP2", "CTLS", "Certificates", "ClusterModel",
+                "ConfigurationSchema",
                 "HAProxyConfig", "HTTP1", "LinuxIO", "LoadBalancerModel", "Primitives", "Processes", "Proxy",
                 "ProxyControl", "RuleLanguage", "Services", "Statistics", "TestSupport",
             ],
@@ -558,7 +559,8 @@ targets += group(
         shell(
             "Fuzzing",
             [
-                "Balancing", "ByteRegex", "ClusterModel", "ConfigurationSchema", "FenceProtocol", "HAProxyConfig",
+                "Balancing", "ByteRegex", "Certificates", "ClusterModel", "ConfigurationSchema", "FenceProtocol",
+                "HAProxyConfig",
                 "HTTP1", "HTTP2", "ImportReport", "KeepalivedConfig", "LoadBalancerModel", "Primitives", "ProxyControl",
                 "ProxyProtocol", "RMCPPlus", "Redfish", "RuleLanguage", "Rules", "Statistics",
             ]

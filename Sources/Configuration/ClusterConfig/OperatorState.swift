@@ -18,6 +18,8 @@ public enum OperatorState {
         case server(listener: String, name: String)
         /// A weight that was set through the stats socket.
         case weight(listener: String, server: String)
+        /// `check-paused` and `agent-paused`.
+        case pausedChecks(listener: String, server: String)
     }
 
     /// An item that is set: how it reads while it lasts, and when it is undone.
@@ -64,6 +66,10 @@ public enum OperatorState {
             pair(&listener.servers, oldListener.servers, by: \.name) { server, old in
                 if !named.contains(.server(listener: oldListener.name, name: old.name)) {
                     (server.state, server.drain) = (old.state, old.drain)
+                }
+                if !named.contains(.pausedChecks(listener: oldListener.name, server: old.name)) {
+                    server.check?.isPaused = old.check?.isPaused
+                    server.agent?.isPaused = old.agent?.isPaused
                 }
                 // A new configured weight takes effect at once.
                 if !named.contains(.weight(listener: oldListener.name, server: old.name)) {
@@ -121,6 +127,8 @@ public enum OperatorState {
                 var server: Server = original
                 (server.state, server.drain) = (startsDisabled ? .maint : .ready, nil)
                 (server.weight, server.initialWeight) = (original.initialWeight ?? original.weight, nil)
+                server.check?.isPaused = nil
+                server.agent?.isPaused = nil
                 return server
             }
         }
@@ -156,6 +164,8 @@ public enum OperatorState {
                 let subject: String = "server \(listener.name)/\(server.name)"
                 add(server.state == .drain, subject, "is draining", "stops draining")
                 add(server.state == .maint, subject, "is in maintenance", "leaves maintenance")
+                add(server.check?.isPaused == true, subject, "has its health checks paused", "resumes health checks")
+                add(server.agent?.isPaused == true, subject, "has its agent checks paused", "resumes agent checks")
                 guard let initial: Int = server.initialWeight else { continue }
                 let weight: String = "weight \(server.weight) from the stats socket"
                 add(initial != server.weight, subject, "has \(weight)", "loses \(weight)")

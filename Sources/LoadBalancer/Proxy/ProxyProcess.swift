@@ -282,6 +282,7 @@ public final class ProxyProcess {
         )
         result.count = supervisor.plans
         result.expiries = supervisor.expiries
+        result.staples = supervisor.staples
         checks.replace(supervisor.takeCheckTargets(), now: Clock.monotonic())
         if let refusal { Journal.write("configuration \(plan.generation) rejected: \(refusal)") }
         waiting.append((token, supervisor.publishedSerial, result))

@@ -195,6 +195,8 @@ public struct PlanResult: Codable, Sendable {
     public var faults: [String]
     /// The certificates in use that expire first; nil from a proxy that does not report them.
     public var expiries: [CertificateExpiry]?
+    /// The OCSP responses of the certificates in use; nil from a proxy that staples none.
+    public var staples: [StapleReport]?
     /// How many plans the proxy has taken, the one that now runs being the last; nil from a proxy that wants each plan whole.
     public var count: UInt64?
 

@@ -87,6 +87,8 @@ public struct PlannedFile: Hashable, Codable, Sendable {
     public var fault: String?
     /// Whether the content is a certificate that the cluster stores; nil: no.
     public var isStored: Bool?
+    /// The OCSP response next to a listener's certificate; nil: none.
+    public var staple: PlannedStaple?
     /// Whether it stands for the last file of its path in the same message, see `RepeatedFiles`; nil: no.
     var isRepeated: Bool?
 

@@ -10,6 +10,8 @@ public enum RuntimeCommand: Hashable, Sendable {
     case setState(ServerReference, ServerAdminState)
     /// `set server … weight` and `set weight`.
     case setWeight(ServerReference, WeightChange)
+    /// `enable health`, `disable health`, `enable agent` and `disable agent`.
+    case switchCheck(ServerReference, CheckSwitch)
     /// `shutdown sessions server`.
     case shutDownSessions(ServerReference)
     /// `show`, `set`, `commit` and `abort ssl cert`.
@@ -47,7 +49,9 @@ extension RuntimeCommand {
     private static let help: String = """
           abort ssl cert <file>                   : discard a certificate's transaction
           commit ssl cert <file>                  : store and use the new certificate, on all nodes
+          disable agent|health <bk>/<srv>         : pause a server's agent or health checks, on all nodes
           disable server <bk>/<srv>               : put a server into maintenance, on all nodes
+          enable agent|health <bk>/<srv>          : resume a server's agent or health checks, on all nodes
           enable server <bk>/<srv>                : end a server's maintenance or drain, on all nodes
           get weight <bk>/<srv>                   : show a server's current and initial weight
           set server <bk>/<srv> state <state>     : set a server to ready, drain or maint, on all nodes
@@ -91,6 +95,11 @@ extension RuntimeCommand {
         case ("set", "server", let server): try setting(words[3], of: ServerReference(server), to: words[4])
         case ("enable", "server", let server): .setState(try ServerReference(server), .ready)
         case ("disable", "server", let server): .setState(try ServerReference(server), .maint)
+        case ("enable", "health", _), ("disable", "health", _), ("enable", "agent", _), ("disable", "agent", _):
+            .switchCheck(
+                try ServerReference(words[2]),
+                CheckSwitch(isAgent: words[1] == "agent", pauses: words[0] == "disable")
+            )
         case ("shutdown", "sessions", "server"): .shutDownSessions(try ServerReference(words[3]))
         case ("set", "timeout", "cli"): .setTimeout(try timeout(words[3]))
         case (let verb, "ssl", "cert"):

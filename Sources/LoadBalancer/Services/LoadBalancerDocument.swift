@@ -107,7 +107,8 @@ enum LoadBalancerDocument {
         case .drain where server.state == .ready && state.node == .available: "stopping"
         case .drain where state.node == .draining: "stopping"
         case .stopping: "stopping"
-        case .up, .drain, .maint: server.check == nil && server.agent == nil && server.track == nil ? "unchecked" : "up"
+        case .up, .drain, .maint:
+            server.activeCheck == nil && server.activeAgent == nil && server.track == nil ? "unchecked" : "up"
         }
     }
 

@@ -104,6 +104,8 @@ public struct AgentCheck: Hashable, Codable, Sendable {
     public var port: UInt16
     /// Time between two questions; default 2 s.
     public var inter: Milliseconds
+    /// `agent-paused`; nil: no.
+    public var isPaused: Bool?
 
     /// Describes the program.
     public init(port: UInt16, inter: Milliseconds = 2000) {
@@ -176,4 +178,12 @@ public struct TrackedServer: Hashable, Codable, Sendable {
         self.listener = listener
         self.server = server
     }
+}
+
+extension Server {
+    /// Its health check, unless that is paused.
+    public var activeCheck: ServerCheck? { check?.isPaused == true ? nil : check }
+
+    /// Its agent check, unless that is paused.
+    public var activeAgent: AgentCheck? { agent?.isPaused == true ? nil : agent }
 }

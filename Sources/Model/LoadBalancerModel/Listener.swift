@@ -329,6 +329,10 @@ public struct ServerCheck: Hashable, Codable, Sendable {
     public var httpProtocol: HTTPProtocol?
     /// `check-alpn`; nil: the server's `alpn`.
     public var protocols: [String]?
+    /// `check-linger`: whether checks end with FIN instead of a reset; nil: only those of MySQL and PostgreSQL.
+    public var lingers: Bool?
+    /// `check-paused`; nil: no.
+    public var isPaused: Bool?
 
     /// The defaults.
     public init() {}

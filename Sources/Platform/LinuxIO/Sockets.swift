@@ -147,9 +147,12 @@ public enum StreamSocket {
     }
 
     /// The same for a server that may have a path.
-    public static func connect(to place: ServerPlace) throws(SystemError) -> Descriptor {
+    ///
+    /// With `delaysAck` the last segment of the TCP handshake waits for the first data, or for about 200 ms.
+    public static func connect(to place: ServerPlace, delaysAck: Bool = false) throws(SystemError) -> Descriptor {
         switch place {
-        case .network(let endpoint): return try connect(to: endpoint)
+        case .network(let endpoint):
+            return try connect(to: SocketAddress(endpoint), named: "TCP \(endpoint)", delaysAck: delaysAck)
         case .local(let path):
             guard let peer = SocketAddress(listenerPath: path) else {
                 throw SystemError(call: "connect", subject: path, code: ENAMETOOLONG)
@@ -158,13 +161,18 @@ public enum StreamSocket {
         }
     }
 
-    private static func connect(to peer: SocketAddress, named name: String) throws(SystemError) -> Descriptor {
+    private static func connect(
+        to peer: SocketAddress,
+        named name: String,
+        delaysAck: Bool = false
+    ) throws(SystemError) -> Descriptor {
         let number = Int32(
             try SystemError.check("socket") {
                 haven_socket(peer.family, Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue), 0)
             }
         )
         let socket = Descriptor(owning: number)
+        if delaysAck { _ = haven_setsockopt_int(number, Int32(IPPROTO_TCP), TCP_QUICKACK, 0) }
         let result = peer.withRaw { haven_connect(number, $0, $1) }
         if result < 0, result != -Int(EINPROGRESS) {
             throw SystemError(call: "connect", subject: name, code: Int32(-result))

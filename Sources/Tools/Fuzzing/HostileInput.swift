@@ -38,6 +38,10 @@ public enum HostileInput: String, CaseIterable, Sendable {
     case ruleFiles = "rule-files"
     /// A regular expression and its input.
     case regex
+    /// A certificate's `.ocsp` file.
+    case ocspResponse = "ocsp-response"
+    /// A user's password hash.
+    case passwordHash = "password-hash"
     /// A keepalived.conf for `haven import`.
     case keepalivedConfig = "keepalived-config"
     /// A client's bytes on their way through rules.
@@ -59,6 +63,8 @@ public enum HostileInput: String, CaseIterable, Sendable {
         case .haproxyFile: try HAProxyFileFuzzTarget.run(bytes)
         case .controlMessage: try ControlExamination.run(bytes)
         case .keepalivedConfig: try KeepalivedFuzzTarget.run(bytes)
+        case .ocspResponse: try OCSPResponseTarget.run(bytes)
+        case .passwordHash: try PasswordHashTarget.run(bytes)
         case .redfishAnswer: try RedfishExamination.run(bytes)
         case .controllerDatagrams: try ControllerExamination.run(bytes)
         case .rules: try RuleTarget.run(bytes)

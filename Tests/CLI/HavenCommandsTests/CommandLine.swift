@@ -106,6 +106,7 @@ final class CommandLineHarness {
         case .testAlerts: return .alertTest(AlertTestReport(deliveries: []))
         case .settlement: return .settlement(SettlementView(version: version, isLeading: true))
         case .nodeProgress: return .nodeProgress(NodeProgress(version: version))
+        case .peerSessions: return .serverSessions([:])
         case .certificates: return .certificates([])
         case .storeCertificate, .removeCertificate: return .done(version: version, notes: [])
         case .facts: return .facts(facts)

@@ -69,6 +69,22 @@ struct OperatorStateTests {
     }
 
     @Test
+    func `Paused checks are state, which a file keeps unless it names them`() throws {
+        func text(_ options: String) -> String {
+            file.replacing("weight 10", with: "check agent-check agent-port 9 \(options)")
+        }
+        let paused = try ClusterDocument(yaml: text("check-paused agent-paused")).configuration
+        #expect(try apply("format: 2\n" + text(""), to: paused).result == paused)
+        let named = try apply("format: 2\n" + text("no-check-paused"), to: paused).result
+        #expect(OperatorState.summary(of: named) == [])
+        #expect(
+            try apply(text(""), to: paused).warnings.map { $0.prefix { $0 != "," } } == [
+                "server web/c resumes health checks", "server web/c resumes agent checks",
+            ]
+        )
+    }
+
+    @Test
     func `A merge without format 2 warns only of what it replaces`() throws {
         let (result, warnings) = try apply(
             "merge: true\nresources: [{name: A, agent: Dummy, meta: {is-managed: true}}]",

@@ -37,6 +37,34 @@ struct CertificateFilesTests {
     private static let key = "-----BEGIN PRIVATE KEY-----\n"
 
     @Test
+    func `OCSP responses are found for files, directories and lists, and follow renewals`() throws {
+        try folder.write("a.pem", Self.key)
+        try folder.write("a.pem.ocsp", "0\r\n")
+        try folder.write("a.pem.issuer", "-----BEGIN CERTIFICATE-----\n")
+        try folder.write("b.pem", Self.key)
+        try folder.write("list.txt", "a.pem\n")
+        var files = CertificateFiles()
+        let staple = PlannedStaple(response: "300d0a", issuer: "-----BEGIN CERTIFICATE-----\n")
+        #expect(planned([folder.path, "\(folder.path)/a.pem"], &files).map(\.staple) == [staple, nil, staple])
+        var listener = Listener(name: "web", binds: [], mode: .http)
+        listener.tls = ListenerTLS(certificates: [])
+        listener.tls?.lists = ["\(folder.path)/list.txt"]
+        try folder.write("a.pem.ocsp", "1")
+        let listed = files.complete([PlannedListener(listener)], ticketKeys: []).first?.tls?.listed
+        #expect(listed?.map(\.file.staple?.response) == ["31"])
+        try folder.write("a.pem.ocsp", String(repeating: "1", count: 20_000))
+        #expect(planned([folder.path], &files).first?.staple?.fault == "it is larger than 16384 bytes")
+    }
+
+    @Test
+    func `The status warns of an OCSP response from its expiry on`() {
+        var state = ProxyState()
+        (state.isRunning, state.staples) = (true, [StapleReport(path: "/a.pem.ocsp", validity: 10..<20)])
+        #expect(state.findings(now: .zero, wallClock: 19_999) == [])
+        #expect(state.findings(now: .zero, wallClock: 20_000).map(\.id) == ["ocsp-unusable//a.pem.ocsp/"])
+    }
+
+    @Test
     func `A file, a file with its key beside it, and a directory are read in their order`() throws {
         try folder.write("b.pem", "B \(Self.key)")
         try folder.write("a.crt", "A")

@@ -57,7 +57,7 @@ final class TestProxy {
     }
 
     /// The program beside these tests, in a process that may have so many descriptors, and so many bytes of data.
-    init(programWith descriptors: Int, threads: Int = 2, dataBytes: Int? = nil) throws {
+    init(programWith descriptors: Int, threads: Int = 2, dataBytes: Int? = nil, opensslConf: String? = nil) throws {
         controlPath = "/tmp/haven-proxy-test-\(getpid())-\(Self.serial.add(1, ordering: .relaxed).newValue).sock"
         (leasePath, lease, stopper, thread) = (nil, nil, nil, nil)
         let own = try TestAuthority.run("/usr/bin/readlink", ["/proc/\(getpid())/exe"])
@@ -66,6 +66,7 @@ final class TestProxy {
         let data = dataBytes.map { " && ulimit -d \($0 >> 10)" } ?? ""
         let limited = "ulimit -n \(descriptors)\(data) && exec \"$0\" \"$@\""
         var call = Invocation("/bin/sh", ["-c", limited, "/\(path)/haven-proxy"] + words)
+        call.environment = opensslConf.map { Invocation.currentEnvironment().merging(["OPENSSL_CONF": $0]) { $1 } }
         call.errors = .captureEnd(limit: 1 << 16)
         let program = try ChildProcess(call)
         self.program = program

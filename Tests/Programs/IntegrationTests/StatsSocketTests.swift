@@ -74,6 +74,8 @@ extension IntegrationTests {
             #expect(rights.split(separator: "\n").count == 1, "\(rights)")
             try changeOnEveryNode(cluster)
             try runConsumers(cluster)
+            try drainWithSessionElsewhere(cluster)
+            try pauseChecks(cluster)
             try takeOverFromHAProxy(cluster)
             try cluster.lab.partition([["ctl1"], ["ctl2", "ctl3"]])
             try cluster.waitUntil("ctl1 is alone", on: "ctl1") {
@@ -99,6 +101,43 @@ extension IntegrationTests {
                 "\(history)"
             )
             #expect(try ask(cluster, "ctl1", "disable server web/ctl9") == "No such server.\n\n")
+        }
+
+        /// The steps of Ansible's haproxy module, while only ctl1 has a session.
+        private func drainWithSessionElsewhere(_ cluster: TestCluster) throws {
+            func row(_ host: String, after command: String = "") throws -> String {
+                let line = try ask(cluster, host, "\(command); show stat raw 4 1").split(separator: "\n").last ?? ""
+                let columns = line.split(separator: ",", omittingEmptySubsequences: false)
+                return columns.count > 17 ? "\(columns[17]) \(columns[4])" : String(line)
+            }
+            try cluster.haven("ctl1", "lb", "listener", "create", "raw", "bind=127.0.0.1:8082", "mode=tcp")
+            try cluster.haven("ctl1", "lb", "server", "add", "raw", "s", "10.99.0.11:80")
+            try cluster.shell("ctl1", "socat -u TCP:127.0.0.1:8082 - >/dev/null 2>&1 </dev/null & echo $! >/run/held")
+            try cluster.wait("ctl1 has the session") { try row("ctl1") == "no check 1" }
+            #expect(try row("ctl2") == "no check 0")
+            for host in Self.nodes { #expect(try row(host, after: "set server raw/s state drain") == "DRAIN 1") }
+            try cluster.shell("ctl1", "kill $(cat /run/held)")
+            try cluster.wait("ctl2 sees the end of the session") { try row("ctl2") == "DRAIN 0" }
+            #expect(try row("ctl2", after: "disable server raw/s") == "MAINT 0")
+            try cluster.wait("ctl1's script still finds its drain") { try row("ctl1") == "MAINT (after DRAIN) 0" }
+            #expect(try row("ctl1", after: "disable server raw/s") == "MAINT 0")
+        }
+
+        private func pauseChecks(_ cluster: TestCluster) throws {
+            #expect(try ask(cluster, "ctl1", "enable health web/ctl2").hasPrefix("Health check was not configured"))
+            #expect(try ask(cluster, "ctl1", "enable agent web/ctl2").hasPrefix("Agent was not configured"))
+            try cluster.haven("ctl1", "lb", "server", "set", "web", "ctl2", "check", "agent-check", "agent-port", "9")
+            for host in Self.nodes {
+                #expect(
+                    try status(cluster, host, after: "disable agent web/ctl2; disable health web/ctl2") == "no check"
+                )
+            }
+            #expect(
+                try cluster.haven("ctl3", "lb", "status", "web").contains("health checks paused, agent checks paused")
+            )
+            #expect(try ask(cluster, "ctl2", "enable agent web/ctl2; enable health web/ctl2") == "\n\n")
+            #expect(try status(cluster, "ctl3", after: "")?.hasPrefix("UP") == true)
+            #expect(try !cluster.haven("ctl3", "lb", "listener", "config").contains("paused"))
         }
 
         private func runConsumers(_ cluster: TestCluster) throws {

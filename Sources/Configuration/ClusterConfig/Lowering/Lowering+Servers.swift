@@ -91,6 +91,10 @@ extension Lowering {
         if !options.isDisjoint(with: ["disabled", "enabled"]) {
             namedState.insert(.server(listener: listener, name: words[0]))
         }
+        let pauses: Set<String> = ["check-paused", "agent-paused"]
+        if !options.isDisjoint(with: pauses) || defaults.settings.contains(where: { pauses.contains($0.name) }) {
+            namedState.insert(.pausedChecks(listener: listener, server: words[0]))
+        }
         if scratch.initialWeight != nil || defaults.settings.contains(where: { $0.name == "initial-weight" }) {
             namedState.insert(.weight(listener: listener, server: words[0]))
         }

@@ -33,8 +33,10 @@ struct CheckConverter {
             draft.set(option[1], Self.text(option.arguments.filter { $0 != "pre-41" }), from: option)
         case "smtpchk":
             let hello: String = option.arguments.count == 2 ? option.arguments.joined(separator: " ") : "HELO localhost"
-            let send: String = Self.text(["send", hello + "\r\n"])
-            draft.set("tcp-check", "expect rstring ^2[0-9][0-9]; \(send); expect rstring ^2[0-9][0-9]", from: option)
+            let success: String = "expect rstring ^2[0-9][0-9]"
+            let steps: [String] = [hello, "QUIT"].flatMap { [Self.text(["send", $0 + "\r\n"]), success] }
+            draft.set("tcp-check", ([success] + steps).joined(separator: "; "), from: option)
+            serverOptions = [ServerOption("check-linger", from: option)]
         case "ssl-hello-chk":
             draft.report.add(.note, option, "each check is a whole TLS handshake")
             serverOptions = [ServerOption("ssl-hello-chk", from: option)]
@@ -124,8 +126,13 @@ struct CheckConverter {
                 convertConnect(rule)
                 continue
             }
+            var words: [String] = Self.withoutLabels(rule)
+            if rule.value == "connect" {
+                if words.contains("linger") { serverOptions.append(ServerOption("check-linger", from: rule)) }
+                words.removeAll { $0 == "default" || $0 == "linger" }
+            }
             // Each rule is tried alone first, so that a problem is reported at its own line.
-            let text: String = Self.text(Self.withoutLabels(rule).filter { rule.value != "connect" || $0 != "default" })
+            let text: String = Self.text(words)
             draft.listener.serviceCheck = nil
             if draft.set("tcp-check", text, from: rule) { script.append(text) }
         }
@@ -137,14 +144,18 @@ struct CheckConverter {
     /// Haven takes the way to the server from the server's options.
     private mutating func convertConnect(_ rule: Directive) {
         var rest: ArraySlice<String> = Self.withoutLabels(rule).dropFirst()
-        if !rest.contains("default") { serverOptions.append(ServerOption("no-check-ssl", from: rule)) }
+        if !rest.contains("default") {
+            serverOptions += ["no-check-ssl", "no-check-send-proxy", ServerOption.bareConnect].map {
+                ServerOption($0, from: rule)
+            }
+        }
         while let word: String = rest.popFirst() {
             switch word {
-            case "default", "linger": break
+            case "default": break
             case "port", "addr": serverOptions.append(ServerOption(word, rest.popFirst() ?? "", from: rule))
             case "sni": serverOptions.append(ServerOption("check-sni", rest.popFirst() ?? "", from: rule))
             case "alpn", "proto": serverOptions.append(ServerOption("check-\(word)", rest.popFirst() ?? "", from: rule))
-            case "ssl", "send-proxy": serverOptions.append(ServerOption("check-\(word)", from: rule))
+            case "ssl", "send-proxy", "linger": serverOptions.append(ServerOption("check-\(word)", from: rule))
             default: draft.report.add(.missing, rule, "checks connect without \(word)")
             }
         }

@@ -25,6 +25,7 @@ struct ServerOptionConverter {
     func apply(_ given: ServerOptionList, to server: inout Server) {
         var list: ServerOptionList = effective(given)
         let computedName: ServerOption? = replaceComputedName(in: &list, host: server.host)
+        chooseCheckHeader(&list, of: server)
         applyTLS(&list, to: &server)
         if let computedName, server.tls?.isVerified == true, server.tls?.verifiedName == nil {
             let reason: String = "sni is computed, and the server's certificate must have that name"
@@ -102,6 +103,20 @@ struct ServerOptionConverter {
         let reason: String = "Haven cannot compute sni, so it sends \(host ?? "no server name")"
         draft.report.add(.missing, name.directive, reason, "set sni to the name that the server expects")
         return name
+    }
+
+    /// Checks with a port of their own send the PROXY protocol header only with `check-send-proxy`.
+    private func chooseCheckHeader(_ list: inout ServerOptionList, of server: Server) {
+        let isBare: Bool = list[ServerOption.bareConnect] != nil
+        list.remove(ServerOption.bareConnect)
+        guard list["check"] != nil, list["port"] == nil, list["addr"] == nil, server.path == nil,
+            list["send-proxy"] != nil || list["send-proxy-v2"] != nil
+        else { return }
+        if isBare {
+            list.add(ServerOption("port", "\(server.endpoint.port)", from: line))
+        } else if list["ssl"] != nil, list["no-check-ssl"] != nil {
+            list.add(ServerOption("check-send-proxy", from: line))
+        }
     }
 
     /// Takes the TLS keywords out of the list.

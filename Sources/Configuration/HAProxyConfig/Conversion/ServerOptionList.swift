@@ -4,6 +4,9 @@ import LoadBalancerModel
 
 /// A keyword of a server, and the line that gives it.
 struct ServerOption {
+    /// Marks a server whose check has a `connect` rule without `default`, which ignores the server's `send-proxy`.
+    static let bareConnect: String = "bare connect"
+
     let name: String
     let value: String
     let directive: Directive

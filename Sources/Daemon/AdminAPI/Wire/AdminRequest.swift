@@ -104,6 +104,8 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     case settlement
     /// What this node has still to do: answered by `AdminResponse.nodeProgress`.
     case nodeProgress
+    /// The current sessions on the other reachable nodes: answered by `AdminResponse.serverSessions`.
+    case peerSessions
     /// What resource agents ask about the cluster: answered by `AdminResponse.facts`.
     case facts
     /// Takes over what a resource agent says of nodes: answered by `done` at once, with or without a leader. It gets into the

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import LoadBalancerModel
 public import Primitives
 
 /// What the agent answers.
@@ -57,6 +58,8 @@ public enum AdminResponse: Hashable, Codable, Sendable {
     case settlement(SettlementView)
     /// See `AdminRequest.nodeProgress`.
     case nodeProgress(NodeProgress)
+    /// See `AdminRequest.peerSessions`; servers without sessions are left out.
+    case serverSessions([TrackedServer: Int64])
     /// See `AdminRequest.facts`.
     case facts(ClusterFacts)
     /// Not carried out.

@@ -86,7 +86,7 @@ struct ListenerWatch {
         // Every outcome but "all servers down" ends the period.
         let since: Instant = record.downSince.take() ?? now
         let isServed: Bool = zip(listener.servers, reports).contains {
-            $1.status == .up && $0.weight > 0 && ($0.check == nil || $1.lastCheck?.result.isPass == true)
+            $1.status == .up && $0.weight > 0 && ($0.activeCheck == nil || $1.lastCheck?.result.isPass == true)
         }
         if isServed || listener.servers.isEmpty {
             return now < record.uncertainUntil ? .uncertain : nil

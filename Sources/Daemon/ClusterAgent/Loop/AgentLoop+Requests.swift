@@ -262,6 +262,12 @@ extension AgentLoop {
             guard everyNode, case .loadBalancer(let report) = own else { return reply(own) }
             let part: AdminRequest = .loadBalancerStatus(listener: listener, everyNode: false)
             peerRequests.gather(part, uid: uid, core: core, reply: reply) { $0.merged(into: report) }
+        case .peerSessions:
+            guard core.state.protocolLevel >= request.declaration.protocolLevel else {
+                return reply(.serverSessions([:]))
+            }
+            let reachable: [NodeID] = core.otherNodes.filter(core.isHeard)
+            peerRequests.gather(request, uid: uid, core: core, reply: reply) { $0.summedSessions(of: reachable) }
         case .onNode(let name, let query):
             if name == core.nodeName(core.id) { return route(query.request, uid: uid, reply: reply) }
             peerRequests.ask(name, query, uid: uid, core: core, reply: reply)
@@ -285,6 +291,9 @@ extension AgentLoop {
         case .onNode(_, let query):
             route(query.request, uid: uid) { [inbox] in inbox.put(.peerResponse($0, id: id, to: peer)) }
         case .loadBalancerStatus(let listener, _): respond(loadBalancer.status(listener), id: id, to: peer)
+        case .peerSessions:
+            guard proxy.isRunning else { return respond(.serverSessions([:]), id: id, to: peer) }
+            statsSocket.countSessions { [inbox] in inbox.put(.peerResponse($0, id: id, to: peer)) }
         case .history, .decision:
             history.lookUp(request, id: id, for: peer, properties: core.state.configuration.properties)
         case .testAlerts(let names, let version, _): testAlerts(names, version: version, id: id, for: peer)

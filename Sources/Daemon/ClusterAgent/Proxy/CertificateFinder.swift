@@ -15,7 +15,7 @@ struct CertificateFinder {
     var cache: TLSFileCache = TLSFileCache()
     var sources: CertificateSources = CertificateSources()
 
-    /// The certificates of files, bundles and directories, each with its key.
+    /// The certificates of files, bundles and directories, each with its key and its OCSP response.
     mutating func identities(at paths: [String], key: String?) -> [PlannedFile] {
         let found: [(file: PlannedFile, keyPath: String?)] = paths.map(sources.expand).flatMap { path in
             guard let names: [String] = sources.names(in: path) else {
@@ -26,7 +26,7 @@ struct CertificateFinder {
         }
         // A key may be listed like a certificate, or lie in the same directory.
         let keyPaths: Set<String> = Set(found.compactMap(\.keyPath))
-        return found.map(\.file).filter { !keyPaths.contains($0.path) || $0.holdsCertificate }
+        return found.map(\.file).filter { !keyPaths.contains($0.path) || $0.holdsCertificate }.map { withStaple($0) }
     }
 
     /// The certificate of one file, with its key.
@@ -79,6 +79,21 @@ struct CertificateFinder {
         found += others.prefix(PlanLimits.certificates - usual.count).map { withKey(prefix + $0, nil) }
             .filter(\.file.holdsCertificate)
         return found.isEmpty ? [(PlannedFile(path: directory, fault: "it contains no .pem or .crt file"), nil)] : found
+    }
+
+    private mutating func withStaple(_ certificate: PlannedFile) -> PlannedFile {
+        let path: String = certificate.path + PlannedStaple.suffix
+        guard TLSFileCache.exists(path) else { return certificate }
+        let (response, issuer): (PlannedFile, PlannedFile) = (
+            cache.response(path), cache.file(certificate.path + ".issuer")
+        )
+        var result: PlannedFile = certificate
+        result.staple = PlannedStaple(
+            response: response.content.exposed,
+            issuer: issuer.holdsCertificate && !issuer.holdsKey ? issuer.content.exposed : nil,
+            fault: response.fault
+        )
+        return result
     }
 
     private mutating func withKey(_ path: String, _ named: String?) -> (file: PlannedFile, keyPath: String?) {

@@ -25,6 +25,7 @@ struct ProxyState {
     /// The certificates and keys that cannot be used.
     var faults: [String] = []
     var expiries: [CertificateExpiry] = []
+    var staples: [StapleReport] = []
     var isRunning: Bool = false
     var isClosed: Bool = false
     var hasEnded: Bool = false
@@ -70,6 +71,19 @@ struct ProxyState {
                     subject: expiry.path,
                     text,
                     remedy: expiry.remedy
+                )
+            )
+        }
+        for staple in staples {
+            guard let text: String = staple.warning(at: wallClock / 1000) else { continue }
+            let remedy: String? = staple.isRevoked ? "replace the certificate" : nil
+            result.append(
+                Finding(
+                    .ocspUnusable,
+                    staple.isRevoked ? .critical : .warning,
+                    subject: staple.path,
+                    text,
+                    remedy: remedy
                 )
             )
         }

@@ -351,6 +351,7 @@ final class ProxySupervisor: Sendable {
             shared.refusal = result.refusal
             shared.faults = result.faults
             shared.expiries = result.expiries ?? shared.expiries
+            shared.staples = result.staples ?? []
         }
     }
 

@@ -1,3 +1,4 @@
+import Bytes
 import Certificates
 import Foundation
 import LinuxIO
@@ -17,11 +18,16 @@ struct TLSFileCache {
         var modified: Int64
     }
 
+    private struct Key: Hashable {
+        var path: String
+        var isBinary: Bool
+    }
+
     private typealias Entry = (stamp: Stamp, file: PlannedFile)
 
     /// The files of this pass, which all users see in one version.
-    private var current: [String: Entry] = [:]
-    private var previous: [String: Entry] = [:]
+    private var current: [Key: Entry] = [:]
+    private var previous: [Key: Entry] = [:]
 
     /// Starts the next pass over all files, and forgets those that the last one did not use.
     mutating func beginPass() { (previous, current) = (current, [:]) }
@@ -35,8 +41,15 @@ struct TLSFileCache {
         return (try? FileManager.default.contentsOfDirectory(atPath: path))?.filter { !$0.hasPrefix(".") }.sorted()
     }
 
-    mutating func file(_ path: String) -> PlannedFile {
-        if let entry: Entry = current[path] { return entry.file }
+    /// The text of a PEM file.
+    mutating func file(_ path: String) -> PlannedFile { file(at: Key(path: path, isBinary: false)) }
+
+    /// The bytes of an OCSP response, in hexadecimal digits.
+    mutating func response(_ path: String) -> PlannedFile { file(at: Key(path: path, isBinary: true)) }
+
+    private mutating func file(at key: Key) -> PlannedFile {
+        if let entry: Entry = current[key] { return entry.file }
+        let path: String = key.path
         var facts: stat = stat()
         guard stat(path, &facts) == 0 else { return PlannedFile(path: path, fault: "there is no such file") }
         // Reading a FIFO would block the thread that supervises the proxy.
@@ -49,17 +62,19 @@ struct TLSFileCache {
             size: Int64(facts.st_size),
             modified: Int64(facts.st_mtim.tv_sec) &* 1_000_000_000 &+ Int64(facts.st_mtim.tv_nsec)
         )
-        let known: PlannedFile? = previous[path].flatMap { $0.stamp == stamp && $0.file.fault == nil ? $0.file : nil }
-        let file: PlannedFile = known ?? Self.read(path, size: stamp.size)
-        current[path] = (stamp, file)
+        let known: PlannedFile? = previous[key].flatMap { $0.stamp == stamp && $0.file.fault == nil ? $0.file : nil }
+        let file: PlannedFile = known ?? Self.read(key, size: stamp.size)
+        current[key] = (stamp, file)
         return file
     }
 
-    private static func read(_ path: String, size: Int64) -> PlannedFile {
-        if size > fileBytes { return PlannedFile(path: path, fault: "it is larger than \(fileBytes) bytes") }
+    private static func read(_ key: Key, size: Int64) -> PlannedFile {
+        let (path, limit): (String, Int) = (key.path, key.isBinary ? PlannedStaple.mostBytes : fileBytes)
+        if size > limit { return PlannedFile(path: path, fault: "it is larger than \(limit) bytes") }
         guard let data: Data = FileManager.default.contents(atPath: path) else {
             return PlannedFile(path: path, fault: "it cannot be read")
         }
+        if key.isBinary { return PlannedFile(path: path, content: Hex.encode(data)) }
         if let fault: String = PEMText.formatFault(data) { return PlannedFile(path: path, fault: fault) }
         return PlannedFile(path: path, content: PEMText.decode(Array(data)))
     }

@@ -1,4 +1,5 @@
 import AdminAPI
+import LoadBalancerModel
 import Primitives
 
 /// The responses of all peers to one query, and how each kind is merged with this node's own.
@@ -40,6 +41,18 @@ struct PeerResponses {
             }
         }
         return .alertTest(report)
+    }
+
+    /// The sessions of these nodes together; a failure if one of them has not reported its own.
+    func summedSessions(of nodes: [NodeID]) -> AdminResponse {
+        var sum: [TrackedServer: Int64] = [:]
+        for peer in peers where nodes.contains(peer.id) {
+            guard case .serverSessions(let part)? = peer.response else {
+                return .failed(AdminFailure(.timeout, "\(peer.name) did not report its sessions"))
+            }
+            sum.merge(part, uniquingKeysWith: &+)
+        }
+        return .serverSessions(sum)
     }
 
     /// The decisions of all nodes.

@@ -30,6 +30,7 @@ final class StatsCommandRunner {
     private let loop: EventLoop
     private var pending: [UInt64: (AdminResponse) -> Void] = [:]
     private var transactions: CertificateTransactions = CertificateTransactions()
+    private var drains: DrainDisplay = DrainDisplay()
     private var nextNumber: UInt64 = 0
     private var responseWatch: EventLoop.Token?
 
@@ -48,13 +49,18 @@ final class StatsCommandRunner {
         }
         do throws(RuntimeError) {
             switch command {
+            case .show(.statistics(let proxy, let filter, let format)):
+                try showStatistics(.statistics(proxy: proxy, filter, format), uid: uid, done: done)
             case .show(let query): done(try query.answer(from: snapshot()))
             case .setState(let server, let state):
                 let target: Change = try change(server)
                 requireQuorum(uid: uid, done: done) { [self] in setState(state, target) }
             case .setWeight(let server, let weight):
                 let target: Change = try change(server)
-                requireQuorum(uid: uid, done: done) { [self] in setWeight(weight, target, attempt: 1) }
+                requireQuorum(uid: uid, done: done) { [self] in setWeight(weight, target) }
+            case .switchCheck(let server, let checks):
+                let target: Change = try change(server)
+                requireQuorum(uid: uid, done: done) { [self] in switchCheck(checks, target) }
             case .shutDownSessions(let server): try shutDownSessions(change(server))
             case .certificate(let command): runCertificate(command, uid: uid, progress: progress, done: done)
             case .reply(let text): done(Self.line(text))
@@ -69,6 +75,26 @@ final class StatsCommandRunner {
 
     private func snapshot() throws(RuntimeError) -> ProxyStatistics {
         try askProxy { (proxy, deadline) throws(ProxyControlError) in try proxy.statistics(deadline: deadline) }
+    }
+
+    /// The response to a peer's `peerSessions`.
+    func ownSessions() -> AdminResponse {
+        do throws(RuntimeError) { return .serverSessions(try snapshot().serverSessions) } catch {
+            return .failed(AdminFailure(.failed, error.message))
+        }
+    }
+
+    private func showStatistics(_ query: RuntimeQuery, uid: UInt32, done: @escaping Completion) throws(RuntimeError) {
+        let own: ProxyStatistics = try snapshot()
+        drains.follow(own)
+        guard drains.hasDrains(in: own) else { return done(try query.answer(from: own)) }
+        submit(.peerSessions, uid: uid) { [self] response in
+            var elsewhere: [TrackedServer: Int64]?
+            if case .serverSessions(let sessions) = response { elsewhere = sessions }
+            do throws(RuntimeError) { done(try query.answer(from: drains.adjusted(own, elsewhere: elsewhere))) } catch {
+                done(Self.line(error.message))
+            }
+        }
     }
 
     private func shutDownSessions(_ change: Change) throws(RuntimeError) {
@@ -158,11 +184,45 @@ final class StatsCommandRunner {
             state: state
         )
         submit(.edit(edit, expected: nil), uid: change.uid) { [self] in
+            let server: TrackedServer = TrackedServer(listener: change.listener, server: change.server)
+            if $0.failureKind == nil { drains.note(state, of: server) }
             finish(change, after: $0) { $0.configuredState == state }
         }
     }
 
-    private func setWeight(_ weight: WeightChange, _ change: Change, attempt: Int) {
+    private func setWeight(_ weight: WeightChange, _ change: Change) {
+        revise(change, by: weight.applied) { [self] changed, response in
+            let isShown: (ServerDetails) -> Bool = { Int($0.configuredWeight) == changed.weight }
+            // During an upgrade the cluster cannot store the initial weight yet, which only percentages need.
+            guard response.failureKind == .refused, case .absolute(let value) = weight else {
+                return finish(change, after: response, isShown)
+            }
+            let plain: ConfigurationEdit = .setServer(
+                listener: change.listener,
+                server: change.server,
+                weight: value,
+                state: nil
+            )
+            submit(.edit(plain, expected: nil), uid: change.uid) { [self] in finish(change, after: $0, isShown) }
+        }
+    }
+
+    private func switchCheck(_ checks: CheckSwitch, _ change: Change) {
+        revise(change, by: checks.applied) { [self] changed, response in
+            finish(change, after: response) {
+                $0.isCheckPaused == (changed.check?.isPaused == true)
+                    && $0.isAgentPaused == (changed.agent?.isPaused == true)
+            }
+        }
+    }
+
+    /// Replaces a server by a function of its current configuration, and passes on the new server and the response.
+    private func revise(
+        _ change: Change,
+        attempt: Int = 1,
+        by revision: @escaping (Server) throws(RuntimeError) -> Server,
+        then handle: @escaping (Server, AdminResponse) -> Void
+    ) {
         submit(.configuration, uid: change.uid) { [self] response in
             guard case .configuration(let configuration, let version) = response else {
                 return finish(change, after: response) { _ in true }
@@ -171,26 +231,17 @@ final class StatsCommandRunner {
             guard let server: Server = servers.first(where: { $0.name == change.server }) else {
                 return change.done(Self.line(RuntimeError.noServer.message))
             }
-            let changed: Server = weight.applied(to: server)
-            let isShown: (ServerDetails) -> Bool = { Int($0.configuredWeight) == changed.weight }
-            if changed == server { return awaitProxy(change, until: isShown) }
+            let changed: Server
+            do throws(RuntimeError) { changed = try revision(server) } catch {
+                return change.done(Self.line(error.message))
+            }
+            if changed == server { return handle(changed, response) }
             let edit: ConfigurationEdit = .replaceServer(listener: change.listener, changed)
             submit(.edit(edit, expected: version), uid: change.uid) { [self] response in
-                switch (response.failureKind, weight) {
-                case (.conflict, _) where attempt < StatsSocketLimits.conflictAttempts:
-                    setWeight(weight, change, attempt: attempt + 1)
-                // During an upgrade the cluster cannot store the initial weight yet, which only percentages need.
-                case (.refused, .absolute(let value)):
-                    let plain: ConfigurationEdit = .setServer(
-                        listener: change.listener,
-                        server: change.server,
-                        weight: value,
-                        state: nil
-                    )
-                    submit(.edit(plain, expected: nil), uid: change.uid) { [self] in finish(change, after: $0, isShown)
-                    }
-                default: finish(change, after: response, isShown)
+                guard response.failureKind == .conflict, attempt < StatsSocketLimits.conflictAttempts else {
+                    return handle(changed, response)
                 }
+                revise(change, attempt: attempt + 1, by: revision, then: handle)
             }
         }
     }

@@ -9,13 +9,18 @@ import Synchronization
 ///
 /// A thread of its own serves it. Queries go straight to the proxy, and changes are ordinary admin requests.
 final class StatsSocketServer {
-    private let worker: Worker<[String]>
+    private enum Message: Sendable {
+        case serve(extraPaths: [String])
+        case countSessions(AdminReply)
+    }
+
+    private let worker: Worker<Message>
     private let faults: StatsSocketFaults = StatsSocketFaults()
     private var extraPaths: [String] = []
 
     init(paths: AgentPaths, inbox: Inbox<AgentNews>, log: Logger) throws(SystemError) {
         let responses: Mailbox<StatsCommandRunner.Response> = try Mailbox(limit: StatsSocketLimits.connections)
-        worker = try Worker(name: "stats-socket", limit: StatsSocketLimits.pathChanges) { [faults] loop in
+        worker = try Worker(name: "stats-socket", limit: StatsSocketLimits.messages) { [faults] loop in
             let runner: StatsCommandRunner = StatsCommandRunner(
                 proxySocket: paths.proxySocket,
                 inbox: inbox,
@@ -27,7 +32,12 @@ final class StatsSocketServer {
                 connections.accept(from: $0)
             }
             files.serve(extraPaths: [])
-            return files.serve(extraPaths:)
+            return { message in
+                switch message {
+                case .serve(let extraPaths): files.serve(extraPaths: extraPaths)
+                case .countSessions(let reply): reply(runner.ownSessions())
+                }
+            }
         }
     }
 
@@ -36,8 +46,11 @@ final class StatsSocketServer {
 
     /// Follows the property `stats-socket`.
     func follow(extraPaths paths: [String]) {
-        if paths != extraPaths, worker.post(paths) { extraPaths = paths }
+        if paths != extraPaths, worker.post(.serve(extraPaths: paths)) { extraPaths = paths }
     }
+
+    /// Replies with this node's sessions, unless the thread is overloaded; the peer then asks again.
+    func countSessions(reply: @escaping AdminReply) { _ = worker.post(.countSessions(reply)) }
 }
 
 /// What the socket's thread reports to `haven status`.
@@ -49,8 +62,8 @@ final class StatsSocketFaults: Sendable {
 enum StatsSocketLimits {
     /// Connections at once; further ones get an error and are closed.
     static let connections: Int = 64
-    /// Changes of the property that may wait for the thread.
-    static let pathChanges: Int = 64
+    /// Changes of the property and queries of peers that may wait for the thread.
+    static let messages: Int = 64
     /// How long a connection may be idle, unless it sets another time.
     static let idleTimeout: Duration = .seconds(120)
     /// How long the proxy has for a request; it withholds statistics for up to 3 s in a handover.
@@ -59,7 +72,7 @@ enum StatsSocketLimits {
     static let visibilityTimeout: Duration = .seconds(5)
     /// The time between the dots of `commit ssl cert`; well below the half second that `socat` waits.
     static let progressInterval: Duration = .milliseconds(100)
-    /// Attempts of a weight change that other changes of the configuration overtake.
+    /// Attempts of a change of weight or checks that other changes of the configuration overtake.
     static let conflictAttempts: Int = 16
     /// How often the configured paths are checked for having been freed, replaced or removed.
     static let fileCheckInterval: Duration = .seconds(1)

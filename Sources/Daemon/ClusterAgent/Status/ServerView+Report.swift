@@ -46,7 +46,7 @@ extension ServerView {
         case .drain where report?.node == .draining: return .stopping
         case .stopping: return .stopping
         case .up, .drain, .maint, nil:
-            return server.check == nil && server.agent == nil && server.track == nil ? .unchecked : .up
+            return server.activeCheck == nil && server.activeAgent == nil && server.track == nil ? .unchecked : .up
         }
     }
 
@@ -58,6 +58,8 @@ extension ServerView {
             parts.append(check.result.rawValue + status + (check.info.map { " \($0)" } ?? ""))
         }
         if let text = report.agentText { parts.append("agent: \(text)") }
+        if server.check?.isPaused == true { parts.append("health checks paused") }
+        if server.agent?.isPaused == true { parts.append("agent checks paused") }
         return parts.joined(separator: ", ")
     }
 }

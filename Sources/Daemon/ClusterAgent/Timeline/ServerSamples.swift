@@ -102,7 +102,7 @@ struct ServerSamples {
         case .down: false
         case .maint: server.state == .maint ? nil : false
         // A new proxy takes a server for up until its first check.
-        case .up, .drain, .stopping: server.check != nil && report.lastCheck == nil ? nil : true
+        case .up, .drain, .stopping: server.activeCheck != nil && report.lastCheck == nil ? nil : true
         }
     }
 

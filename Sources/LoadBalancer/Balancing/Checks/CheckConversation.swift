@@ -21,6 +21,14 @@ public enum CheckRecipe: Hashable, Sendable {
             self = .connect
         }
     }
+
+    /// Whether the check ends with FIN, as in HAProxy: these servers log a reset as an error.
+    public var lingers: Bool {
+        switch self {
+        case .service(.mysql), .service(.postgres): true
+        default: false
+        }
+    }
 }
 
 /// What happens on a check's connection.
@@ -83,10 +91,13 @@ public struct CheckConversation: Sendable {
         return nil
     }
 
-    /// Whether a connection proves all there is to prove.
-    public var isConnectAlone: Bool {
-        if case .connect = kind { return true }
-        return false
+    /// Whether nothing is sent or read on the connection that is opened next.
+    public var onlyConnects: Bool {
+        switch kind {
+        case .connect: true
+        case .script(let script): script.onlyConnects
+        default: false
+        }
     }
 
     /// Where it stands, for the operator; empty where that says nothing.

@@ -38,7 +38,9 @@ struct HTTPConversation {
         case .invalid: return .end(CheckVerdict(.invalidResponse, info: "invalid HTTP response"))
         case .incomplete:
             return isEnd ? .end(CheckVerdict(.invalidResponse, info: "connection closed before a response")) : .wait
-        case .status(let status): return judge(status, isEnd: isEnd)
+        case .status(let status):
+            // A server that stalls within the head is not healthy, and a reset would break its next write.
+            return isEnd || HTTPReply.bodyStart(answer) != nil ? judge(status, isEnd: isEnd) : .wait
         }
     }
 

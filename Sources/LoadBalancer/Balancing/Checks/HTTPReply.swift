@@ -54,7 +54,7 @@ struct HTTPReply {
     }
 
     /// Where the body begins: behind the first empty line.
-    private static func bodyStart(_ bytes: [UInt8]) -> Int? {
+    static func bodyStart(_ bytes: [UInt8]) -> Int? {
         var lineStart = 0
         for (index, byte) in bytes.enumerated() where byte == 0x0A {
             let line = bytes[lineStart..<index]

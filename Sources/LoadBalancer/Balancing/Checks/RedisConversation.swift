@@ -5,13 +5,19 @@ struct RedisConversation {
     private var answer: [UInt8] = []
     private var asksRole = false
 
-    private static let farewell = Array("QUIT\r\n".utf8)
+    private static let farewell = command("QUIT")
 
     init(role: String?) { self.role = role }
 
+    /// An array of bulk strings, as clients send it; Redis proxies do not accept inline commands.
+    private static func command(_ words: String...) -> [UInt8] {
+        let parts: [String] = words.map { "$\($0.utf8.count)\r\n\($0)\r\n" }
+        return Array("*\(words.count)\r\n\(parts.joined())".utf8)
+    }
+
     mutating func next(_ event: CheckEvent) -> CheckStep {
         switch event {
-        case .connected: return .send(Array("PING\r\n".utf8))
+        case .connected: return .send(Self.command("PING"))
         case .sent: return asksRole ? readRole() : .wait
         case .closed: return .end(CheckVerdict(.invalidResponse, info: "connection closed before a response"))
         case .received(let bytes):
@@ -45,7 +51,7 @@ struct RedisConversation {
         asksRole = true
         answer.removeSubrange(...line.endIndex)
         if answer.first == 0x0A { answer.removeFirst() }
-        return .send(Array("INFO replication\r\n".utf8))
+        return .send(Self.command("INFO", "replication"))
     }
 
     /// A bulk string: `$LENGTH`, and that many bytes of lines.

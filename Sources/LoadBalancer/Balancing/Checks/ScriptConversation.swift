@@ -52,6 +52,16 @@ struct ScriptConversation {
         return nil
     }
 
+    var onlyConnects: Bool {
+        // The first connection is opened before its rule is passed.
+        var rest: ArraySlice<Rule> = rules[at...]
+        if at == 0, case .connect? = rest.first { rest.removeFirst() }
+        switch rest.first {
+        case nil, .connect: return true
+        case .send, .expect: return false
+        }
+    }
+
     /// Where it stands, for the operator.
     var place: String { "at rule \(at + 1) of tcp-check" }
 

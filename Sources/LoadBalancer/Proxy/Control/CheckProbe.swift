@@ -35,6 +35,11 @@ struct CheckProbe: ~Copyable {
     private let httpProtocol: HTTPProtocol?
     /// Takes the place of `conversation` on an HTTP/2 connection.
     private var http2: HTTP2Check?
+    /// Whether connections end with FIN instead of a reset.
+    private let lingers: Bool
+    /// Whether the connection carries no byte in either direction.
+    private var isSilent: Bool
+    private var hasSentFarewell: Bool = false
     private var isConnected = false
     private var output: [UInt8] = []
     private var sent = 0
@@ -50,10 +55,7 @@ struct CheckProbe: ~Copyable {
     var descriptor: Int32 { socket.number }
 
     /// Whether the server should get time to close first: a reset could overtake what either side sent last.
-    var awaitsClose: Bool {
-        let isSilent: Bool = conversation.isConnectAlone && everyHeader == nil && encryption == nil
-        return isConnected && !isSilent && !socket.hasEnded()
-    }
+    var awaitsClose: Bool { isConnected && !isSilent && (hasSentFarewell || !lingers) && !socket.hasEnded() }
 
     /// Starts connecting.
     init(
@@ -62,13 +64,18 @@ struct CheckProbe: ~Copyable {
         encryption: CheckEncryption? = nil,
         header: ProxyHeaderVersion? = nil,
         httpProtocol: HTTPProtocol? = nil,
+        lingers: Bool = false,
         connectTimeout: Duration,
         answerTimeout: Duration?,
         limit: Duration,
         now: Instant
     ) throws(SystemError) {
         let conversation = CheckConversation(recipe)
-        socket = try Self.connect(to: place, port: conversation.firstPort)
+        let isBare: Bool = conversation.firstPort != nil || (encryption == nil && header == nil)
+        let isSilent: Bool = isBare && conversation.onlyConnects
+        socket = try Self.connect(to: place, port: conversation.firstPort, isSilent: isSilent, lingers: lingers)
+        self.isSilent = isSilent
+        self.lingers = lingers
         self.place = place
         self.encryption = encryption
         isSecured = encryption == nil || conversation.firstPort != nil
@@ -83,10 +90,18 @@ struct CheckProbe: ~Copyable {
         end = now + limit
     }
 
-    private static func connect(to place: ServerPlace, port: UInt16?) throws(SystemError) -> CheckSocket {
+    /// A silent connection is reset in place of the handshake's last ACK, so the server never accepts it.
+    ///
+    /// MySQL would count it towards `max_connect_errors` and block this node, and other servers would log it.
+    private static func connect(
+        to place: ServerPlace,
+        port: UInt16?,
+        isSilent: Bool,
+        lingers: Bool
+    ) throws(SystemError) -> CheckSocket {
         // A plan that wants a port of a path is refused before.
         guard let place = place.at(port: port) else { throw SystemError(call: "connect", code: EDESTADDRREQ) }
-        return CheckSocket(try StreamSocket.connect(to: place))
+        return CheckSocket(try StreamSocket.connect(to: place, delaysAck: isSilent && !lingers), lingers: lingers)
     }
 
     /// Goes on after an event, until a socket has to be waited for.
@@ -121,7 +136,7 @@ struct CheckProbe: ~Copyable {
                 case .connect(let port): return reconnect(port, now: now)
                 case .end(let verdict, let farewell):
                     // Best effort: a service that does not take it at once does not get it.
-                    if !farewell.isEmpty { _ = write(farewell, farewell.count) }
+                    hasSentFarewell = !farewell.isEmpty && write(farewell, farewell.count) > 0
                     session?.sayEnd()
                     return .ended(report(verdict, now: now), conversation.agentReply)
                 }
@@ -218,8 +233,9 @@ struct CheckProbe: ~Copyable {
         session = nil
         isSecured = encryption == nil || port != nil
         header = port == nil ? everyHeader : nil
+        isSilent = isSecured && header == nil && conversation.onlyConnects
         do throws(SystemError) {
-            socket = try Self.connect(to: place, port: port)
+            socket = try Self.connect(to: place, port: port, isSilent: isSilent, lingers: lingers)
         } catch { return .unconnected(error) }
         isConnected = false
         deadline = now + connectTimeout

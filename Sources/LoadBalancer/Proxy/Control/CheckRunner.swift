@@ -39,6 +39,8 @@ struct CheckRunner: ~Copyable {
         var header: ProxyHeaderVersion?
         /// The HTTP version of an HTTP check; nil if ALPN decides.
         var httpProtocol: HTTPProtocol?
+        /// Whether its connections end with FIN instead of a reset.
+        var lingers: Bool = false
         var inter: Milliseconds
         var fastInter: Milliseconds
         var downInter: Milliseconds
@@ -176,6 +178,7 @@ struct CheckRunner: ~Copyable {
                     encryption: target.encryption,
                     header: target.header,
                     httpProtocol: target.httpProtocol,
+                    lingers: target.lingers,
                     connectTimeout: min(target.connectTimeout, target.inter).duration,
                     answerTimeout: target.answerTimeout?.duration,
                     limit: target.limit.duration,

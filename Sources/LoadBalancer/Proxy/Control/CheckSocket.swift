@@ -1,20 +1,25 @@
 import CLinux
 import LinuxIO
 
-/// The socket of a health check, which never closes first: that would hold a source port in TIME_WAIT for a minute.
+/// The socket of a health check.
 ///
-/// It closes in order if the server has closed, and with a reset otherwise.
+/// It ends with a reset unless it lingers or the server has closed, because the first FIN holds a source port in
+/// TIME_WAIT for a minute.
 struct CheckSocket: ~Copyable {
     /// Bounds the work for a server that keeps sending.
     private static let mostReads: Int = 16
 
     private let descriptor: Descriptor
+    private let lingers: Bool
 
     var number: Int32 { descriptor.number }
 
-    init(_ descriptor: consuming Descriptor) { self.descriptor = descriptor }
+    init(_ descriptor: consuming Descriptor, lingers: Bool) {
+        self.descriptor = descriptor
+        self.lingers = lingers
+    }
 
-    deinit { if !Self.discardInput(descriptor.number) { haven_reset_on_close(descriptor.number) } }
+    deinit { if !Self.discardInput(descriptor.number), !lingers { haven_reset_on_close(descriptor.number) } }
 
     /// Discards what has arrived, and returns whether the server has closed.
     func hasEnded() -> Bool { Self.discardInput(number) }

@@ -165,7 +165,7 @@ struct LiveServer {
 
     /// Its resource is started again: it takes no new clients until a check passes, and one failed check takes it down.
     mutating func noteStart() {
-        guard let check = configuration.check, configuration.state != .maint else { return }
+        guard let check = configuration.activeCheck, configuration.state != .maint else { return }
         isStarting = true
         guard health.isUp else { return }
         health = HealthMachine(rise: check.rise, fall: check.fall)
@@ -190,7 +190,8 @@ struct LiveServer {
     /// While nothing checks it, nothing is known about it.
     private mutating func forgetWhatNobodySays(_ fresh: HealthMachine) {
         let isIdle = configuration.state == .maint
-        if configuration.check == nil || isIdle {
+        // No check would end the wait of a starting server whose checks are paused.
+        if configuration.check == nil || isIdle || (isStarting && configuration.activeCheck == nil) {
             health = fresh
             isStopping = false
             isStarting = false
@@ -199,6 +200,7 @@ struct LiveServer {
             agent = AgentOpinion()
             agentText = nil
         }
+        if configuration.check?.isPaused == true, health.isUp { lastCheck = nil }
         if configuration.track == nil { tracked = nil }
         if (configuration.check == nil && configuration.agent == nil) || isIdle { isKnown = false }
     }
@@ -225,7 +227,7 @@ struct LiveServer {
 
     /// Takes in that clients' traffic had too many errors.
     mutating func receiveErrors() {
-        guard health.isUp, let observe = configuration.observe else { return }
+        guard health.isUp, configuration.activeCheck != nil, let observe = configuration.observe else { return }
         let reaction = observe.onError ?? .failCheck
         if reaction != .fastinter {
             let limit = observe.errorLimit ?? Observation.usualErrorLimit

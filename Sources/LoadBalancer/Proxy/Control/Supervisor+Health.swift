@@ -31,13 +31,14 @@ extension Supervisor {
             // The checks resume, at once, when the drain ends.
             if server.node == .draining { continue }
             let own = server.configuration.endpoint
-            if let check = server.configuration.check {
+            if let check = server.configuration.activeCheck {
                 targets[CheckRunner.Key(server: server.id)] = CheckRunner.Target(
                     place: server.configuration.checkedPlace(check),
                     recipe: recipe,
                     encryption: server.checkEncryption,
                     header: server.checkHeader,
                     httpProtocol: server.configuration.checkProtocol,
+                    lingers: check.lingers ?? recipe.lingers,
                     inter: pace(check.inter),
                     fastInter: pace(check.fastInter ?? check.inter),
                     downInter: pace(check.downInter ?? check.inter),
@@ -47,7 +48,7 @@ extension Supervisor {
                     start: live.planned.starts?[server.configuration.name]
                 )
             }
-            if let agent = server.configuration.agent {
+            if let agent = server.configuration.activeAgent {
                 targets[CheckRunner.Key(server: server.id, isAgent: true)] = CheckRunner.Target(
                     place: .network(Endpoint(address: own.address, port: agent.port)),
                     recipe: .agent,

@@ -71,6 +71,15 @@ extension Supervisor {
             all.sorted { ($0.notAfter, $0.path) < ($1.notAfter, $1.path) }.prefix(CertificateExpiry.mostReported)
         )
     }
+
+    /// The OCSP responses of the certificates in use that need attention first.
+    var staples: [StapleReport] {
+        let all: Set<StapleReport> = Set(listeners.flatMap(\.encryption).flatMap { $0.context?.staples ?? [] })
+        func rank(_ report: StapleReport) -> (Int64, String) {
+            (report.isRevoked ? .min : report.validity?.upperBound ?? 0, report.path)
+        }
+        return Array(all.sorted { rank($0) < rank($1) }.prefix(StapleReport.mostReported))
+    }
 }
 
 extension LiveListener {

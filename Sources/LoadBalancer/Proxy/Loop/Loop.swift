@@ -114,9 +114,11 @@ struct Loop {
 
     /// How long to wait for events, in milliseconds; -1 for no limit.
     private mutating func waitLimit() -> Int32 {
+        let clock: Int64 = Self.readClock()
+        counters.traffic.noteIteration(from: now, to: clock)
         if !runQueue.isEmpty { return 0 }
         var limit: Int64 = -1
-        if let next = wheel.nextLook() { limit = max(0, next - Self.readClock()) }
+        if let next = wheel.nextLook() { limit = max(0, next - clock) }
         if let check = lease.timeToNextCheck() { limit = limit < 0 ? check : min(limit, check) }
         return Int32(min(limit, 60_000))
     }

@@ -22,7 +22,7 @@ struct SnapshotBuilder {
         var process: ProcessStatistics = fixed
         let clients: Int = supervisor.clients
         let checks: Int = supervisor.listeners.reduce(0) { sum, live in
-            sum + live.planned.listener.servers.count { $0.check != nil }
+            sum + live.planned.listener.servers.count { $0.activeCheck != nil }
         }
         process[.uptimeSeconds] = (now - started).milliseconds / 1000
         process[.currentConnections] = Int64(clients)
@@ -38,6 +38,7 @@ struct SnapshotBuilder {
         process[.droppedLogs] = Int64(clamping: supervisor.logs.droppedLines)
         process[.stopping] = supervisor.isLeaving ? 1 : 0
         process[.listeningSockets] = Int64(supervisor.listeners.reduce(0) { $0 + $1.places.count })
+        reader.addMeters(to: &process)
         return process
     }
 
@@ -106,7 +107,7 @@ struct SnapshotBuilder {
         row[text: .address] = server.path == nil ? server.endpoint.description : "unix"
         row[text: .cookie] = server.cookie
         row[text: .lastAgent] = live.agentText
-        if let check: ServerCheck = server.check { addCheck(check, of: live, to: &row) }
+        if let check: ServerCheck = server.activeCheck { addCheck(check, of: live, to: &row) }
         row.details = details(live, isHTTP: isHTTP)
         return row
     }
@@ -137,6 +138,9 @@ struct SnapshotBuilder {
         details.initialWeight = UInt16(clamping: server.initialWeight ?? server.weight)
         details.usesTLS = server.tls != nil
         details.isChecked = server.check != nil
+        (details.isCheckPaused, details.isAgentPaused) = (
+            server.check?.isPaused == true, server.agent?.isPaused == true
+        )
         details.isDraining = live.condition.admin == .drain || live.condition.status == .drain
         details.checkAddress = server.check?.address?.description
         details.checkPort = server.check?.port ?? 0
@@ -154,7 +158,7 @@ struct SnapshotBuilder {
             return "MAINT (via \(track.listener)/\(track.server))"
         }
         if status == .down, !live.agent.isUp { return "DOWN (agent)" }
-        guard let check: ServerCheck = server.check else {
+        guard let check: ServerCheck = server.activeCheck else {
             return status == .up && server.track == nil ? "no check" : status.rawValue
         }
         let health: Int = live.health.health

@@ -13,7 +13,7 @@ struct TrafficCounters {
 
         // Literals, because a computed constant would be looked up at every use. `TrafficCounters.init` checks them.
         fileprivate static let rowsPerKind: Int = 2048
-        fileprivate static let wordsPerLoop: Int = 1_704_064
+        fileprivate static let wordsPerLoop: Int = 1_704_384
 
         @inline(__always)
         private init(row: Int) { word = row &* TrafficRow.words }
@@ -26,6 +26,17 @@ struct TrafficCounters {
         /// The sum of a `LatencyHistogram`, followed by its buckets.
         @inline(__always) static func latency(_ id: Int32) -> Index { Index(row: 2 &+ 2 &* rowsPerKind &+ Int(id)) }
         @inline(__always) static func server(_ id: Int32) -> Index { Index(row: 2 &+ 3 &* rowsPerKind &+ Int(id)) }
+        @inline(__always) static func meter(_ meter: Meter) -> Index { Index(row: 26_626 &+ meter.rawValue) }
+    }
+
+    /// Further rows of the process, each of which counts in `started`.
+    enum Meter: Int {
+        /// Milliseconds that a loop spent outside `epoll_wait`.
+        case busyTime
+        /// TLS connections of clients and to servers; also in `open`.
+        case tlsConnections
+        /// Handshakes that clients began, those completed without resumption, and the latter with servers.
+        case clientHandshakes, fullClientHandshakes, fullServerHandshakes
     }
 
     /// What a loop publishes after each iteration.
@@ -41,7 +52,8 @@ struct TrafficCounters {
     init?(loops: Int) {
         TrafficRow.checkLayout()
         precondition(Index.rowsPerKind == ProxyLimits.listenerIDs)
-        precondition(Index.server(Int32(ProxyLimits.serverIDs)).word <= Index.wordsPerLoop)
+        precondition(Index.server(Int32(ProxyLimits.serverIDs)).word <= Index.meter(.busyTime).word)
+        precondition(Index.meter(.fullServerHandshakes).word + TrafficRow.words <= Index.wordsPerLoop)
         guard let memory = haven_map_private(loops * Index.wordsPerLoop * 8) else { return nil }
         first = memory.bindMemory(to: Atomic<UInt64>.self, capacity: loops * Index.wordsPerLoop)
         own = first
@@ -64,9 +76,9 @@ struct TrafficCounters {
 
     /// Counts an event in the `RateMeter` at `field`.
     @inline(__always)
-    func count(_ field: TrafficRow.Field, at index: Index, now: Int64) {
+    func count(_ field: TrafficRow.Field, at index: Index, now: Int64, amount: Int64 = 1) {
         if now >= RateMeter(field, in: self[index]).windowEnd { advanceWindow(field, at: index, now: now) }
-        self[index].add(field)
+        self[index].add(field, amount)
     }
 
     /// A connection, stream or attempt begins; `end` must follow.

@@ -11,6 +11,7 @@ struct TrafficReader {
     private static let everyRow: Mapping = [
         (.currentSessions, .open), (.bytesIn, .bytesIn), (.bytesOut, .bytesOut), (.deniedResponses, .deniedResponses),
         (.failedRewrites, .failedRewrites), (.internalErrors, .internalErrors), (.failedHandshakes, .failedHandshakes),
+        (.fullHandshakes, .fullHandshakes), (.resumedHandshakes, .resumedHandshakes),
     ]
     private static let responses: Mapping = [
         (.responses1xx, .responses1xx), (.responses2xx, .responses2xx), (.responses3xx, .responses3xx),
@@ -63,6 +64,25 @@ struct TrafficReader {
             histogram.counts[bucket] = traffic.sum(.latency(id)) { $0[word: 1 + bucket] }
         }
         return histogram
+    }
+
+    /// Sets the idle time and the TLS values of the process.
+    func addMeters(to process: inout ProcessStatistics) {
+        func rate(_ meter: TrafficCounters.Meter) -> Int64 {
+            Int64(clamping: traffic.rate(.started, at: .meter(meter), now: now))
+        }
+        func rates(_ meter: TrafficCounters.Meter) -> (Int64?, Int64?) {
+            (rate(meter), Int64(clamping: traffic.maxRate(.started, at: .meter(meter))))
+        }
+        // One percent of a loop's second is 10 ms.
+        process[.idlePercent] = max(0, 100 - rate(.busyTime) / Int64(10 * traffic.loops))
+        process[.currentTLSConnections] = sum(.open, .meter(.tlsConnections))
+        process[.tlsConnections] = sum(.started, .meter(.tlsConnections))
+        (process[.tlsRate], process[.maxTLSRate]) = rates(.clientHandshakes)
+        (process[.clientKeyRate], process[.maxClientKeyRate]) = rates(.fullClientHandshakes)
+        (process[.serverKeyRate], process[.maxServerKeyRate]) = rates(.fullServerHandshakes)
+        let (all, full): (Int64, Int64) = (rate(.clientHandshakes), rate(.fullClientHandshakes))
+        process[.tlsReusePercent] = all > full ? 100 * (all - full) / all : 0
     }
 
     func sum(_ field: TrafficRow.Field, _ index: TrafficCounters.Index) -> Int64 {

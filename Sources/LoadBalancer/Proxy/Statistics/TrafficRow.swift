@@ -24,7 +24,7 @@ struct TrafficRow {
         case connectionAttempts, retries, redispatches, maxQueue
         case deniedRequests, deniedResponses, deniedConnections, deniedSessions, intercepted
         case requestErrors, connectionErrors, responseErrors, clientAborts, serverAborts
-        case failedRewrites, internalErrors, failedHandshakes
+        case failedRewrites, internalErrors, failedHandshakes, fullHandshakes, resumedHandshakes
     }
 
     /// The words of a row, including the two checkpoints behind the fields.

@@ -27,6 +27,8 @@ final class TLSContext {
     let pointer: OpaquePointer
     /// The certificate that expires first in each of its files, and in those of the contexts behind it.
     private(set) var expiries: Set<CertificateExpiry> = []
+    /// The OCSP responses of a listener's certificates.
+    private(set) var staples: [StapleReport] = []
 
     private init(_ method: OpaquePointer?) throws(TLSFault) {
         guard let pointer = SSL_CTX_new(method) else { throw TLSFault("out of memory for certificates") }
@@ -76,6 +78,7 @@ final class TLSContext {
             $0 == 0 || haven_tls_covers(identities[$0].leaf.pointer, identities[0].leaf.pointer) == 1
         }
         let first: TLSContext = try context(selection.group(among: equivalent))
+        first.staples = identities.compactMap(\.staple)
         guard certificates.count > 1 || settings.isStrict == true else { return first }
         let names: [(name: String, owner: TLSContext?)] = try selection.names.sorted().map { name throws(TLSFault) in
             let group: [Int] = selection.group(for: name)
@@ -156,8 +159,11 @@ final class TLSContext {
         }
     }
 
+    /// The system's minimum applies unless a setting asks for TLS 1.2.
     private func setVersions(_ lowest: TLSVersion?, _ highest: TLSVersion?) throws(TLSFault) {
-        guard haven_tls_set_versions(pointer, lowest == .tls13 ? TLS1_3_VERSION : TLS1_2_VERSION) == 1,
+        let followsSystem: Bool = lowest == nil && highest != .tls12
+        let needs13: Bool = followsSystem ? haven_tls_lowest_version(pointer) >= TLS1_3_VERSION : lowest == .tls13
+        guard haven_tls_set_versions(pointer, needs13 ? TLS1_3_VERSION : TLS1_2_VERSION) == 1,
             haven_tls_set_highest_version(pointer, highest == .tls12 ? TLS1_2_VERSION : TLS1_3_VERSION) == 1
         else { throw TLSFault("ssl-min-ver or ssl-max-ver cannot be applied") }
     }

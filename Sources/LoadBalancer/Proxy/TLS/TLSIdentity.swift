@@ -1,3 +1,4 @@
+import Bytes
 import CTLS
 import Certificates
 import Primitives
@@ -12,6 +13,9 @@ final class TLSIdentity {
     let keyType: Int32
     /// The certificate of the file that expires first.
     let expiry: CertificateExpiry
+    /// What became of its OCSP response; nil if it has none.
+    private(set) var staple: StapleReport?
+    private var response: OCSPResponse?
     private let chain: [Certificate]
     private let key: OpaquePointer
     private let path: String
@@ -32,6 +36,19 @@ final class TLSIdentity {
         keyType = EVP_PKEY_get_base_id(key)
         chain = leaf.chain(among: all)
         expiry = file.expiry(of: ([leaf] + chain).min { $0.notAfter < $1.notAfter } ?? leaf)
+        if let planned: PlannedStaple = file.staple { read(planned) }
+    }
+
+    /// An unusable response is only reported: most clients need none.
+    private func read(_ planned: PlannedStaple) {
+        staple = StapleReport(path: path + PlannedStaple.suffix, fault: planned.fault)
+        guard planned.fault == nil else { return }
+        let issuers: [Certificate] = planned.issuer.flatMap { PEMReader(text: $0) }?.certificates() ?? []
+        do throws(CertificateFault) {
+            response = try OCSPResponse(Hex.decode(planned.response) ?? [], for: leaf, others: chain + issuers)
+            staple?.validity = response?.validity
+            staple?.isRevoked = response?.isRevoked == true
+        } catch { staple?.fault = error.description }
     }
 
     deinit { EVP_PKEY_free(key) }
@@ -42,6 +59,11 @@ final class TLSIdentity {
         }
         for certificate in chain where haven_tls_add_chain(context, certificate.pointer) != 1 {
             throw TLSFault("the chain cannot be used", path: path)
+        }
+        guard let response else { return }
+        let (from, until): (Int64, Int64) = (response.validity.lowerBound, response.validity.upperBound)
+        guard haven_ocsp_staple(context, leaf.pointer, response.bytes, response.bytes.count, from, until) == 0 else {
+            throw TLSFault("out of memory for OCSP responses")
         }
     }
 }

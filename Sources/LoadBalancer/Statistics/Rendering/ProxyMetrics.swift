@@ -102,6 +102,7 @@ extension MetricsWriter {
     fileprivate mutating func writeChecks(_ servers: [LabelledRow]) {
         family("haproxy_server_check_status", help: "1 for the result of the last check.")
         for entry in servers where entry.row.details?.isChecked == true && entry.row.state != .maint {
+            if entry.row.details?.isCheckPaused == true { continue }
             let last: CheckResult? = entry.row.checkResult
             for (result, label) in Self.checkResults {
                 sample(last != nil && result == last ? 1 : 0, entry.labels, label)

@@ -26,7 +26,7 @@ extension [UInt8] {
         let details: ServerDetails = server.details ?? ServerDetails()
         let result: CheckResult? = server.checkResult
         // HAProxy's check flags: configured 2, enabled 4, paused 8, agent 16.
-        let checkState: Int64 = server.state == .maint ? 14 : 6
+        func checkState(isPaused: Bool) -> Int64 { (isPaused ? 2 : 6) + (server.state == .maint ? 8 : 0) }
         word(Int64(listener.id))
         word(listener.name)
         word(server[.serverID] ?? 0)
@@ -40,8 +40,8 @@ extension [UInt8] {
         word(result?.number ?? 1)
         word(result.map { $0 == .conditionallyPassed ? 4 : $0.isPass ? 3 : 2 } ?? 0)
         word(server[.checkHealth] ?? 0)
-        word(details.isChecked ? checkState : 0)
-        word(details.agentPort != 0 ? checkState + 16 : 0)
+        word(details.isChecked ? checkState(isPaused: details.isCheckPaused) : 0)
+        word(details.agentPort != 0 ? checkState(isPaused: details.isAgentPaused) + 16 : 0)
         write("0 0 ")
         word(details.host)
         word(Int64(details.port))

@@ -47,9 +47,11 @@ public struct ProcessStatistics: Hashable, Sendable {
         case threads, processID, uptimeSeconds, startTimeSeconds, descriptorLimit, connectionLimit
         case currentConnections, connections, requests, connectionRate, maxConnectionRate
         case pipeLimit, usedPipes, freePipes, tasks, runQueue, stopping, listeningSockets, droppedLogs, bytesOut
+        case idlePercent, currentTLSConnections, tlsConnections, tlsRate, maxTLSRate, tlsReusePercent
+        case clientKeyRate, maxClientKeyRate, serverKeyRate, maxServerKeyRate
 
         /// Whether it only ever grows.
-        var isCounter: Bool { self == .connections || self == .requests || self == .bytesOut || self == .droppedLogs }
+        var isCounter: Bool { [.connections, .requests, .bytesOut, .droppedLogs, .tlsConnections].contains(self) }
     }
 
     /// Haven's version, such as `0.1.731`.
@@ -77,8 +79,8 @@ public struct ProcessStatistics: Hashable, Sendable {
         for field in Field.allCases where field.isCounter {
             if let other: Int64 = earlier[field] { self[field] = (self[field] ?? 0) &+ other }
         }
-        if let other: Int64 = earlier[.maxConnectionRate] {
-            self[.maxConnectionRate] = max(self[.maxConnectionRate] ?? 0, other)
+        for field: Field in [.maxConnectionRate, .maxTLSRate, .maxClientKeyRate, .maxServerKeyRate] {
+            if let other: Int64 = earlier[field] { self[field] = max(self[field] ?? 0, other) }
         }
     }
 }

@@ -130,7 +130,11 @@ extension ServerDetails {
     fileprivate func encode(into writer: inout ByteWriter) {
         for text in [address, host, checkAddress] { writer.write(text: text ?? "") }
         for number in [port, initialWeight, checkPort, agentPort] { writer.write(number) }
-        for flag in [usesTLS, isChecked, isDraining] { writer.write(flag: flag) }
+        writer.write(flag: usesTLS)
+        // An agent that knows only the first bit never pauses a check.
+        let checks: UInt8 = (isChecked ? 1 : 0) | (isCheckPaused ? 2 : 0) | (isAgentPaused ? 4 : 0)
+        writer.write(checks)
+        writer.write(flag: isDraining)
         for number in [latencySum, latencyCount] { writer.write(number) }
         writer.write(text: configuredState.rawValue)
         writer.write(configuredWeight)
@@ -146,7 +150,8 @@ extension ServerDetails {
         checkPort = try reader.readUInt16()
         agentPort = try reader.readUInt16()
         usesTLS = try reader.readUInt8() != 0
-        isChecked = try reader.readUInt8() != 0
+        let checks: UInt8 = try reader.readUInt8()
+        (isChecked, isCheckPaused, isAgentPaused) = (checks & 1 != 0, checks & 2 != 0, checks & 4 != 0)
         isDraining = try reader.readUInt8() != 0
         latencySum = try reader.readUInt64()
         latencyCount = try reader.readUInt64()

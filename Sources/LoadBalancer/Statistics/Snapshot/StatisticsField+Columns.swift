@@ -33,7 +33,8 @@ extension StatisticsField {
             .responseErrors, .retries, .redispatches, .checkFailures, .downTransitions, .balanced, .responses1xx,
             .responses2xx, .responses3xx, .responses4xx, .responses5xx, .responsesOther, .requests, .clientAborts,
             .serverAborts, .connections, .intercepted, .deniedConnections, .deniedSessions, .failedRewrites,
-            .connectionAttempts, .connectionReuses, .internalErrors, .failedHandshakes:
+            .connectionAttempts, .connectionReuses, .internalErrors, .failedHandshakes, .fullHandshakes,
+            .resumedHandshakes:
             FieldTags("MCP", "u64")
         case .status: FieldTags("SGP", "str")
         case .weight, .throttle, .queueTime, .connectTime, .responseTime, .totalTime, .userWeight:

@@ -162,6 +162,10 @@ public enum StatisticsField: Int, CaseIterable, Sendable {
     case usedConnections = 97
     /// `uweight`: the weight without slow start.
     case userWeight = 99
+    /// `ssl_sess`: TLS handshakes that began a new session.
+    case fullHandshakes = 103
+    /// `ssl_reused_sess`: TLS handshakes that resumed a session.
+    case resumedHandshakes = 104
     /// `ssl_failed_handshake`: failed TLS handshakes.
     case failedHandshakes = 105
 }

@@ -90,6 +90,10 @@ public struct ServerDetails: Hashable, Sendable {
     public var usesTLS: Bool = false
     /// Whether it has health checks.
     public var isChecked: Bool = false
+    /// Whether its health checks are paused.
+    public var isCheckPaused: Bool = false
+    /// Whether its agent checks are paused.
+    public var isAgentPaused: Bool = false
     /// Whether it is set to drain, even if it is down.
     public var isDraining: Bool = false
     /// The address of its checks, if that is another one.

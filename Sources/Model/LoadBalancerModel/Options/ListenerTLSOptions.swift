@@ -72,7 +72,7 @@ package enum ListenerTLSOptions {
             "ssl-min-ver",
             \.lowestVersion,
             .choice(),
-            default: .value(.tls12),
+            default: .text("TLSv1.2, or the system's minimum if that is higher"),
             level: 2,
             help: "The lowest TLS version that is accepted."
         ),

@@ -104,6 +104,30 @@ enum ServerCheckOptions {
                 version 1 the addresses of the check's own connection.
                 """
         ),
+        .optional(
+            "check-linger",
+            \.lingers,
+            .flag,
+            default: .omitted(false),
+            level: 4,
+            help: """
+                End checks with FIN instead of a reset, like HAProxy's `connect linger`.
+                A plain check then completes the TCP handshake, so the server accepts a connection each time. MySQL and
+                PostgreSQL checks always end with FIN.
+                """
+        ),
+        .optional(
+            "check-paused",
+            \.isPaused,
+            .flag,
+            default: .omitted(false),
+            level: 4,
+            help: """
+                Run no health checks, and keep the server up or down as it is.
+                `disable health` on the stats socket sets this, and `enable health` removes it. Maintenance, and the
+                return of the server's node or resource, bring the server up.
+                """
+        ),
     ].map { (entry: OptionEntry<ServerCheck>) in entry.refining("check") }
 
     private static let agent: [OptionEntry<AgentCheck>] = [
@@ -126,6 +150,18 @@ enum ServerCheckOptions {
             .defaulting(to: "required").refining("agent-check"),
         .plain("agent-inter", \.inter, interval, default: 2000, help: "The interval between agent checks.")
             .refining("agent-check"),
+        .optional(
+            "agent-paused",
+            \.isPaused,
+            .flag,
+            default: .omitted(false),
+            level: 4,
+            help: """
+                Run no agent checks, and keep the agent's last answer.
+                `disable agent` on the stats socket sets this, and `enable agent` removes it.
+                """
+        )
+        .refining("agent-check"),
     ]
 
     private static let observation: [OptionEntry<Observation>] = [

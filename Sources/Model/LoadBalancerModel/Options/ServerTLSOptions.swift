@@ -118,7 +118,7 @@ enum ServerTLSOptions {
             "ssl-min-ver",
             \.lowestVersion,
             .choice(),
-            default: .omitted(.tls12),
+            default: .text("TLSv1.2, or the system's minimum if that is higher"),
             level: 3,
             help: "The lowest TLS version that is offered."
         ),

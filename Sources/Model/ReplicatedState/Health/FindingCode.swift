@@ -74,6 +74,8 @@ extension Finding.Code {
     public static let certificateUnusable: Self = Self(rawValue: "certificate-unusable")
     /// A certificate expires within 30 days, or has expired.
     public static let certificateExpiring: Self = Self(rawValue: "certificate-expiring")
+    /// An OCSP response is not stapled, or reports its certificate as revoked.
+    public static let ocspUnusable: Self = Self(rawValue: "ocsp-unusable")
     /// A server's host name does not resolve.
     public static let nameUnresolved: Self = Self(rawValue: "name-unresolved")
     /// An access log target loses lines.
@@ -132,6 +134,7 @@ extension Finding.Code {
         .bindFailed: (.agent, "find the port's owner with ss -ltnp"),
         .certificateUnusable: (.agent, "repair the file, or see haven lb cert load"),
         .certificateExpiring: (.agent, "renew the certificate"),
+        .ocspUnusable: (.agent, "fetch a new OCSP response, or remove the file"),
         .nameUnresolved: (.agent, "check getent hosts NAME"),
         .logFailing: (.agent, "check the log target"),
         .leaseUnenforced: (.agent, "see journalctl -u havend"),

@@ -119,6 +119,8 @@ static inline void haven_tls_say_end(SSL *session) {
 static inline int haven_tls_set_versions(SSL_CTX *context, int lowest) {
     return SSL_CTX_set_min_proto_version(context, lowest);
 }
+/* For a new context this is MinProtocol of the system's openssl.cnf, or 0. */
+static inline int haven_tls_lowest_version(SSL_CTX *context) { return (int)SSL_CTX_get_min_proto_version(context); }
 static inline int haven_tls_set_highest_version(SSL_CTX *context, int highest) {
     return SSL_CTX_set_max_proto_version(context, highest);
 }

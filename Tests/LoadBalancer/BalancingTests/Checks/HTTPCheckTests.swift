@@ -43,11 +43,13 @@ struct HTTPCheckTests {
     }
 
     @Test
-    func `A status is enough, nothing more is waited for`() {
+    func `The whole head is waited for, but not the body`() {
         var dialogue = Dialogue(check())
         dialogue.hear("HTTP/1.1 20")
         #expect(dialogue.verdict == nil)
-        dialogue.hear("4 ")
+        dialogue.hear("0 OK\r\nContent-Length: 2\r\n")
+        #expect(dialogue.verdict == nil)
+        dialogue.hear("\r\n")
         #expect(dialogue.verdict?.result == .passed)
     }
 

@@ -155,8 +155,8 @@ struct RedisCheckTests {
         var dialogue = Dialogue(ping)
         dialogue.hear("+PO")
         dialogue.hear("NG\r\n")
-        #expect(dialogue.sentText == "PING\r\n" && dialogue.verdict == CheckVerdict(.passed))
-        #expect(String(decoding: dialogue.farewell, as: UTF8.self) == "QUIT\r\n")
+        #expect(dialogue.sentText == "*1\r\n$4\r\nPING\r\n" && dialogue.verdict == CheckVerdict(.passed))
+        #expect(String(decoding: dialogue.farewell, as: UTF8.self) == "*1\r\n$4\r\nQUIT\r\n")
         let locked = Dialogue.verdict(ping, "-NOAUTH Authentication required.\r\n")
         #expect(locked == CheckVerdict(.wrongStatus, info: "NOAUTH Authentication required."))
         #expect(Dialogue.verdict(ping, "+PANG\r\n")?.result == .invalidResponse)
@@ -167,7 +167,9 @@ struct RedisCheckTests {
     func `A master is one, a replica is told from it at once`() {
         var dialogue = Dialogue(master)
         dialogue.hear("+PONG\r\n")
-        #expect(dialogue.sentText == "PING\r\nINFO replication\r\n" && dialogue.verdict == nil)
+        #expect(
+            dialogue.sentText.hasSuffix("PING\r\n*2\r\n$4\r\nINFO\r\n$11\r\nreplication\r\n") && dialogue.verdict == nil
+        )
         dialogue.hear(Wire.master)
         #expect(dialogue.verdict == CheckVerdict(.passed))
         var other = Dialogue(master)

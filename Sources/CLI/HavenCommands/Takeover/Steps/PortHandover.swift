@@ -19,7 +19,7 @@ struct PortHandover {
         let configuration: ClusterConfiguration = try session.configuration().0
         try waitForListeners { node, listener in
             let servers: [Server] = configuration.listener(named: listener.name)?.servers ?? []
-            let checked: Set<String> = Set(servers.filter { $0.check != nil && $0.state != .maint }.map(\.name))
+            let checked: Set<String> = Set(servers.filter { $0.activeCheck != nil && $0.state != .maint }.map(\.name))
             return (listener.failure.map { ["\(node): listener \(listener.name): \($0)"] } ?? [])
                 + listener.servers.filter {
                     $0.health == .up && checked.contains($0.name) && ["", "unknown"].contains($0.reason)

@@ -107,6 +107,7 @@ extension Loop {
     private mutating func secure(_ client: SlotPointer) {
         guard client.pointee.layer != nil else { return startClient(client) }
         client.pointee.beginHandshake()
+        counters.traffic.noteHandshakeBegun(now: now)
         wheel.set(client, now + routes.frontend(of: client).pointee.request)
         continueClientHandshake(client)
     }
@@ -115,6 +116,7 @@ extension Loop {
         guard let session = client.pointee.tls else { return }
         switch haven_tls_handshake(session) {
         case 1:
+            counters.traffic.noteHandshake(session, listener: client.pointee.listener, now: now)
             if client.has(.http), client.hasNegotiatedHTTP2 { client.set(.http2) }
             startClient(client)
         case -Int(EAGAIN): poller.register(client)

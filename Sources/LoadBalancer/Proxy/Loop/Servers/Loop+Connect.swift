@@ -151,6 +151,7 @@ extension Loop {
         switch haven_tls_handshake(session) {
         case 1:
             haven_tls_note_resumed(session)
+            counters.traffic.noteHandshake(session, for: stream, now: now)
             connected(stream, upstream)
         case -Int(EAGAIN): poller.register(upstream)
         default:

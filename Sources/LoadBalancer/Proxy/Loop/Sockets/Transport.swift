@@ -27,9 +27,11 @@ struct Transport {
     private let poller: SlotPoller
     private var blocks: Blocks = Blocks()
     private var pipes: Pipes
+    private let counters: TrafficCounters
 
     init(poller: SlotPoller, counters: TrafficCounters) {
         self.poller = poller
+        self.counters = counters
         pipes = Pipes(counters: counters)
     }
 
@@ -114,6 +116,7 @@ struct Transport {
         slot.pointee.layer = haven_tls_open(context, wire, accepts ? 1 : 0)
         guard slot.pointee.layer != nil else { return false }
         blocks.countSession(1)
+        counters.noteTLSOpened()
         return true
     }
 
@@ -127,6 +130,7 @@ struct Transport {
             SSL_free(session)
             slot.pointee.layer = nil
             blocks.countSession(-1)
+            counters.noteTLSClosed()
         }
         _ = reset ? haven_close_with_reset(slot.pointee.fd) : haven_close(slot.pointee.fd)
     }
