@@ -45,6 +45,24 @@ struct StaplingTests {
         return result
     }
 
+    /// In hexadecimal digits; the openssl program cannot date a response back.
+    private func expiredResponse(for file: PlannedFile) throws -> String {
+        let script = """
+            import sys
+            from datetime import datetime
+            from cryptography.hazmat.primitives import hashes, serialization
+            from cryptography.x509 import load_pem_x509_certificate, ocsp
+            leaf, ca, key = (open(path, "rb").read() for path in sys.argv[1:])
+            leaf, ca = load_pem_x509_certificate(leaf), load_pem_x509_certificate(ca)
+            builder = ocsp.OCSPResponseBuilder().responder_id(ocsp.OCSPResponderEncoding.HASH, ca).add_response(
+                leaf, ca, hashes.SHA1(), ocsp.OCSPCertStatus.GOOD, datetime(2020, 1, 1), datetime(2020, 1, 2), None, None)
+            response = builder.sign(serialization.load_pem_private_key(key, None), hashes.SHA256())
+            print(response.public_bytes(serialization.Encoding.DER).hex(), end="")
+            """
+        let paths = [file.path, authority.path("ca.pem"), authority.path("ca.key")]
+        return try TestAuthority.run("/usr/bin/python3", ["-c", script] + paths)
+    }
+
     /// Returns the status warnings.
     private func serve(_ files: PlannedFile..., after seconds: Int64 = 0) throws -> [String] {
         var planned = PlannedListener(.test(endpoint, []))
@@ -113,7 +131,7 @@ struct StaplingTests {
             (with(try stapled(other).staple?.response), "it is for another certificate"),
             (try stapled(file, options: "-rsigner \(other.path) -ndays 1"), "not signed by the certificate's issuer"),
             (try stapled(file, options: "-rsigner ca.pem -rkey ca.key"), "it has no nextUpdate time"),
-            (try stapled(file, options: "-rsigner ca.pem -rkey ca.key -nmin 0"), "it has expired"),
+            (with(try expiredResponse(for: file)), "it has expired"),
             (with("30030a0103"), "an error message of the responder"), (with(""), "in DER format"),
             (with(good.staple.map { String($0.response.dropLast(2)) }), "in DER format"),
         ]
