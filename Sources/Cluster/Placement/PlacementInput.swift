@@ -57,7 +57,7 @@ public struct PlacementInput: Hashable, Codable, Sendable {
         result.configuration.checks = configuration.checks?.map(\.essence)
         result.configuration.notifyScripts = nil
         result.configuration.listeners = []
-        result.configuration.alerts = nil
+        (result.configuration.alerts, result.configuration.sync) = (nil, nil)
         (result.configuration.ruleFiles, result.configuration.userLists) = (nil, nil)
         for index in result.configuration.nodes.indices {
             result.configuration.nodes[index].addresses = []

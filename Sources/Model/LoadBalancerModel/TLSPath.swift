@@ -52,11 +52,7 @@ extension Listener {
     }
 
     var hasPerNodeTLSPath: Bool {
-        let own: [String?] = allBindTLS.flatMap { tls -> [String?] in
-            (tls.certificates + (tls.lists ?? [])).map(Optional.some) + [tls.key, tls.authority, tls.revocations]
-        }
-        let upstream: [String?] = allServerTLS.flatMap { [$0.certificate, $0.key, $0.authority, $0.revocations] }
-        return (own + upstream).contains { $0.map(TLSPath.isPerNode) == true }
+        (!allBindTLS.isEmpty || !allServerTLS.isEmpty) && tlsPaths.contains(where: TLSPath.isPerNode)
     }
 
     private var allBindTLS: [ListenerTLS] { [tls].compactMap(\.self) + (bindSettings ?? []).compactMap(\.tls) }

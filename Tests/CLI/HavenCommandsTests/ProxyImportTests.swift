@@ -191,7 +191,7 @@ struct ProxyImportTests {
     }
 
     @Test(arguments: [
-        ("n1=h", Int32(2), "h: not a keepalived.conf"), ("n1=k n1=k", 2, "node n1 has a file already"),
+        ("n1=cib", Int32(2), "cib: not a keepalived.conf"), ("n1=k n1=k", 2, "node n1 has a file already"),
         ("=k", 2, "expected NODE=FILE"), ("cib n9=k", 2, "use one of controller1, controller2"),
         ("--root gone h", 2, "--root gone: not a directory"), ("d", 1, "d: not a haproxy.cfg"),
         ("loop", 1, "loop:1: includes and definitions are nested"),

@@ -43,6 +43,15 @@ struct RoutedPlanTests {
     }
 
     @Test
+    func `A node's plan lacks the log targets of other nodes`() throws {
+        var configuration = configuration
+        configuration.listeners[0].logTargets = [
+            LogTarget(.journal).limited(to: "a"), LogTarget(.standardError).limited(to: "b"),
+        ]
+        #expect(try planned(configuration)[0].listener.logTargets == [LogTarget(.journal)])
+    }
+
+    @Test
     func `A listener gets what its rules name, and follows changes of it`() throws {
         let plan = try planned(configuration)
         #expect(plan.map(\.pools) == [["api"], ["api"], nil, nil])

@@ -12,6 +12,7 @@ struct ImportCommand: AgentCommand {
         discussion: """
             haven import -o cluster.yaml /etc/haproxy/haproxy.cfg /etc/haproxy/conf.d
             haven import -o cluster.yaml haproxy.cfg ctl1=ctl1/keepalived.conf ctl2=ctl2/keepalived.conf
+            haven import -o cluster.yaml ctl1=ctl1/haproxy.cfg ctl2=ctl2/haproxy.cfg
             pcs cluster cib >cib.xml
             haven import --output cluster.yaml --secrets /etc/haven/secrets cib.xml /etc/corosync/corosync.conf
 
@@ -47,7 +48,8 @@ struct ImportCommand: AgentCommand {
     @Argument(
         help: """
             In any combination: haproxy.cfg files or directories of them, keepalived.conf files, a CIB and a \
-            corosync.conf; - for standard input. NODE=FILE names the node of a keepalived.conf.
+            corosync.conf; - for standard input. NODE=FILE names the node of a haproxy.cfg, a directory or a \
+            keepalived.conf.
             """
     )
     var files: [String]

@@ -15,6 +15,7 @@ struct LoadBalancerCommand: ParsableCommand {
             CertificateCommand.self,
             UserCommand.self, DrainCommand.self, UndrainCommand.self, Status.self,
             WhyCommand.self, AccessLogCommand.self, ExplainCommand.self, StickCommand.self,
+            SyncCommand.self,
         ]
     )
 

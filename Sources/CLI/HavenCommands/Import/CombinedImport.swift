@@ -1,3 +1,4 @@
+import ClusterConfig
 import ClusterModel
 import ConfigurationSchema
 import HAProxyConfig
@@ -20,6 +21,8 @@ struct CombinedImport {
     private(set) var vrrpAddresses: Set<IPAddress> = []
     /// What became of the sections of haproxy.cfg.
     private(set) var proxies: [ImportedProxy] = []
+    /// The addresses of binds and log targets that only one node's haproxy.cfg has.
+    private(set) var ownAddresses: [NodeName: Set<IPAddress>] = [:]
     let inputs: ImportInputs
 
     /// Whether the result is only a part of a cluster.
@@ -34,9 +37,10 @@ struct CombinedImport {
         self.inputs = inputs
         findings = inputs.findings
         if inputs.cib != nil || inputs.corosync != nil { try importPacemaker() }
-        proxies = inputs.haproxy.isEmpty ? [] : importHAProxy(files)
+        if !inputs.haproxy.isEmpty { try importHAProxy(files) }
         if !inputs.keepalived.isEmpty { try importKeepalived(files) }
         checkBinds(of: proxies)
+        checkTLSPaths()
     }
 
     private mutating func importPacemaker() throws(CommandFailure) {
@@ -59,20 +63,47 @@ struct CombinedImport {
         }
     }
 
-    private mutating func importHAProxy(_ files: ReferencedFiles) -> [ImportedProxy] {
-        let main: String = inputs.haproxy[0].name
-        let host: HAProxyHost = HAProxyHost(
-            environment: files.host.environment,
-            readFile: { files.text($0, besides: main) },
-            resolve: files.host.resolve
-        )
-        let imported: ImportedProxies = ImportedProxies(files: inputs.haproxy, host: host)
-        configuration.listeners = imported.listeners
-        configuration.ruleFiles = imported.ruleFiles.isEmpty ? nil : imported.ruleFiles
-        configuration.userLists = imported.userLists.isEmpty ? nil : imported.userLists
-        configuration.properties.statsSockets = imported.statsSockets.isEmpty ? nil : imported.statsSockets
-        findings += imported.findings
-        return imported.proxies
+    private mutating func importHAProxy(_ files: ReferencedFiles) throws(CommandFailure) {
+        let (named, known): ([NodeName], [NodeName]) = (inputs.haproxyNodes, configuration.nodes.map(\.name))
+        if !known.isEmpty, let node: NodeName = named.first(where: { !known.contains($0) }) {
+            throw CommandFailure(.usage, "\(node)=: there is no such node; use one of \(known.joined(separator: ", "))")
+        }
+        var variants: [(node: NodeName, configuration: ClusterConfiguration)] = []
+        var sections: [NodeName: [ImportedProxy]] = [:]
+        for node in named.isEmpty ? [""] : named {
+            let own: [HAProxyFile] = inputs.haproxyFiles(of: node)
+            let host: HAProxyHost = HAProxyHost(
+                environment: files.host.environment,
+                readFile: { files.text($0, besides: own[0].name, isPerNode: !node.isEmpty) },
+                resolve: files.host.resolve
+            )
+            let imported: ImportedProxies = ImportedProxies(files: own, host: host)
+            var variant: ClusterConfiguration = configuration
+            variant.listeners = imported.listeners
+            variant.ruleFiles = imported.ruleFiles.isEmpty ? nil : imported.ruleFiles
+            variant.userLists = imported.userLists.isEmpty ? nil : imported.userLists
+            variant.properties.statsSockets = imported.statsSockets.isEmpty ? nil : imported.statsSockets
+            let reported: Set<[String]> = variants.isEmpty ? [] : Set(findings.map { [$0.element, $0.reason] })
+            findings += imported.findings.filter { !reported.contains([$0.element, $0.reason]) }
+            variants.append((node, variant))
+            sections[node] = imported.proxies
+        }
+        let merged: NodeVariants = NodeVariants(variants)
+        (configuration, ownAddresses) = (merged.configuration, merged.ownAddresses)
+        proxies = sections[variants[0].node] ?? []
+        for difference in merged.differences {
+            let section: ImportedProxy? = sections[difference.node]?.first { $0.listener == difference.subject }
+            findings.append(
+                ImportFinding(
+                    kind: .missing,
+                    file: section?.file ?? inputs.haproxyFiles(of: difference.node)[0].name,
+                    lines: [section?.line ?? 1],
+                    element: difference.subject,
+                    reason: "\(difference.node) differs from \(variants[0].node), whose settings all nodes get",
+                    remedy: "only binds, log targets and the node's name in TLS paths may differ"
+                )
+            )
+        }
     }
 
     private mutating func importKeepalived(_ files: ReferencedFiles) throws(CommandFailure) {
@@ -113,14 +144,11 @@ struct CombinedImport {
 
     /// Warns once of each bind address that does not move with a virtual IP.
     private mutating func checkBinds(of proxies: [ImportedProxy]) {
-        var virtual: Set<IPAddress> = configuration.virtualAddresses
-        for case .ocf(let agent) in configuration.resources.map(\.kind) {
-            if let address: IPAddress = agent.parameters["ip"].flatMap({ IPAddress($0) }) { virtual.insert(address) }
-        }
+        let virtual: Set<IPAddress> = configuration.movingAddresses.union(ownAddresses.values.joined())
         var users: [IPAddress: [ImportedProxy]] = [:]
         for proxy in proxies {
             let binds: [Endpoint] = proxy.listener.flatMap(configuration.listener(named:))?.binds ?? []
-            for address in Set(binds.map(\.address)).subtracting(virtual) where !Self.isOnEveryNode(address) {
+            for address in Set(binds.map(\.address)).subtracting(virtual) where !address.isOnEveryNode {
                 users[address, default: []].append(proxy)
             }
         }
@@ -137,17 +165,37 @@ struct CombinedImport {
                         ? "it is not a virtual IP, so only the node that has it gets connections"
                         : "no input makes it a virtual IP",
                     remedy: knowsVirtualIPs
-                        ? "if each node has its own haproxy.cfg, add the other nodes' addresses to bind"
+                        ? "if each node has its own haproxy.cfg, pass each as NODE=FILE"
                         : "unless the cluster has it or it is a node's own, import keepalived.conf or the CIB too"
                 )
             )
         }
     }
 
-    /// Whether an address is a wildcard or loopback address.
-    private static func isOnEveryNode(_ address: IPAddress) -> Bool {
-        address.family == .v4
-            ? address == .unspecified || address.bytes[0] == 127
-            : address.bytes.dropLast().allSatisfy { $0 == 0 } && address.bytes[15] <= 1
+    /// Warns once of each TLS path that has the name of one node, and that all nodes would read.
+    private mutating func checkTLSPaths() {
+        guard inputs.haproxyNodes.count < 2 else { return }
+        let nodes: [NodeName] = configuration.nodes.map(\.name) + peers.compactMap(\.name) + inputs.haproxyNodes
+        var seen: Set<String> = []
+        for proxy in proxies {
+            for path in proxy.listener.flatMap(configuration.listener(named:))?.tlsPaths.sorted() ?? []
+            where seen.insert(path).inserted && nodes.contains(where: { TLSPath.generalize(path, node: $0) != path }) {
+                findings.append(
+                    ImportFinding(
+                        kind: .warning,
+                        file: proxy.file,
+                        lines: [proxy.line],
+                        element: "TLS file \(path)",
+                        reason: "it has the name of one node, but every node needs it",
+                        remedy: "if each node has its own haproxy.cfg, pass each as NODE=FILE"
+                    )
+                )
+            }
+        }
+    }
+
+    /// Whether a finding asks for the haproxy.cfg of the other nodes.
+    static func asksForOtherNodes(_ finding: ImportFinding) -> Bool {
+        finding.element.hasPrefix("bind address ") || finding.element.hasPrefix("TLS file ")
     }
 }

@@ -15,6 +15,8 @@ public struct HostAccess {
     public var environment: [String: String]
     /// The first address of a host name.
     public var resolve: (_ name: String) -> IPAddress?
+    /// The addresses of its interfaces.
+    public var addresses: () throws(CommandFailure) -> Set<IPAddress> = HostAddresses.read
 
     /// Describes a host.
     public init(

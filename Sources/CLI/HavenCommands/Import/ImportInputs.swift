@@ -35,6 +35,10 @@ struct ImportInputs {
     private(set) var cib: Document?
     private(set) var corosync: Document?
     private(set) var haproxy: [HAProxyFile] = []
+    /// The node of each of `haproxy`; nil for a file of all nodes.
+    private var haproxyOwners: [NodeName?] = []
+    /// The directories without a `*.cfg` file, and the files without a byte.
+    private(set) var empty: [String] = []
     private(set) var keepalived: [KeepalivedFile] = []
     private(set) var findings: [ImportFinding] = []
     /// The files that have only comments.
@@ -44,6 +48,7 @@ struct ImportInputs {
     init(_ arguments: [String], host: HostAccess) throws(CommandFailure) {
         self.host = host
         for argument in arguments {
+            defer { haproxyOwners += repeatElement(nil, count: haproxy.count - haproxyOwners.count) }
             if argument != "-", let names: [String] = host.entries(argument) {
                 try read(directory: argument, names)
             } else if !host.isFile(argument), let equals: String.Index = argument.firstIndex(of: "="),
@@ -59,6 +64,17 @@ struct ImportInputs {
             let isDirectory: Bool = file != "-" && host.entries(file) != nil
             throw isDirectory ? Self.unrecognized(file) : Self.empty(file)
         }
+    }
+
+    /// The nodes that have HAProxy files of their own, in the order of the arguments.
+    var haproxyNodes: [NodeName] {
+        var seen: Set<NodeName> = []
+        return haproxyOwners.compactMap(\.self).filter { seen.insert($0).inserted }
+    }
+
+    /// A node's own HAProxy files and those of all nodes, in the order of the arguments.
+    func haproxyFiles(of node: NodeName) -> [HAProxyFile] {
+        zip(haproxy, haproxyOwners).filter { $1 == nil || $1 == node }.map(\.0)
     }
 
     private static func empty(_ file: String) -> CommandFailure {
@@ -85,6 +101,7 @@ struct ImportInputs {
             keepalived.append(KeepalivedFile(name: file, text: checked(input, file)))
         } else if input.settings.allSatisfy(\.isEmpty) {
             blank.append(file)
+            if input.text.isEmpty { empty.append(file) }
         } else {
             throw Self.unrecognized(file)
         }
@@ -96,6 +113,7 @@ struct ImportInputs {
             .map { directory + (directory.hasSuffix("/") ? "" : "/") + $0 }.filter(host.isFile)
         if paths.isEmpty {
             blank.append(directory)
+            empty.append(directory)
             findings.append(
                 ImportFinding(
                     kind: .warning,
@@ -108,6 +126,7 @@ struct ImportInputs {
         }
         for path in paths {
             haproxy.append(HAProxyFile(name: path, text: checked(InputText(try host.read(path)), path)))
+            if haproxy.last?.text.isEmpty == true { empty.append(path) }
         }
     }
 
@@ -119,15 +138,19 @@ struct ImportInputs {
         if let violation: String = NameRule.violation(parts[0]) {
             throw CommandFailure(.usage, "\(prefix)=\(file): \(violation); expected NODE=FILE")
         }
-        if keepalived.contains(where: { $0.node == parts[0] }) {
-            throw CommandFailure(.usage, "\(prefix)=\(file): node \(parts[0]) has a file already; name each node once")
-        }
+        defer { haproxyOwners += repeatElement(Optional(parts[0]), count: haproxy.count - haproxyOwners.count) }
+        if file != "-", let names: [String] = host.entries(file) { return try read(directory: file, names) }
         // Standard input can be read only once, but may serve several nodes.
-        var text: String? = keepalived.first { $0.name == file }?.text
+        var text: String? = keepalived.first { $0.name == file }?.text ?? haproxy.first { $0.name == file }?.text
         if text == nil { text = checked(InputText(try host.read(file)), file) }
         if text?.allSatisfy(\.isWhitespace) == true { throw Self.empty(file) }
+        if let text, HAProxyFile.recognizes(text) { return haproxy.append(HAProxyFile(name: file, text: text)) }
         guard let text, KeepalivedFile.recognizes(text) else {
-            throw CommandFailure(.usage, "\(file): not a keepalived.conf; pass other files without \(prefix)=")
+            let remedy: String = "pass other files without \(prefix)="
+            throw CommandFailure(.usage, "\(file): not a keepalived.conf or haproxy.cfg; \(remedy)")
+        }
+        if keepalived.contains(where: { $0.node == parts[0] }) {
+            throw CommandFailure(.usage, "\(prefix)=\(file): node \(parts[0]) has a file already; name each node once")
         }
         keepalived.append(KeepalivedFile(name: file, text: text, node: parts[0], configID: parts.dropFirst().first))
     }

@@ -17,9 +17,12 @@ struct ReferencedFiles {
     ///
     /// HAProxy resolves a relative path in its working directory, which is unknown. This tries the import's own, then
     /// the directory of the configuration.
-    func text(_ path: String, besides configuration: String) -> String? {
+    func text(_ path: String, besides configuration: String, isPerNode: Bool = false) -> String? {
+        // Each node's files may be in their own copy of /etc, which one --root cannot express.
+        let copy: Substring? = configuration.ranges(of: "/etc/").last.map { configuration[..<$0.lowerBound] }
+        let roots: [String] = (isPerNode ? [copy.map(String.init)].compactMap(\.self) : []) + [root ?? ""]
         let candidates: [String] =
-            path.hasPrefix("/") ? [(root ?? "") + path] : ["./" + path, Self.directory(of: configuration) + path]
+            path.hasPrefix("/") ? roots.map { $0 + path } : ["./" + path, Self.directory(of: configuration) + path]
         guard let found: String = candidates.first(where: host.isFile), let bytes: [UInt8] = try? host.read(found)
         else {
             return nil

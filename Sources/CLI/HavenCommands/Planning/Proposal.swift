@@ -101,6 +101,7 @@ struct Proposal {
         } catch {
             throw CommandFailure(.failed, error.text(file: file))
         }
+        if !StagedFile.hasBase(text) { wanted = wanted.keepingSynced(of: current) }
         for warning in document.warnings(applying: wanted, to: current) { session.printError("warning: \(warning)") }
         try self.init(wanted, basedOn: (current, version), source: file, document: document)
         let known: Set<ExternalDependency> = Set(ExternalDependency.tlsFiles(of: current))

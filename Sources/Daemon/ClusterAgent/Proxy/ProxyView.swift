@@ -73,6 +73,7 @@ struct ProxyView: Equatable, Sendable {
         let areAllWell = lossesDue.isEmpty && conditions.values.allSatisfy { $0 == .available }
         let haveServices = configuration.listeners.contains { $0.servers.contains { $0.resource != nil } }
         let services = haveServices ? ClusterServices(core.state) : nil
+        let ownName: NodeName = configuration.node(core.id)?.name ?? ""
         listeners = configuration.listeners.map { listener in
             var nodes: [String: NodeCondition] = [:]
             var due: [String: Int64] = [:]
@@ -90,7 +91,7 @@ struct ProxyView: Equatable, Sendable {
                 due[server.name] = node.flatMap { lossesDue[$0] }
             }
             let binds = virtual.isEmpty ? [] : Set(listener.binds.filter { virtual.contains($0.address) })
-            var planned = PlannedListener(listener, virtualBinds: binds, nodes: nodes)
+            var planned = PlannedListener(listener.logging(on: ownName), virtualBinds: binds, nodes: nodes)
             planned.lossesDue = due.isEmpty ? nil : due
             planned.starts = starts.isEmpty ? nil : starts
             if !binds.isEmpty {

@@ -44,6 +44,8 @@ public struct ClusterConfiguration: Hashable, Codable, Sendable {
     public var checks: [NodeCheck]?
     /// The notify scripts, in the order of creation; nil for none.
     public var notifyScripts: [NotifyScript]?
+    /// What `haven lb sync` manages; nil before the first sync.
+    public var sync: SyncRecord?
 
     /// A configuration with default properties and nothing in it but nodes.
     public init(name: String, nodes: [Node]) {

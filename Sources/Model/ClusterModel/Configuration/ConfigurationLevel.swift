@@ -12,7 +12,7 @@ extension ClusterConfiguration {
         if level < 3, fenceDevices.contains(where: \.isAskedForHosts) || hasThirdLevelOrders { level = 3 }
         for resource in resources { level = resource.level(atLeast: level) }
         for clone in clones ?? [] { level = ResourceClone.options.level(of: clone, atLeast: level) }
-        if checks != nil || notifyScripts != nil { level = max(level, 4) }
+        if checks != nil || notifyScripts != nil || sync != nil { level = max(level, 4) }
         for listener in listeners { level = listener.level(atLeast: level) }
         return level
     }

@@ -69,6 +69,7 @@ extension ClusterConfiguration {
         try checkCopies(of: file)
         var result = file
         result.nodes = try merging(nodes: file.nodes)
+        result.sync = file.sync ?? sync
         for index in result.fenceDevices.indices {
             result.fenceDevices[index] = try unmasking(result.fenceDevices[index])
             // A file can say that a device is not used, and not why.

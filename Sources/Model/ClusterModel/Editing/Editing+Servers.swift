@@ -22,9 +22,10 @@ extension ClusterConfiguration {
         }
     }
 
-    /// Servers stay when their node is removed.
+    /// Servers stay when their node is removed; its log targets do not.
     mutating func forgetServerNode(_ name: NodeName) {
         for listener in listeners.indices {
+            if listeners[listener].hasPerNodeLogTarget { listeners[listener].logTargets.removeAll { $0.node == name } }
             for server in listeners[listener].servers.indices where listeners[listener].servers[server].node == name {
                 listeners[listener].servers[server].node = nil
             }

@@ -11,6 +11,7 @@ extension ClusterConfiguration {
         var copy = self
         try copy.make(edit)
         copy.reattach(after: edit, of: self)
+        copy.pruneSyncRecord()
         let alike = listenersAlike(in: copy)
         let after = copy.validate(sparing: alike.there, RuleValidation(copy, comparedWith: self, awaitsFiles: false))
         if after.isEmpty { return copy }

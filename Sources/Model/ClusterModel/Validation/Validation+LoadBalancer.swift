@@ -33,7 +33,17 @@ extension ClusterConfiguration {
         }
         findings.checkLogDestinations(of: listeners, whole)
         validateLinks(&findings)
+        validateLogNodes(&findings)
         validateSingleWriters(&findings)
+    }
+
+    private func validateLogNodes(_ findings: inout Findings) {
+        for (index, listener) in listeners.enumerated() where !nodes.isEmpty && listener.hasPerNodeLogTarget {
+            for case let name? in listener.logTargets.map(\.node) where node(named: name) == nil {
+                let remedy: String = "use one of \(nodes.map(\.name).joined(separator: ", "))"
+                findings.add(listener.place(at: index).at("log"), "there is no node \"\(name)\"", remedy: remedy)
+            }
+        }
     }
 
     /// Checks what servers refer to: a tracked server, a resource or a node.

@@ -68,6 +68,8 @@ public struct LogTarget: Hashable, Codable, Sendable {
     public var level: Level?
     /// More severe lines are sent with this level; nil: with their own.
     public var highestLevel: Level?
+    /// The name of the only node that sends to it; nil: all do.
+    public var node: String?
 
     /// A target with all defaults.
     public init(_ destination: LogDestination) { self.destination = destination }

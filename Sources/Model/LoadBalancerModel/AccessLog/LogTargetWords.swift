@@ -6,7 +6,7 @@ extension LogTarget {
     private static let syslogPort: UInt16 = 514
     /// The size of `sun_path`, without the terminating zero.
     private static let longestSocketPath: Int = 107
-    private static let usage: String = "write ADDRESS [len N] [format FORMAT] [FACILITY [LEVEL]]"
+    private static let usage: String = "write ADDRESS [len N] [format FORMAT] [node NODE] [FACILITY [LEVEL]]"
 
     /// Reads the arguments of a `log` line.
     public init(words: [String]) throws(WordProblem) {
@@ -21,6 +21,7 @@ extension LogTarget {
             switch word {
             case "len": length = try Values.integer("log", rest.popFirst() ?? "", AccessLogLimits.lineLength)
             case "format": header = try Self.keyword(rest.popFirst() ?? "", "format")
+            case "node": node = rest.popFirst() ?? ""
             case "sample": throw WordProblem("log", "log sampling is not supported", remedy: "use dontlog-normal=true")
             case _ where facility == nil: facility = try Self.keyword(word, "facility")
             case _ where level == nil: level = try Self.keyword(word, "level")
@@ -37,6 +38,7 @@ extension LogTarget {
         if case .socket(let path) = destination, path.hasSuffix(".log") { words = ["unix@\(path)"] }
         if let length { words += ["len", "\(length)"] }
         if let header { words += ["format", header.rawValue] }
+        if let node { words += ["node", node] }
         return words + [facility?.rawValue, level?.rawValue, highestLevel?.rawValue].compactMap(\.self)
     }
 
@@ -45,6 +47,7 @@ extension LogTarget {
         if let length, !AccessLogLimits.lineLength.contains(length) {
             return "has len \(length), which is out of range"
         }
+        if let node, NameRule.violation(node) != nil { return "has node \"\(node)\", which is not a valid name" }
         if (level != nil && facility == nil) || (highestLevel != nil && level == nil) { return "lacks a facility" }
         switch destination {
         case .socket(let path) where path.utf8.count > Self.longestSocketPath:

@@ -17,7 +17,7 @@ enum ListenerLogOptions {
     private static let targets: OptionEntry<AccessLogSettings> = .custom(
         "log",
         .rules(
-            syntax: "'ADDRESS [len N] [format FORMAT] [FACILITY [LEVEL]][; …]'",
+            syntax: "'ADDRESS [len N] [format FORMAT] [node NODE] [FACILITY [LEVEL]][; …]'",
             examples: [
                 "/dev/log local0", "journal; file@/var/log/haven/access.log",
                 "192.0.2.11:5140 len 2048 format rfc5424 local1 info",
@@ -36,6 +36,7 @@ enum ListenerLogOptions {
             - `file@PATH`: a file on each node, which is reopened after rotation.
             - `stdout`, `stderr`: the agent's own output.
 
+            With `node`, only that node sends to the target, and the limit applies to each node.
             [Access logs](../guide/access-logs.md#targets) describes the other arguments.
             """,
         isSet: { $0.targets != nil },
@@ -46,6 +47,7 @@ enum ListenerLogOptions {
         render: { RuleListText.value(($0.targets ?? []).map { RuleText.line($0.words) }) }
     )
     .unset(by: "") { $0.targets = nil }
+    .level(4, for: "`node`") { $0.targets?.contains { $0.node != nil } == true }
 
     private static let formats: [OptionEntry<AccessLogSettings>] = [
         text(

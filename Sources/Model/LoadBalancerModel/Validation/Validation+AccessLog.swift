@@ -5,7 +5,10 @@ import RuleLanguage
 extension Findings {
     mutating func checkAccessLog(_ listener: Listener, _ place: ConfigurationPlace) {
         guard let settings: AccessLogSettings = listener.accessLog else { return }
-        checkCount(settings.targets?.count ?? 0, AccessLogLimits.targets, place.at("log"))
+        var counts: [String?: Int] = [:]
+        for target in settings.targets ?? [] { counts[target.node, default: 0] += 1 }
+        let common: Int = counts.removeValue(forKey: nil) ?? 0
+        checkCount(common + (counts.values.max() ?? 0), AccessLogLimits.targets, place.at("log"))
         for case let violation? in (settings.targets ?? []).map(\.violation) {
             add(place.at("log"), "log \(violation)")
         }

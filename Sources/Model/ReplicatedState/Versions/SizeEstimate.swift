@@ -23,6 +23,7 @@ enum SizeEstimate {
         total += sum(configuration.fenceDevices) { large + texts($0.parameters) + texts($0.targets) }
         total += sum(configuration.ruleFiles ?? []) { small + $0.content.utf8.count }
         total += sum(configuration.userLists ?? []) { list in sum(list.users) { small + texts($0.groups) } }
+        total += configuration.sync.map { large + texts($0.listeners + $0.ruleFiles + $0.userLists) } ?? 0
         total += sum(configuration.groups ?? []) { small + texts($0.resources) }
         total += sum(configuration.alerts ?? []) { alert in
             sum([alert.settings] + alert.recipients.map(\.settings)) { large + texts($0.options) }

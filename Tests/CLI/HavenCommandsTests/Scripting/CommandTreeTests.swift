@@ -52,7 +52,7 @@ struct CommandTreeTests {
         "key rotate", "key retire", "node add", "node remove", "resource move", "resource ban", "resource clear",
         "resource cleanup", "resource restart", "resource failcount reset", "stonith fence", "stonith confirm",
         "lb stick", "resource relocate run", "config rollback", "config restore", "config checkpoint restore",
-        "node replace", "resource refresh", "lb cert load", "lb cert remove",
+        "node replace", "resource refresh", "lb cert load", "lb cert remove", "lb sync",
     ]
 
     @Test

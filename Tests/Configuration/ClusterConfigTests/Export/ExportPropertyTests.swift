@@ -76,7 +76,8 @@ struct ExportPropertyTests {
         var census = FieldCensus()
         for configuration in Self.configurations { census.record(configuration) }
         let notInFiles = [
-            "ClusterConfiguration.name", "Node.watchdogFailed", "OrderConstraint.alternatives", "Resource.copy",
+            "ClusterConfiguration.name", "ClusterConfiguration.sync", "Node.watchdogFailed",
+            "OrderConstraint.alternatives", "Resource.copy",
         ]
         #expect(census.constantFields == notInFiles, "add new fields to RandomConfiguration and to the cluster file")
     }

@@ -14,7 +14,9 @@ struct NodeVerification: Codable {
     /// What would fail at a later failover or fence.
     private(set) var failures: [String] = []
 
-    init(_ configuration: ClusterConfiguration, node: NodeName, _ host: HostAccess) throws {
+    init(_ shared: ClusterConfiguration, node: NodeName, _ host: HostAccess) throws {
+        var configuration: ClusterConfiguration = shared
+        configuration.listeners = shared.listeners.map { $0.mappingTLSPaths { TLSPath.expand($0, node: node) } }
         for file in ExternalDependency.tlsFiles(of: configuration) where file.isMissing(on: host) {
             faults.append("the TLS file \(file.name) is missing; copy it to this node")
         }

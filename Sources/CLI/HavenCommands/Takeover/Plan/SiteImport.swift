@@ -1,4 +1,5 @@
 import AdminAPI
+import ClusterConfig
 import ClusterModel
 import HAProxyConfig
 import ImportReport
@@ -9,7 +10,7 @@ import Primitives
 /// One configuration from the surveys of all nodes, with everything that speaks against using it.
 struct SiteImport {
     let imported: CombinedImport
-    /// The imported configuration with the binds of all nodes.
+    /// The imported configuration with the binds, log targets and TLS paths of all nodes.
     private(set) var configuration: ClusterConfiguration
     /// HAProxy's section name for each listener and pool.
     private(set) var sections: [String: String] = [:]
@@ -39,9 +40,10 @@ struct SiteImport {
         for proxy in imported.proxies where proxy.section != .frontend {
             if let listener: String = proxy.listener { sections[listener] = proxy.name }
         }
-        // That warning asks for the other nodes' binds, which `merge` adds.
-        for finding in imported.findings where !finding.element.hasPrefix("bind address ") { add(finding) }
-        for node in balancers.dropFirst() { merge(try run(on: node), of: node, reference: balancers[0]) }
+        for finding in imported.findings where !CombinedImport.asksForOtherNodes(finding) { add(finding) }
+        if let first: NodeName = balancers.first {
+            merge([(first, imported)] + (try balancers.dropFirst().map { ($0, try run(on: $0)) }))
+        }
         checkBinds()
         checkProxyState()
         checkAddresses()
@@ -80,36 +82,16 @@ struct SiteImport {
         }
     }
 
-    /// Adds another node's binds.
-    ///
-    /// Haven has one configuration for all nodes, so any other difference is a loss.
-    private mutating func merge(_ result: CombinedImport, of node: NodeName, reference: NodeName) {
-        let other: ClusterConfiguration = result.configuration
-        var differing: [String] = configuration.listeners.filter { other.listener(named: $0.name) == nil }.map(\.name)
-        for var listener in other.listeners {
-            guard let index: Int = configuration.listeners.firstIndex(where: { $0.name == listener.name }) else {
-                differing.append(listener.name)
-                continue
-            }
-            var merged: Listener = configuration.listeners[index]
-            for bind in listener.binds where !merged.binds.contains(bind) {
-                merged.binds.append(bind)
-                guard let settings: BindSettings = listener.settings(at: .network(bind)) else { continue }
-                merged.bindSettings = (merged.bindSettings ?? []) + [settings]
-            }
-            configuration.listeners[index] = merged
-            let hasSameBinds: Bool = listener.binds.allSatisfy {
-                listener.settings(at: .network($0)) == merged.settings(at: .network($0))
-            }
-            (listener.binds, listener.bindSettings) = (merged.binds, merged.bindSettings)
-            if listener != merged || !hasSameBinds { differing.append(listener.name) }
+    /// Haven has one configuration for all nodes, so a difference that it cannot express is a loss.
+    private mutating func merge(_ results: [(node: NodeName, result: CombinedImport)]) {
+        let merged: NodeVariants = NodeVariants(results.map { ($0.node, $0.result.configuration) })
+        let reference: NodeName = results[0].node
+        configuration = merged.configuration
+        obstacles += merged.differences.map {
+            let text: String = "HAProxy differs from \(reference) in \($0.subject); all nodes get that of \(reference)"
+            return Obstacle(.loss, at: $0.node, text)
         }
-        if other.ruleFiles != configuration.ruleFiles { differing.append("a map, list or error page") }
-        if other.userLists != configuration.userLists { differing.append("a user list") }
-        obstacles += differing.map {
-            Obstacle(.loss, at: node, "HAProxy differs from \(reference) in \($0); all nodes get that of \(reference)")
-        }
-        for finding in result.findings where finding.kind == .missing {
+        for finding in results.dropFirst().flatMap(\.result.findings) where finding.kind == .missing {
             let isKnown: Bool = imported.findings.contains {
                 $0.element == finding.element && $0.reason == finding.reason
             }

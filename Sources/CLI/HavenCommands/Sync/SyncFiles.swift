@@ -1,0 +1,75 @@
+import Bytes
+import ClusterConfig
+import ClusterModel
+import Cryptography
+import HAProxyConfig
+import ImportReport
+import KeepalivedConfig
+import Primitives
+import RuleLanguage
+
+/// The arguments of `haven lb sync`, read once and converted.
+struct SyncFiles {
+    let imported: CombinedImport
+    /// The directories without a `*.cfg` file, and the files without a byte.
+    let empty: [String]
+
+    init(_ paths: [String], host: HostAccess) throws(CommandFailure) {
+        let inputs: ImportInputs = try ImportInputs(paths, host: host)
+        if let other: String = inputs.cib?.file ?? inputs.corosync?.file ?? inputs.keepalived.first?.name {
+            throw CommandFailure(.usage, "\(other): not a haproxy.cfg; convert it with haven import")
+        }
+        imported = try CombinedImport(inputs, files: ReferencedFiles(host: host, root: nil))
+        empty = inputs.empty
+    }
+
+    /// The findings, without those that ask for the inputs of a whole import.
+    var findings: [ImportFinding] { imported.findings.filter { !CombinedImport.asksForOtherNodes($0) } }
+
+    /// Signs that a program is still writing the files, or was interrupted; HAProxy refuses such files too.
+    var signsOfTruncation: [String] {
+        let unfinished: [String] = imported.inputs.haproxy.filter { !$0.text.isEmpty && $0.text.utf8.last != 0x0A }
+            .map { "\($0.name): its last line has no line end, so it may be truncated" }
+        return unfinished + (imported.proxies.isEmpty ? ["the files have no frontend, backend or listen section"] : [])
+    }
+
+    /// Changes whenever one of the files does, including maps and error pages.
+    func digest() throws(CommandFailure) -> String {
+        let texts: [String] =
+            imported.inputs.haproxy.map(\.text) + (imported.configuration.ruleFiles ?? []).map(\.content)
+        do {
+            return Hex.encode(try SHA256.digest(texts.joined(separator: "\0").utf8))
+        } catch {
+            throw CommandFailure(.failed, "cannot compute the checksum of the files: \(error)")
+        }
+    }
+
+    /// The files as they apply to a cluster, for a command that runs on `node`.
+    func source(
+        on node: NodeName,
+        _ host: HostAccess,
+        current: ClusterConfiguration
+    ) throws(CommandFailure) -> SyncSource {
+        let named: [NodeName] = imported.inputs.haproxyNodes
+        if let unknown: NodeName = named.first(where: { current.node(named: $0) == nil }) {
+            let known: String = current.nodes.map(\.name).joined(separator: ", ")
+            throw CommandFailure(.usage, "\(unknown)=: there is no such node; use one of \(known)")
+        }
+        if named.count == 1, named != [node] {
+            let remedy: String = "name the files of every node, or run the command on \(named[0])"
+            throw CommandFailure(.usage, "\(named[0])=: one node's files do not show what is its own; \(remedy)")
+        }
+        var source: SyncSource =
+            named.count > 1
+            ? SyncSource(merged: imported.configuration, ownAddresses: imported.ownAddresses)
+            : SyncSource(imported.configuration, of: node, hostAddresses: try host.addresses(), current: current)
+        source.unconverted = Set(imported.proxies.filter(isLost).map(\.name))
+        return source
+    }
+
+    /// A disabled frontend is left out too, but on purpose.
+    private func isLost(_ proxy: ImportedProxy) -> Bool {
+        proxy.listener == nil
+            && findings.contains { $0.kind == .missing && $0.file == proxy.file && $0.lines.contains(proxy.line) }
+    }
+}

@@ -1,0 +1,59 @@
+public import ClusterModel
+import LoadBalancerModel
+public import Primitives
+
+/// What haproxy.cfg files ask of the load balancer, in a form that suits every node.
+public struct SyncSource: Sendable {
+    /// The listeners, rule files, user lists and stats sockets.
+    public let configuration: ClusterConfiguration
+    /// The nodes that the files speak for, each with its own addresses.
+    public let ownAddresses: [NodeName: Set<IPAddress>]
+    /// The addresses of the host, which are no other node's even if the files no longer name them.
+    let hostAddresses: Set<IPAddress>
+    /// The sections that the files have, but that could not be converted.
+    public var unconverted: Set<String> = []
+
+    /// Takes the result of `NodeVariants`.
+    public init(merged configuration: ClusterConfiguration, ownAddresses: [NodeName: Set<IPAddress>]) {
+        (self.configuration, self.ownAddresses, hostAddresses) = (configuration, ownAddresses, [])
+    }
+
+    /// Takes one node's files, and guesses from its name and addresses what the other nodes' files have instead.
+    ///
+    /// The guess gives way to what the running configuration has learnt from those files.
+    public init(
+        _ files: ClusterConfiguration,
+        of node: NodeName,
+        hostAddresses: Set<IPAddress>,
+        current: ClusterConfiguration
+    ) {
+        self.hostAddresses = hostAddresses
+        // Another node's files name a shared address too, as they do a syslog server that runs on this node.
+        let own: Set<IPAddress> = hostAddresses.intersection(files.listeners.flatMap(\.specificAddresses))
+            .subtracting(current.movingAddresses).subtracting(current.sync?.sharedAddresses ?? [])
+        let allPaths: Set<String> = Set(current.listeners.flatMap(\.tlsPaths))
+        var result: ClusterConfiguration = files
+        result.listeners = files.listeners.map { original in
+            let known: [String] = (current.listener(named: original.name)?.tlsPaths.sorted() ?? []) + allPaths.sorted()
+            var listener: Listener = original.mappingTLSPaths { path in
+                known.first { TLSPath.expand($0, node: node) == path } ?? TLSPath.generalize(path, node: node)
+            }
+            listener.setSorted(
+                logTargets: listener.logTargets.map { $0.address.map(own.contains) == true ? $0.limited(to: node) : $0 }
+            )
+            return listener
+        }
+        (configuration, ownAddresses) = (result, [node: own])
+    }
+}
+
+extension ClusterConfiguration {
+    /// The addresses of the virtual IPs, and of OCF resources with a parameter `ip`.
+    public var movingAddresses: Set<IPAddress> {
+        var addresses: Set<IPAddress> = virtualAddresses
+        for case .ocf(let agent) in resources.map(\.kind) {
+            if let address: IPAddress = agent.parameters["ip"].flatMap({ IPAddress($0) }) { addresses.insert(address) }
+        }
+        return addresses
+    }
+}

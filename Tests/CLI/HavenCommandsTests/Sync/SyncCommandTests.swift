@@ -1,0 +1,174 @@
+import ClusterModel
+import LoadBalancerModel
+import Primitives
+import RuleLanguage
+import Testing
+
+/// `haven lb sync` as one node sees it.
+@Suite
+struct SyncCommandTests {
+    private let site = SyncedSite()
+    private static let extra = """
+        userlist ops
+          user eve insecure-password x
+        listen extra
+          bind 10.0.0.30:81
+          errorfile 503 /etc/haproxy/503.http
+          server a 10.0.0.1:81
+
+        """
+
+    @Test
+    func `What the files no longer have is removed, and everything else stays`() {
+        site.cluster.run("lb listener create mine bind=10.0.0.30:99 mode=tcp")
+        site.cluster.run("property set stats-socket=/run/mine.sock")
+        site.files[1]?["/etc/haproxy/503.http"] = "HTTP/1.0 503 Busy\r\n\r\n"
+        site.deploy(SyncedSite.template + Self.extra)
+        #expect(site.sync().errors.contains("leaves alone what no sync has created: mine"))
+        #expect(site.names == ["mine", "stats", "front", "extra", "api"])
+        #expect(site.configuration.properties.statsSockets == ["/run/mine.sock", "/run/haproxy.stat"])
+
+        let version = site.cluster.version
+        site.deploy(SyncedSite.template.replacing("stats socket", with: "#"))
+        #expect(site.sync().output.contains("- listener extra"))
+        #expect(site.names == ["mine", "stats", "front", "api"] && site.cluster.version == version + 1)
+        #expect(site.configuration.ruleFiles?.map(\.path) == ["/etc/haproxy/paths.map"])
+        #expect(site.configuration.userLists?.map(\.name) == ["stats-users"])
+        #expect(site.configuration.properties.statsSockets == ["/run/mine.sock"])
+    }
+
+    @Test
+    func `A listener that an operator has recreated is no longer the sync's, nor is a file that it reads removed`() {
+        site.files[1]?["/etc/haproxy/503.http"] = "HTTP/1.0 503 Busy\r\n\r\n"
+        site.deploy(SyncedSite.template + Self.extra)
+        site.sync()
+        site.cluster.run("lb listener delete extra")
+        site.cluster.run("lb listener create extra bind=10.0.0.30:82 mode=http 'errorfile=503 /etc/haproxy/503.http'")
+        site.deploy(SyncedSite.template)
+        #expect(site.sync().code == 0)
+        #expect(site.binds("extra") == ["10.0.0.30:82"] && site.configuration.ruleFiles?.count == 2)
+    }
+
+    @Test
+    func `Drains and links to resources stay, and other edits are undone`() throws {
+        site.sync()
+        for line in ["drain a --within 10m", "server set api b weight=7 resource vip", "pool set api retries=9"] {
+            #expect(site.cluster.run("lb \(line)").code == 0)
+        }
+        let drain = site.configuration.listener(named: "api")?.servers[0].drain
+        site.deploy(SyncedSite.template.replacing("50s", with: "70s"))
+        site.sync()
+        let api = try #require(site.configuration.listener(named: "api"))
+        #expect(api.timeouts.server == 70_000 && api.retries == 3)
+        #expect(api.servers[0].state == .drain && drain != nil && api.servers[0].drain == drain)
+        #expect(api.servers[1].weight == 1 && api.servers[1].resource == "vip")
+    }
+
+    @Test
+    func `The keyword disabled counts when it comes or goes`() {
+        func state() -> ServerAdminState? { site.configuration.listener(named: "api")?.servers[1].state }
+        let disabled = SyncedSite.template.replacing("2:5000", with: "2:5000 disabled")
+        for (template, expected) in [(SyncedSite.template, ServerAdminState.ready), (disabled, .maint)] {
+            site.deploy(template)
+            site.sync()
+            #expect(state() == expected)
+        }
+        site.cluster.run("lb server set api b state=ready")
+        #expect(site.sync().output == "nothing changes" && state() == .ready)
+        site.cluster.run("lb server set api b state=maint")
+        site.deploy(SyncedSite.template)
+        site.sync()
+        #expect(state() == .ready)
+    }
+
+    @Test
+    func `A changed password or map is a change, and no password is printed`() {
+        let first = site.sync()
+        site.deploy(SyncedSite.template.replacing("hunter2", with: "hunter3"))
+        site.files[1]?["/etc/haproxy/paths.map"] = "/v4 api\n"
+        let second = site.sync()
+        #expect(second.output.contains("user stats-users/admin: password differs"), "\(second.output)")
+        #expect(site.configuration.userLists?.first?.users.first?.password == Secret("hunter3"))
+        #expect(site.configuration.ruleFiles?.first?.content == "/v4 api\n")
+        #expect(!"\(first)\(second)".contains("hunter"))
+    }
+
+    @Test
+    func `A loss is refused, and if accepted it does not take a running listener down`() {
+        site.sync()
+        let before = site.configuration
+        let lossy = SyncedSite.template.replacing("  default_backend", with: "  http-request lua.x\n  default_backend")
+        site.deploy(lossy.replacing("50s", with: "70s"))
+        let refused = site.sync()
+        #expect(refused.code == 1 && refused.errors.contains("h.cfg:16: not carried over"), "\(refused.errors)")
+        #expect(site.configuration == before)
+        let accepted = site.sync(1, "--accept-losses h.cfg")
+        #expect(accepted.code == 0 && accepted.errors.contains("previous settings stay in effect for front"))
+        #expect(site.configuration.listener(named: "front") == before.listener(named: "front"))
+        #expect(site.configuration.listener(named: "api")?.timeouts.server == 70_000)
+        #expect(site.configuration.ruleFiles == before.ruleFiles)
+
+        site.deploy(SyncedSite.template.replacing("  default_backend", with: "  disabled\n  default_backend"))
+        #expect(site.sync().code == 0 && site.names == ["stats", "api"])
+    }
+
+    @Test(arguments: [
+        ("d", "not a haproxy.cfg"), ("zero", "the file is empty"), ("main d", "d is empty, and the sync would remove"),
+        ("main zero", "zero is empty"), ("cut", "may be truncated"), ("global", "no frontend, backend or listen"),
+        ("gone", "no such file"), ("nocert", "the TLS file /ssl/other.pem is missing"),
+        ("h.cfg clash", "also used by listener"), ("--accept-losses h.cfg clash", "also used by listener"),
+    ])
+    func `Incomplete or invalid files change nothing`(arguments: String, message: String) throws {
+        site.cluster.run("lb listener create mine bind=10.0.0.30:99 mode=tcp")
+        site.sync()
+        let whole = try #require(site.files[1]?["h.cfg"])
+        let more = [
+            "d/README": "x", "zero": "", "main": String(whole.split(separator: "frontend")[0]),
+            "cut": String(whole.dropLast(9)), "global": "global\n  daemon\n",
+            "nocert": whole.replacing("lb_n1-vip", with: "other"), "clash": "listen x\n  bind 10.0.0.30:99\n",
+        ]
+        site.files[1]?.merge(more) { $1 }
+        let version = site.cluster.version
+        for flag in ["", "--check "] {
+            let result = site.sync(1, flag + arguments)
+            #expect(result.code == 1 && result.errors.contains(message), "\(result.errors)")
+        }
+        #expect(site.cluster.version == version)
+    }
+
+    @Test
+    func `A check shows the changes and makes none, also without quorum`() {
+        let version = site.cluster.version
+        let result = site.sync(1, "--check h.cfg")
+        #expect(result.code == 0 && result.output.contains("+ listener front"))
+        site.hasLeader = false
+        #expect(site.sync(1, "--check h.cfg").output == "the files are valid")
+        #expect(site.sync().code == 3)
+        (site.hasLeader, site.level) = (true, 3)
+        #expect(site.sync().errors.contains("needs protocol level 4, but the cluster is at level 3"))
+        #expect(site.cluster.version == version && site.files[1]?.count == 2)
+    }
+
+    @Test
+    func `A file that a stored certificate hides is reported`() {
+        site.storedCertificates = ["/ssl/lb_n1-vip.pem"]
+        #expect(!site.sync().errors.contains("stored certificate"))
+        site.files[1]?["/ssl/lb_n1-vip.pem"] = "renewed"
+        #expect(site.sync().errors.contains("run haven lb cert load /ssl/lb_n1-vip.pem"))
+    }
+
+    @Test
+    func `An export can be applied, and a cluster file without the listeners leaves them alone`() {
+        let bare = site.cluster.run("config export").output
+        site.syncAll()
+        let before = site.configuration
+        for text in [site.cluster.run("config export").output, bare] {
+            site.cluster.files["c.yaml"] = text.replacing("cidr_netmask: 24", with: "cidr_netmask: 25") + "\n"
+            let result = site.cluster.run("apply --force -f c.yaml")
+            #expect(result.code == 0, "\(result.errors)")
+            #expect(site.configuration.sync == before.sync && site.configuration.listeners == before.listeners)
+            site.expectSettled()
+        }
+        #expect(site.configuration.resources != before.resources)
+    }
+}
