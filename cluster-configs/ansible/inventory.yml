@@ -18,3 +18,5 @@ haven:
     # Optional: files for every node, with mode 0600. Keep the values in Ansible Vault.
     haven_files:
       /etc/haven/secrets/bmc.password: "{{ vault_bmc_password }}"
+    # Optional: the load balancer follows these files on each node. See roles/haven/defaults/main.yml.
+    # haven_sync_paths: [/etc/haproxy/haproxy.cfg]

@@ -19,11 +19,13 @@ struct InstallTests {
             cd opt/ha
             cat etc/default/havend
             grep -E '^(ExecStart|EnvironmentFile)=' lib/systemd/system/havend.service
+            grep -E '^(ExecReload|EnvironmentFile)=' lib/systemd/system/haven-sync.service
             find -L bin sbin -type f -perm 755 | sort | xargs
             for file in lib/sysusers.d/haven.conf etc/logrotate.d/haven etc/firewalld/services/haven.xml \\
               share/bash-completion/completions/haven share/zsh/site-functions/_haven \\
               share/fish/vendor_completions.d/haven.fish share/doc/haven/README.md share/doc/haven/docs/guide/install.md \\
-              share/doc/haven/examples/three-controllers.yaml share/man/man8/havend.8.gz; do
+              share/doc/haven/examples/three-controllers.yaml share/man/man8/havend.8.gz \\
+              share/doc/haven/examples/ansible/roles/haven/tasks/main.yml; do
               [ -s $file ] || echo "missing: $file"
             done
             bash -n share/bash-completion/completions/haven
@@ -39,6 +41,8 @@ struct InstallTests {
                 mine
                 EnvironmentFile=-/opt/ha/etc/default/havend
                 ExecStart=/opt/ha/sbin/havend $HAVEND_OPTIONS
+                EnvironmentFile=-/opt/ha/etc/default/haven-sync
+                ExecReload=/opt/ha/bin/haven lb sync $HAVEN_SYNC_OPTIONS $HAVEN_SYNC_PATHS
                 bin/haven bin/havend sbin/fence_haven_ipmi sbin/fence_haven_redfish sbin/haven sbin/haven-guard \
                 sbin/haven-proxy sbin/havend
                 haven-guard has a

@@ -1,4 +1,4 @@
-# Makes the host in `joiner` a node of the cluster. haven.yml includes this.
+# Makes the host in `joiner` a node of the cluster. cluster.yml includes this.
 - name: Report that {{ joiner }} would join
   ansible.builtin.debug:
     msg: "{{ hostvars[joiner].haven_node }}"
