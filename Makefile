@@ -51,6 +51,14 @@ takeover-lab: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages takeover
 	PATH="$(or $(HAVEN_BIN),$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)):$$PATH" Tests/Takeover/run $(SITES)
 
+# Syncs the stock haproxy.cfg of OpenStack-Ansible and of kolla-ansible to a lab cluster, changes it, renews a
+# certificate and drains servers with Ansible, under load. Needs root. SITES=kolla selects one, HAVEN_BIN=directory
+# tests those programs without a build.
+.PHONY: sync-lab
+sync-lab: ground $(if $(HAVEN_BIN),,build)
+	@.ci/system-packages deployment
+	PATH="$(or $(HAVEN_BIN),$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)):$$PATH" Tests/Deployment/run $(SITES)
+
 # The tour: builds three controllers on this host, injects faults and measures what clients see. Needs root. KEEP=1
 # leaves the lab running, RUNS=n repeats all steps n times, PROFILE=fast|lan|wan selects the timing profile. Results go
 # to lab-report.json.
