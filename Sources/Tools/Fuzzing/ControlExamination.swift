@@ -1,3 +1,4 @@
+internal import LoadBalancerModel
 internal import Primitives
 internal import ProxyControl
 internal import Statistics
@@ -68,6 +69,8 @@ enum ControlExamination {
             read.writeMetrics(to: &writer)
             _ = (read.table(), read.serversState(), read.process.info(), read.encoded)
         case .shutdownSessions: try survives(SessionShutdown.self, frame)
+        case .tableRequest: try survives(TableQuery.self, frame)
+        case .tablePage: try survives(TablePage.self, frame)
         case .statisticsRequest: break
         case .ping, .pong: break
         }
