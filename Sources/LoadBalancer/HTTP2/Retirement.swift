@@ -34,7 +34,9 @@ public struct Retirement: Sendable {
         opened = now
     }
 
-    /// When to send the GOAWAY; `.max` for not yet. `idleSince` is nil while the connection has streams.
+    /// When to send the GOAWAY; `.max` for not yet.
+    ///
+    /// `idleSince` is nil while the connection has streams.
     public func due(idleSince: Int64?) -> Int64 {
         guard let since else { return .max }
         guard let idleSince else {

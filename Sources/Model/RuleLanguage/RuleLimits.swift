@@ -36,7 +36,9 @@ public enum RuleLimits {
     public static let trackers: Int = 3
     /// `size` of a stick table with counters.
     public static let counterTableSize: ClosedRange<Int> = 1...(1 << 30)
-    /// Bytes in the entries of such a table. It counts as full at that point, whatever its `size`.
+    /// Bytes in the entries of such a table.
+    ///
+    /// It counts as full at that point, whatever its `size`.
     public static let bytesPerCounterTable: Int = 128 << 20
     /// `len` of its keys.
     public static let counterKeyBytes: ClosedRange<Int> = 1...2048

@@ -6,6 +6,7 @@ import ssl
 import threading
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from typing import Self
 
 from .servers import read_proxy_header
 
@@ -113,13 +114,13 @@ class CheckServers:
         self.selector: selectors.BaseSelector = selectors.DefaultSelector()
         for address in scripts:
             for port in PORTS:
-                self.selector.register(socket.create_server((address, port)), selectors.EVENT_READ)
+                self.watch(socket.create_server((address, port)))
         self.stop_reader, self.stop_writer = socket.socketpair()
-        self.selector.register(self.stop_reader, selectors.EVENT_READ)
+        self.watch(self.stop_reader)
         self.threads: list[threading.Thread] = []
         self.acceptor: threading.Thread = threading.Thread(target=self.accept, daemon=True)
 
-    def __enter__(self) -> "CheckServers":
+    def __enter__(self) -> Self:
         self.acceptor.start()
         return self
 
@@ -130,11 +131,14 @@ class CheckServers:
         for thread in [] if error else self.threads:
             thread.join()
         for key in self.selector.get_map().values():
-            key.fileobj.close()
+            key.data.close()
         self.selector.close()
 
+    def watch(self, source: socket.socket) -> None:
+        self.selector.register(source, selectors.EVENT_READ, source)
+
     def accept(self) -> None:
-        while listeners := [key.fileobj for key, _ in self.selector.select() if key.fileobj is not self.stop_reader]:
+        while listeners := [key.data for key, _ in self.selector.select() if key.data is not self.stop_reader]:
             for listener in listeners:
                 address, port = listener.getsockname()
                 self.visits[address].append(Visit(port))

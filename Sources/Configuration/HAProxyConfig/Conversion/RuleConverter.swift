@@ -187,7 +187,9 @@ struct RuleConverter {
         }
     }
 
-    /// kolla-ansible leaves its ACME backend empty on purpose. A rule tells that apart from a pool that lost its servers.
+    /// kolla-ansible leaves its ACME backend empty on purpose.
+    ///
+    /// A rule tells that apart from a pool that lost its servers.
     private mutating func convertPlaceholder() {
         let topology: Topology = draft.context.topology
         let routes: [Directive] = topology.sources[draft.index].flatMap(topology.routes)

@@ -91,7 +91,9 @@ struct ServerConverter {
         return Server(name: name, host: host.lowercased(), port: port)
     }
 
-    /// Without a port, or with a signed one, HAProxy starts from the port that the client connected to. It ignores a path.
+    /// Without a port, or with a signed one, HAProxy starts from the port that the client connected to.
+    ///
+    /// It ignores a path.
     private func port(_ text: Substring) throws(Explanation) -> UInt16 {
         guard let number: Int32 = text.isEmpty ? 0 : Int32(text) else { throw Explanation("the port is not a number") }
         var port: Int = Int(number)

@@ -60,7 +60,9 @@ final class LiveListener {
         return hasChanged
     }
 
-    /// Compiles its rules, unless they are those of `known`: large files take a while. An unchanged table keeps its counts.
+    /// Compiles its rules, unless they are those of `known`: large files take a while.
+    ///
+    /// An unchanged table keeps its counts.
     func compileRules(known: LiveListener?, cache: PatternCache) {
         if let settings: CounterTableSettings = planned.listener.rules?.counterTable {
             counters = known?.counters?.settings == settings ? known?.counters : CounterTable(settings)

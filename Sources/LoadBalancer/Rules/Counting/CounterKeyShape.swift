@@ -31,7 +31,9 @@ public struct CounterKeyShape: Sendable {
         }
     }
 
-    /// A key as `show table` prints it. Clients choose string keys, so all but visible ASCII is escaped.
+    /// A key as `show table` prints it.
+    ///
+    /// Clients choose string keys, so all but visible ASCII is escaped.
     func text(of key: [UInt8]) -> String {
         var arena: Arena = Arena()
         switch type {

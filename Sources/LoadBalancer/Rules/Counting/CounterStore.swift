@@ -93,7 +93,9 @@ public struct CounterStore: Sendable {
         }
     }
 
-    /// The same by key. A missing entry reads as 0, and a change creates it.
+    /// The same by key.
+    ///
+    /// A missing entry reads as 0, and a change creates it.
     public mutating func perform(_ operation: CounterOperation, key: Span<UInt8>, now: Int64) -> Int64? {
         guard let entry: Entry = find(key, now: now) ?? (operation.isChange ? insert(key, now: now) : nil) else {
             return 0
