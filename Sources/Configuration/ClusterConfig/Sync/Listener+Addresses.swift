@@ -22,6 +22,9 @@ extension Listener {
         (binds.map(\.address) + logTargets.compactMap(\.address)).filter { !$0.isOnEveryNode }
     }
 
+    /// The addresses of its binds that may belong to a single node.
+    var specificBindAddresses: [IPAddress] { binds.map(\.address).filter { !$0.isOnEveryNode } }
+
     /// Adds a bind with the keywords of this or another bind.
     mutating func append(_ bind: Endpoint, settings: BindSettings?) {
         binds.append(bind)

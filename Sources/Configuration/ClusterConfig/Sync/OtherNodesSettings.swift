@@ -15,7 +15,7 @@ struct OtherNodesSettings {
         nodes = others
         own = Set(source.ownAddresses.values.joined())
         excluded = current.movingAddresses.union(source.hostAddresses).union(record.sharedAddresses)
-            .union(source.configuration.listeners.flatMap(\.specificAddresses))
+            .union(source.configuration.listeners.flatMap(\.specificBindAddresses))
             .union(record.ownAddresses.filter { !others.contains($0.key) }.values.joined())
     }
 

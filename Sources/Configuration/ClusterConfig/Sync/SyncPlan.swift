@@ -108,7 +108,7 @@ public struct SyncPlan: Sendable {
         for (node, addresses) in source.ownAddresses {
             record.ownAddresses[node] = addresses.isEmpty ? nil : addresses.sorted()
         }
-        record.sharedAddresses = Set(source.configuration.listeners.flatMap(\.specificAddresses))
+        record.sharedAddresses = Set(source.configuration.listeners.flatMap(\.specificBindAddresses))
             .subtracting(source.ownAddresses.values.joined()).sorted()
     }
 

@@ -28,9 +28,13 @@ public struct SyncSource: Sendable {
         current: ClusterConfiguration
     ) {
         self.hostAddresses = hostAddresses
-        // Another node's files name a shared address too, as they do a syslog server that runs on this node.
+        // Another node's files bind a shared address too.
         let own: Set<IPAddress> = hostAddresses.intersection(files.listeners.flatMap(\.specificAddresses))
             .subtracting(current.movingAddresses).subtracting(current.sync?.sharedAddresses ?? [])
+        // A syslog server on this node may serve all nodes, while binds on its address are still this node's own.
+        let sharedTargets: [LogTarget] =
+            current.sync == nil ? [] : current.listeners.flatMap(\.logTargets).filter { $0.node == nil }
+        let logged: Set<IPAddress> = own.subtracting(sharedTargets.compactMap(\.address))
         let allPaths: Set<String> = Set(current.listeners.flatMap(\.tlsPaths))
         var result: ClusterConfiguration = files
         result.listeners = files.listeners.map { original in
@@ -39,7 +43,9 @@ public struct SyncSource: Sendable {
                 known.first { TLSPath.expand($0, node: node) == path } ?? TLSPath.generalize(path, node: node)
             }
             listener.setSorted(
-                logTargets: listener.logTargets.map { $0.address.map(own.contains) == true ? $0.limited(to: node) : $0 }
+                logTargets: listener.logTargets.map {
+                    $0.address.map(logged.contains) == true ? $0.limited(to: node) : $0
+                }
             )
             return listener
         }

@@ -21,7 +21,7 @@ public struct SyncRecord: Hashable, Codable, Sendable {
     public var disabledServers: [String: [String]] = [:]
     /// The addresses of binds and log targets that are a node's own, sorted.
     public var ownAddresses: [NodeName: [IPAddress]] = [:]
-    /// The other addresses of binds and log targets, sorted.
+    /// The other addresses of binds, sorted.
     public var sharedAddresses: [IPAddress] = []
     /// The node that last changed what all nodes share.
     public var author: NodeName = ""

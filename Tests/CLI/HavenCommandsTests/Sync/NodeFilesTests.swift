@@ -78,8 +78,8 @@ struct NodeFilesTests {
 
     @Test
     func `One command can sync the files of all nodes`() {
-        for node in 2...3 { site.files[1]?["h\(node).cfg"] = SyncedSite.template.replacing("@N", with: "\(node)") }
-        #expect(site.sync(1, "n2=h2.cfg").code == 2 && site.sync(1, "n1=h.cfg n9=h2.cfg").code == 2)
+        for node in [2, 3, 9] { site.files[1]?["h\(node).cfg"] = SyncedSite.template.replacing("@N", with: "\(node)") }
+        #expect(site.sync(1, "n2=h2.cfg").code == 2 && site.sync(1, "n1=h.cfg n9=h9.cfg").code == 2)
         #expect(site.sync(1, "n1=h.cfg n2=h2.cfg n3=h3.cfg").code == 0)
         expectMerged()
         site.expectSettled()
@@ -125,6 +125,7 @@ struct NodeFilesTests {
         site.syncAll(order)
         #expect(site.logs("front") == ["10.0.0.1:5140 local1"])
         #expect(site.configuration.listener(named: "front")?.tlsPaths == ["/ssl/lb_n1-vip.pem"])
+        #expect(site.binds("stats").sorted() == (Self.ownBinds + ["10.0.0.30:1984"]).sorted())
         site.expectSettled()
     }
 
