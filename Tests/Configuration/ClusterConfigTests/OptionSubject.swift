@@ -131,7 +131,7 @@ struct OptionSubject<Model: Codable & Hashable & Sendable>: Sendable {
     }
 
     /// The stored fields that have the same value whichever option is set, other than `otherFields`.
-    func fieldsWithoutEntry() throws -> Set<String> {
+    func fieldsWithoutEntry(further: [[Setting]] = []) throws -> Set<String> {
         var values: [String: Set<String>] = [:]
         for option in table.descriptions {
             let needed = requirements(of: option)
@@ -139,6 +139,7 @@ struct OptionSubject<Model: Codable & Hashable & Sendable>: Sendable {
                 try samples(option).map { try create(needed + [$0]) } + [try? create(needed)].compactMap(\.self)
             for model in models { collect(model, at: "", into: &values) }
         }
+        for settings in further { collect(try create(settings), at: "", into: &values) }
         return Set(values.filter { $0.value.count == 1 }.keys).subtracting(otherFields)
     }
 

@@ -38,7 +38,9 @@ struct OptionTableTests {
 
     @Test
     func `Every stored field has an entry, or is listed as no option`() throws {
-        #expect(try Self.listener.fieldsWithoutEntry() == [])
+        let table = Setting(name: "stick-table", value: "type string len 9 size 7 expire 1m nopurge store gpc0")
+        let ofListener = try Self.listener.fieldsWithoutEntry(further: [[table]])
+        #expect(ofListener == [])
         #expect(try Self.server.fieldsWithoutEntry() == [])
         #expect(try Self.meta.fieldsWithoutEntry() == [])
         #expect(try Self.clone.fieldsWithoutEntry() == [])

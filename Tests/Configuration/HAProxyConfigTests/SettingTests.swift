@@ -121,7 +121,7 @@ struct SettingTests {
 
     @Test
     func `What apply would refuse is reported at its line`() {
-        let imported = importFile("listen db\n bind :3306\n stick-table type ip size 1\n stick on dst\n")
+        let imported = importFile("listen db\n bind :3306\n mode http\n option httpchk Get /\n")
         #expect(imported.lines(.fault) == [4])
     }
 

@@ -82,7 +82,7 @@ struct RedispatchIntervalTests {
 struct CookieLetterTests {
     @Test
     func `Letters are those of HAProxy's log, each once`() {
-        #expect(String(ClientCookie.allCases.map(\.letter)) == "-NIDVEO")
+        #expect(String(ClientCookie.allCases.map(\.letter)) == "-NIDVEOU")
         #expect(String(ServerCookie.allCases.map(\.letter)) == "-NIUPRD")
     }
 }

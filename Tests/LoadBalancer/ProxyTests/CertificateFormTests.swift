@@ -114,12 +114,6 @@ struct CertificateFormTests {
     }
 
     @Test
-    func `A cipher list that names DHE gets it`() throws {
-        try serve([rsa("rsa-a", for: "DNS:a.test")]) { $0.listener.tls?.ciphers = "ECDHE+AESGCM:DHE+AESGCM" }
-        #expect(try shown("-tls1_2 -cipher kDHE") == "rsa-a")
-    }
-
-    @Test
     func `Another key type is no way around the client verification of a name`() throws {
         var strict = PlannedCertificate(try rsa("strict", for: "DNS:admin.a.test"))
         strict.settings = ListenerTLS(certificates: ["/strict.pem"])

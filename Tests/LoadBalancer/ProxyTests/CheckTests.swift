@@ -265,6 +265,8 @@ struct CheckTests {
             $0.servers[0].check?.fastInter = 10
             $0.servers[0].check?.rise = 1
             $0.servers[0].check?.fall = 1
+            // The server accepts only checks that complete the handshake.
+            $0.servers[0].check?.lingers = true
             $0.passiveCheckFactor = 100
         }
         plan.isPassive = true

@@ -234,6 +234,8 @@ struct ProxyHeaderTests {
             listener.servers = [Server(name: "s", endpoint: server.endpoint)]
             listener.servers[0].check = ServerCheck()
             listener.servers[0].check?.inter = 50
+            // The server must accept even a check that sends nothing.
+            listener.servers[0].check?.lingers = true
             change(&listener.servers[0])
             let before = heard.all.count
             try proxy.apply([PlannedListener(listener)])

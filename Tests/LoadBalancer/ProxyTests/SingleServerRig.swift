@@ -35,6 +35,7 @@ final class SingleServerRig {
             back.listener.timeouts.connect = 10_000
             back.listener.tls = ListenerTLS(certificates: ["/a.pem"])
             back.tls = PlannedTLS(certificates: [try authority.certificate("a.test")])
+            back.tls?.ticketKeys = [Secret(String(repeating: "11", count: PlannedTLS.ticketKeyBytes))]
             try terminator?.apply([back])
             (planned.listener.tls, planned.tls) = (back.listener.tls, back.tls)
             planned.listener.servers[0].tls = ServerTLS()

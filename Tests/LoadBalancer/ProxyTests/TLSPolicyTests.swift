@@ -13,6 +13,8 @@ struct TLSPolicyTests {
         let authority = try TestAuthority()
         let policy = "openssl_conf = a\n[a]\nssl_conf = b\n[b]\nsystem_default = c\n[c]\nMinProtocol = TLSv1.3\n"
         try Data(policy.utf8).write(to: URL(filePath: authority.path("policy.cnf")))
+        // The proxy reads the file as nobody.
+        try TestAuthority.run("/bin/chmod", ["a+rX", authority.path(""), authority.path("policy.cnf")])
         let proxy = try TestProxy(programWith: 256, threads: 1, opensslConf: authority.path("policy.cnf"))
         let certificate = try authority.certificate("a.test")
         let versions: [(lowest: TLSVersion?, highest: TLSVersion?)] = [(nil, nil), (.tls12, nil), (nil, .tls12)]

@@ -43,6 +43,8 @@ struct TrueCauseTests {
                     listener.servers[index].check = ServerCheck()
                     listener.servers[index].check?.inter = 10
                 }
+                // A server accepts only checks that complete the handshake.
+                listener.servers[1].check?.lingers = true
             }
             let client = try? rig.connect()
             if mode == .http { #expect(try client?.get("/")["x-haven-reason"] == "no-source-port") }

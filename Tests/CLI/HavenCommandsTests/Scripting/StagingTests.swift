@@ -176,7 +176,7 @@ struct StagingTests {
         let parts = Mirror(reflecting: ClusterConfiguration(name: "", nodes: [])).children.compactMap(\.label)
         let merged = """
             name nodes properties resources groups clones locations locationRules colocations orders orderSets \
-            colocationSets fenceDevices fencingLevels listeners ruleFiles userLists alerts checks notifyScripts
+            colocationSets fenceDevices fencingLevels listeners ruleFiles userLists alerts checks notifyScripts sync
             """
         #expect(parts.joined(separator: " ") == merged, "add the new part to ThreeWayMerge")
     }

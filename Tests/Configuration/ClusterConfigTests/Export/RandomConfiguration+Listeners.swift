@@ -20,7 +20,14 @@ extension RandomConfiguration {
         ["bind=10.8.0.1:94,10.8.0.1:443 ssl crt /a.pem"], ["retry-on=none"], ["stick=on dst"], ["stick=on src"],
         ["crt=/a.pem", "httpslog=true"], ["bind=10.8.0.1:95,unix@/run/b.sock accept-proxy"],
         ["stick-table=type string len 9 size 7 nopurge store gpc0"], ["stick-table=store conn_rate(3s)"],
+        ["cookie=S insert nocache"],
         ["httpchk=POST / HTTP/1.0", "http-check=send body 'a b'"], ["bind=10.8.0.1:96 interface eth0,10.8.0.1:97"],
+    ]
+
+    /// Server options that depend on each other, which single changes rarely combine.
+    private static let furtherServerWords = [
+        "", "agent-check agent-port 9", "agent-check agent-port 10 agent-paused", "observe layer4", "observe layer7",
+        "check-ssl verify none", "ssl check-ssl verify none", "check-ssl verifyhost a.test",
     ]
 
     mutating func addRuleData() {
@@ -59,6 +66,12 @@ extension RandomConfiguration {
                 .addServer(listener: listener, try ServerWords.parse(name: name, words: ["10.7.0.9:1", "check"]))
             }
         }
+        attempt { state in
+            let words = state.rotating(Self.furtherServerWords, 1)[0].split(separator: " ").map(String.init)
+            let server = try ServerWords.parse(name: "b", words: ["10.7.0.9:2", "check"] + words)
+            return .addServer(listener: "api", server)
+        }
+        change("api", ["use-server=b if { src 10.0.0.1 }"])
         // Here no other option can exclude them.
         attempt { state in
             let words = state.rotating(Self.furtherSettings, 1)[0]
