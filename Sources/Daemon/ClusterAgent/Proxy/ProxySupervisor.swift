@@ -243,8 +243,7 @@ final class ProxySupervisor: Sendable {
         var applied = known
         var (seen, sentFeed): (ProxyView?, ClusterFeed?) = (nil, nil)
         var seenWithdrawn: Set<ServerKey> = []
-        var files = CertificateFiles()
-        var watch: ListenerWatch = ListenerWatch()
+        var (files, watch): (CertificateFiles, ListenerWatch) = (CertificateFiles(), ListenerWatch())
         var (nextLook, nextStatus, nextHeartbeat): (Instant, Instant, Instant) = (.zero, .zero, .zero)
         var seenNames = names.version
         var reading = StatusReading(remembers: true)
