@@ -71,7 +71,6 @@ extension RandomConfiguration {
             let server = try ServerWords.parse(name: "b", words: ["10.7.0.9:2", "check"] + words)
             return .addServer(listener: "api", server)
         }
-        change("api", ["use-server=b if { src 10.0.0.1 }"])
         // Here no other option can exclude them.
         attempt { state in
             let words = state.rotating(Self.furtherSettings, 1)[0]
@@ -89,9 +88,20 @@ extension RandomConfiguration {
         ] {
             addServer(name, address, to: pick(["api", "web", "web", "1"]))
         }
+        if turn.isMultiple(of: 2) { addServerChoice() }
         for index in configuration.listenersWithoutKey {
             let key = secret()
             configuration.listeners[index].cookie?.dynamicKey = key
+        }
+    }
+
+    /// The option's example names a server that no listener here has.
+    private mutating func addServerChoice() {
+        for (index, listener) in configuration.listeners.enumerated() where listener.stick == nil {
+            guard let server = listener.servers.first else { continue }
+            var rules = listener.rules ?? ListenerRules()
+            rules.useServer = ["\(server.name) if TRUE"]
+            configuration.listeners[index].rules = rules
         }
     }
 

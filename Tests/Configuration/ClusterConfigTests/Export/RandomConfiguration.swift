@@ -21,7 +21,7 @@ struct RandomConfiguration {
 
     var configuration = RandomConfiguration.fresh
     var random: SeededGenerator
-    private let turn: Int
+    let turn: Int
 
     /// The cluster as `haven cluster setup` leaves it.
     static var fresh: ClusterConfiguration {
