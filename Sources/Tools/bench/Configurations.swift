@@ -14,7 +14,8 @@ enum Configurations {
     static func port(_ workload: Workload) -> UInt16 {
         if workload.isLogged { return LogWorkload.port }
         if workload.usesHTTP2 { return workload.isEncrypted ? HTTP2Workload.encrypted : HTTP2Workload.endToEnd }
-        if workload.hasRules { return workload.isEncrypted ? KollaRules.https : KollaRules.http }
+        if workload.rules == .openStackAnsible { return OpenStackAnsibleRules.port }
+        if workload.rules == .kolla { return workload.isEncrypted ? KollaRules.https : KollaRules.http }
         return workload.isEncrypted ? https : workload.mode == .http ? http : tcp
     }
 
@@ -114,6 +115,7 @@ enum Configurations {
               mode tcp
             \(servers(["", ""]))
             \(KollaRules.haproxy(certificate: "\(directory)/both.pem", servers: servers(["", ""])))
+            \(OpenStackAnsibleRules.haproxy(servers: servers(["", ""])))
 
             """
     }

@@ -9,7 +9,7 @@ import Processes
 /// Other than a clock, a count does not depend on who else is busy. It is the difference between a long run and a short
 /// one of the event loop under valgrind, so that beginning and end cancel out.
 struct InstructionBenchmark {
-    private var workloads = "128,browser,kolla,log,16k,1m,conn,tls-128,tls-handshake,h2,h2-h2"
+    private var workloads = "128,browser,kolla,osa,log,16k,1m,conn,tls-128,tls-handshake,h2,h2-h2"
     private var counts = "docs/instructions.txt"
     private var saves = false
     private var proxy = Programs.beside("haven-proxy")
@@ -107,8 +107,8 @@ struct InstructionBenchmark {
         let child = try ChildProcess(Invocation(valgrind, options + [program] + arguments))
         defer { _ = try? child.stop(.terminate(grace: .seconds(20))) }
         try TestBed.waitForPort(Configurations.port(workload), of: child, patience: .seconds(60))
-        try TestBed.verifyRules(workload)
         try send(requests, of: workload, bench.programs)
+        try TestBed.verifyRules(workload)
         _ = try child.stop(.terminate(grace: .seconds(20)))
         try syslog?.verify()
         let text = String(decoding: try Data(contentsOf: URL(fileURLWithPath: result)), as: UTF8.self)

@@ -1,3 +1,4 @@
+import CTLS
 import LoadBalancerModel
 import Primitives
 import RuleLanguage
@@ -6,7 +7,7 @@ import RuleLanguage
 enum KollaRules {
     static let http: UInt16 = 8082
     static let https: UInt16 = 8444
-    static let deniedPath: String = "/server-status"
+    private static let deniedPath: String = "/server-status"
 
     private static let pool: String = "api_back"
     private static let requestRules: [String] = [
@@ -48,5 +49,16 @@ enum KollaRules {
           http-reuse always
         \(servers)
         """
+    }
+
+    /// Fails unless the rules work.
+    static func verify(isEncrypted: Bool) throws {
+        let context: OpaquePointer? = isEncrypted ? try TestClient.makeContext() : nil
+        defer { SSL_CTX_free(context) }
+        let client: TestClient = try TestClient(port: isEncrypted ? https : http, context: context)
+        let response: String = try client.firstBytes(answering: TestClient.request(deniedPath))
+        guard response.hasPrefix("HTTP/1.1 403") else {
+            throw BenchmarkError("expected 403 for \(deniedPath), got \(response.prefix(12))")
+        }
     }
 }

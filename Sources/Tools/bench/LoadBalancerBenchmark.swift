@@ -5,7 +5,7 @@ import LinuxIO
 /// Compares haven-proxy with the distribution's HAProxy and nginx side by side in a network of its own.
 ///
 /// CPU time per request is the main figure: on a small host the load generator and the origin limit requests per second,
-/// which therefore only have to match HAProxy's. The systems take turns, and medians over the turns count.
+/// which are therefore judged only where the proxy is capped. The systems take turns, and medians over the turns count.
 struct LoadBalancerBenchmark {
     private var workloads = Workload.all
     /// Many short turns: a shared machine changes its speed by half within seconds.

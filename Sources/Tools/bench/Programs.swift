@@ -59,7 +59,7 @@ struct Programs {
         switch system {
         case .haven, .haproxy: true
         case .baseline: baseline != nil
-        case .nginx: !workload.hasRules && !workload.usesHTTP2 && (workload.mode == .http || nginxHasStreams)
+        case .nginx: workload.rules == nil && !workload.usesHTTP2 && (workload.mode == .http || nginxHasStreams)
         }
     }
 

@@ -55,6 +55,8 @@ struct Report {
         var noise: Double?
         var requestsRatioToHaproxy: Double?
         var isRequestsGoalMet: Bool?
+        var p99RatioToHaproxy: Double?
+        var isP99GoalMet: Bool?
     }
 
     /// The most memory of an idle connection that was promised, in bytes.
@@ -78,10 +80,21 @@ struct Report {
     private func ratios(_ row: Row) -> [Double] { ratios(row, to: .haproxy, row.figure(of:)) }
 
     /// Requests per second against HAProxy's; nil where the client sets the rate.
+    private func throughputRatio(_ row: Row) -> Double? {
+        row.system == .haven && row.workload.kind == .load ? ratios(row, to: .haproxy, \.perSecond).median : nil
+    }
+
     private func throughput(_ row: Row) -> Score? {
-        guard row.system == .haven, row.workload.kind == .load else { return nil }
+        guard row.system == .haven, let goal: Double = row.workload.throughputGoal else { return nil }
         let rounds: [Double] = ratios(row, to: .haproxy, \.perSecond)
-        return Score(goal: 1, figure: rounds.median, noise: Judgement.noise(rounds), decimals: 2, isMinimum: true)
+        return Score(goal: goal, figure: rounds.median, noise: Judgement.noise(rounds), decimals: 2, isMinimum: true)
+    }
+
+    /// The 99th percentile under load against HAProxy's.
+    private func latency(_ row: Row) -> Score? {
+        guard row.system == .haven, row.workload.judgesLatency else { return nil }
+        let rounds: [Double] = ratios(row, to: .haproxy, \.worst)
+        return Score(goal: 1, figure: rounds.median, noise: Judgement.noise(rounds), decimals: 2)
     }
 
     private func ratio(_ row: Row) -> Double { ratios(row).median }
@@ -104,8 +117,10 @@ struct Report {
     /// What was missed, for the end; nil where nothing was.
     var shortfalls: String? {
         let missed: [String] = rows.flatMap { row in
-            [(score(row), ""), (throughput(row), " (requests/s)")].filter { $0.0?.judgement == .missed }
-                .map { "\(row.workload.name) \(row.workload.mode.rawValue)\($0.1)" }
+            [(score(row), ""), (throughput(row), " (requests/s)"), (latency(row), " (p99)")].filter {
+                $0.0?.judgement == .missed
+            }
+            .map { "\(row.workload.name) \(row.workload.mode.rawValue)\($0.1)" }
         }
         return missed.isEmpty ? nil : "missed: " + missed.joined(separator: ", ")
     }
@@ -134,8 +149,8 @@ struct Report {
                 + "latency, of p99 at a fixed rate; of idle connections, of memory for each.",
             "",
             "| workload | mode | system | CPU us/request | ratio to HAProxy | goal | requests/s | p50 us | p99 us | RSS MiB "
-                + "| bytes/connection | requests/s to HAProxy | goal |",
-            "|---|---|---|---|---|---|---|---|---|---|---|---|---|",
+                + "| bytes/connection | requests/s to HAProxy | goal | p99 to HAProxy | goal |",
+            "|---|---|---|---|---|---|---|---|---|---|---|---|---|---|---|",
         ]
         for row in rows {
             let isIdle = row.workload.kind == .idle
@@ -148,7 +163,8 @@ struct Report {
                 hasLatency ? Self.fixed(row.median(\.median), 0) : "",
                 hasLatency ? Self.fixed(row.median(\.worst), 0) : "",
                 Self.fixed(row.median { $0.residentBytes / 1_048_576 }, 1), isIdle ? Self.fixed(row.figure, 0) : "",
-                throughput(row).map { Self.fixed($0.figure, 2) } ?? "", throughput(row)?.text ?? "",
+                throughputRatio(row).map { Self.fixed($0, 2) } ?? "", throughput(row)?.text ?? "",
+                latency(row).map { Self.fixed($0.figure, 2) } ?? "", latency(row)?.text ?? "",
             ]
             lines.append("| " + cells.joined(separator: " | ") + " |")
         }
@@ -176,8 +192,10 @@ struct Report {
                 goal: outcome?.goal,
                 isMet: outcome.map { $0.judgement == .met },
                 noise: outcome?.noise,
-                requestsRatioToHaproxy: throughput(row)?.figure,
-                isRequestsGoalMet: throughput(row).map { $0.judgement == .met }
+                requestsRatioToHaproxy: throughputRatio(row),
+                isRequestsGoalMet: throughput(row).map { $0.judgement == .met },
+                p99RatioToHaproxy: latency(row)?.figure,
+                isP99GoalMet: latency(row).map { $0.judgement == .met }
             )
         }
         let encoder = JSONEncoder()

@@ -1,5 +1,4 @@
 import CLinux
-import CTLS
 import FoundationEssentials
 import LinuxIO
 import Primitives
@@ -37,7 +36,8 @@ final class TestBed {
         try write(Configurations.nginx(directory, withStreams: programs.nginxHasStreams), to: "nginx.conf")
         try write(Configurations.plan(certificate, withRules: false), to: "plan.json")
         // A separate plan, so that builds without rules can run the other workloads.
-        try write(Configurations.plan(certificate, withRules: true), to: "rules.json")
+        try write(Configurations.plan(certificate, withRules: true), to: "\(Workload.Rules.kolla.rawValue).json")
+        try write(OpenStackAnsibleRules.plan(), to: "\(Workload.Rules.openStackAnsible.rawValue).json")
         try write(LogWorkload.plan(), to: "log.json")
         try write(HTTP2Workload.plan(certificate), to: "h2.json")
         origin = try ChildProcess(
@@ -62,7 +62,7 @@ final class TestBed {
         _ workload: Workload,
         user: String = "nobody"
     ) -> (program: String, arguments: [String]) {
-        let name: String = workload.isLogged ? "log" : workload.hasRules ? "rules" : workload.usesHTTP2 ? "h2" : "plan"
+        let name: String = workload.rules?.rawValue ?? (workload.isLogged ? "log" : workload.usesHTTP2 ? "h2" : "plan")
         let plan: String = "\(directory)/\(name).json"
         let options: [String] = ["--standalone", plan, "--threads", "1", "--user", user]
         return switch system {
@@ -77,10 +77,12 @@ final class TestBed {
     func sample(_ system: System, _ workload: Workload, seconds: Int) throws -> Sample {
         let (program, arguments) = command(system, workload)
         let syslog: LogWorkload.Receiver? = workload.isLogged ? try LogWorkload.Receiver() : nil
+        let cap: CPUCap? = workload.isCapped ? try CPUCap() : nil
+        defer { withExtendedLifetime(cap) {} }
         let child = try ChildProcess(programs.pinned(Programs.processors.proxy, program, arguments))
         defer { _ = try? child.stop(.terminate(grace: .seconds(3))) }
         try Self.waitForPort(Configurations.port(workload), of: child)
-        try Self.verifyRules(workload)
+        try cap?.add(child.pid)
         // It settles after its start, and with it what it takes when it does nothing.
         Pause.until(Clock.monotonic() + .milliseconds(50))
         let before = try ProcessUsage(pid: child.pid)
@@ -89,21 +91,21 @@ final class TestBed {
         defer { withExtendedLifetime(idle) {} }
         let asked = workload.kind == .paced ? pace : load
         let result = try idle?.result ?? asked(workload, seconds)
+        let sample: Sample = Sample(result, before: before, after: try ProcessUsage(pid: child.pid))
         try syslog?.verify()
-        return Sample(result, before: before, after: try ProcessUsage(pid: child.pid))
+        try cap?.verify(sample)
+        try Self.verifyRules(workload)
+        return sample
     }
 
     /// Fails unless the proxy applies the workload's rules: one that ignored them would look cheap.
+    ///
+    /// It comes after the load, because it trips the rate limit.
     static func verifyRules(_ workload: Workload) throws {
-        guard workload.hasRules else { return }
-        let context: OpaquePointer? = workload.isEncrypted ? try TestClient.makeContext() : nil
-        defer { SSL_CTX_free(context) }
-        let client: TestClient = try TestClient(port: Configurations.port(workload), context: context)
-        let response: String = try client.firstBytes(answering: TestClient.request(KollaRules.deniedPath))
-        guard response.hasPrefix("HTTP/1.1 403") else {
-            throw BenchmarkError(
-                "\(workload.name): expected 403 for \(KollaRules.deniedPath), got \(response.prefix(12))"
-            )
+        switch workload.rules {
+        case .kolla: try KollaRules.verify(isEncrypted: workload.isEncrypted)
+        case .openStackAnsible: try OpenStackAnsibleRules.verify()
+        case nil: break
         }
     }
 

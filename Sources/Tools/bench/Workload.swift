@@ -24,6 +24,11 @@ struct Workload {
         case idle
     }
 
+    /// The deployment tool whose rules the requests pass through.
+    enum Rules: String {
+        case kolla, openStackAnsible
+    }
+
     var name: String
     var mode = Mode.http
     var kind = Kind.load
@@ -34,8 +39,11 @@ struct Workload {
     var fields: [String] = []
     /// Requests per second of a paced workload.
     var rate: Int = 4000
-    /// Whether requests pass through a frontend and a backend with kolla-ansible's rules.
-    var hasRules: Bool = false
+    var rules: Rules?
+    /// Whether the proxy gets only a part of its processor, so that it limits the requests per second.
+    var isCapped: Bool = false
+    /// Whether the 99th percentile under load must be at most HAProxy's.
+    var judgesLatency: Bool = false
     /// Whether each request is logged to syslog.
     var isLogged: Bool = false
     /// Whether h2load sends the requests: with TLS to HTTP/1.1 servers, in clear text to HTTP/2 servers.
@@ -46,9 +54,13 @@ struct Workload {
     /// The highest ratio to HAProxy's figure that meets the goal; nil for no goal.
     var goal: Double? {
         guard kind == .load else { return limit }
+        if isCapped { return nil }
         let isHandshake: Bool = isEncrypted && closes
         return mode == .tcp || isHandshake || isLogged || usesHTTP2 ? 1 : 0.85
     }
+
+    /// The lowest ratio to HAProxy's requests per second that meets the goal; nil where the proxy is not the bottleneck.
+    var throughputGoal: Double? { isCapped ? 1.15 : nil }
 
     /// Whether each request has a connection of its own.
     var closes: Bool { fields.contains(Self.close) }
@@ -71,12 +83,15 @@ struct Workload {
     ]
 
     static let all = [
-        Workload(name: "128"),
+        Workload(name: "128", judgesLatency: true),
         Workload(name: "128", mode: .tcp),
-        Workload(name: "128-c20", connections: 20),
+        Workload(name: "128-c20", connections: 20, judgesLatency: true),
         Workload(name: "128-c20", mode: .tcp, connections: 20),
         Workload(name: "browser", fields: browser),
-        Workload(name: "kolla", fields: apiClient, hasRules: true),
+        Workload(name: "kolla", fields: apiClient, rules: .kolla),
+        Workload(name: "osa", fields: apiClient, rules: .openStackAnsible),
+        Workload(name: "capped", isCapped: true),
+        Workload(name: "capped-osa", fields: apiClient, rules: .openStackAnsible, isCapped: true),
         Workload(name: "log", isLogged: true),
         Workload(name: "16k", path: "/16k"),
         Workload(name: "16k", mode: .tcp, path: "/16k"),
@@ -85,7 +100,7 @@ struct Workload {
         Workload(name: "conn", fields: [close]),
         Workload(name: "conn", mode: .tcp, fields: [close]),
         Workload(name: "tls-128", isEncrypted: true),
-        Workload(name: "tls-kolla", isEncrypted: true, fields: apiClient, hasRules: true),
+        Workload(name: "tls-kolla", isEncrypted: true, fields: apiClient, rules: .kolla),
         Workload(name: "tls-handshake", isEncrypted: true, connections: 10, fields: [close]),
         Workload(name: "h2", isEncrypted: true, connections: 10, usesHTTP2: true),
         Workload(name: "h2-browser", isEncrypted: true, connections: 10, fields: browser, usesHTTP2: true),
