@@ -67,6 +67,7 @@ enum Characters {
 
     /// The same, with underscores for dashes allowed.
     static func equalsButDashes(_ bytes: Span<UInt8>, _ range: Range<Int>, _ word: StaticString) -> Bool {
+        if equals(bytes, range, word) { return true }
         guard range.count == word.utf8CodeUnitCount else { return false }
         let expected = unsafe word.utf8Start
         for offset in 0..<range.count {

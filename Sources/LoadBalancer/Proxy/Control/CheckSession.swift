@@ -62,12 +62,7 @@ struct CheckSession: ~Copyable {
     }
 
     /// Whether the server selected HTTP/2 by ALPN.
-    var selectedHTTP2: Bool {
-        var name: UnsafePointer<UInt8>?
-        var count: UInt32 = 0
-        SSL_get0_alpn_selected(session, &name, &count)
-        return ByteView(start: name, count: Int(count)).elementsEqual("h2".utf8)
-    }
+    var selectedHTTP2: Bool { SessionProperties(session: session).selectedHTTP2 }
 
     /// Says that nothing more will be sent.
     func sayEnd() { haven_tls_say_end(session) }

@@ -16,10 +16,7 @@ struct SessionProperties {
         case .version: return Self.text(SSL_get_version(session))
         case .cipher: return Self.text(SSL_CIPHER_get_name(SSL_get_current_cipher(session)))
         case .keyBits: return .integer(Int64(SSL_CIPHER_get_bits(SSL_get_current_cipher(session), nil)))
-        case .applicationProtocol:
-            var (name, length): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
-            SSL_get0_alpn_selected(session, &name, &length)
-            return name.map { .bytes(Array(ByteView(start: $0, count: Int(length)))) }
+        case .applicationProtocol: return applicationProtocol.isEmpty ? nil : .bytes(Array(applicationProtocol))
         case .isResumed: return Self.flag(SSL_session_reused(session) == 1)
         case .hasServerName: return Self.flag(SSL_get_servername(session, TLSEXT_NAMETYPE_host_name) != nil)
         case .usesCertificate: return Self.flag(certificate != nil)
@@ -28,6 +25,15 @@ struct SessionProperties {
         default: return certificate.flatMap { value(of: property, in: $0) }
         }
     }
+
+    /// The name that ALPN has selected; empty for none.
+    var applicationProtocol: ByteView {
+        var (name, length): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
+        SSL_get0_alpn_selected(session, &name, &length)
+        return ByteView(start: name, count: Int(length))
+    }
+
+    var selectedHTTP2: Bool { applicationProtocol.elementsEqual("h2".utf8) }
 
     private func value(of property: TLSProperty, in certificate: OpaquePointer) -> TLSValue? {
         switch property {

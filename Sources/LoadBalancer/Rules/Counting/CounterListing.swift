@@ -19,9 +19,13 @@ extension CounterStore {
             }
             filters.append((counter, filter))
         }
+        let shape: CounterKeyShape = CounterKeyShape(settings)
+        let columns: [CounterTableSettings.Column] = settings.columns.sorted {
+            $0.counter.rawValue < $1.counter.rawValue
+        }
         var cells: Range<Int> = (min(max(0, query.position), span)..<span).prefix(Self.cellsPerPage)
         if let written: String = query.key {
-            guard let key: [UInt8] = CounterKeyShape(settings).key(written: written) else {
+            guard let key: [UInt8] = shape.key(written: written) else {
                 page.problem = "Invalid key"
                 return page
             }
@@ -36,16 +40,16 @@ extension CounterStore {
             if query.clears {
                 clear(entry)
             } else {
-                let key: String = CounterKeyShape(settings).text(of: key(of: entry))
+                let key: String = shape.text(of: key(of: entry))
                 let start: String = "0x\(String(entry + 1, radix: 16)): key=\(key) use=\(trackers) exp=\(expiresIn)"
-                page.lines.append(start + counts(of: entry, now: now))
+                page.lines.append(start + counts(columns, of: entry, now: now))
             }
         }
         return page
     }
 
-    private mutating func counts(of entry: Entry, now: Int64) -> String {
-        settings.columns.sorted { $0.counter.rawValue < $1.counter.rawValue }.map { column in
+    private mutating func counts(_ columns: [CounterTableSettings.Column], of entry: Entry, now: Int64) -> String {
+        columns.map { column in
             let period: String = column.period.map { "(\($0.count))" } ?? ""
             return " \(column.counter.name)\(period)=\(perform(.read(column.counter), on: entry, now: now) ?? 0)"
         }.joined()

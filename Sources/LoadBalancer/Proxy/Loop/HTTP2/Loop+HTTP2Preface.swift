@@ -1,5 +1,3 @@
-import CTLS
-
 /// HTTP/2 by prior knowledge (RFC 9113 §3.3) on a bind that also serves HTTP/1.
 ///
 /// The HTTP/1 parser refuses the preface for its version, so other requests pay nothing for this.
@@ -22,9 +20,6 @@ extension UnsafeMutablePointer<Slot> {
         guard !has(.reused), !has(.http1Only), bytes.starts(with: ("PRI * HTTP/2.0" as StaticString).bytes) else {
             return false
         }
-        guard let session: OpaquePointer = pointee.tls else { return true }
-        var (name, count): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
-        SSL_get0_alpn_selected(session, &name, &count)
-        return count == 0
+        return pointee.tls.map { SessionProperties(session: $0).applicationProtocol.isEmpty } ?? true
     }
 }

@@ -120,12 +120,7 @@ extension UnsafeMutablePointer<Slot> {
     }
 
     /// Whether the TLS handshake has selected HTTP/2.
-    var hasNegotiatedHTTP2: Bool {
-        guard let session: OpaquePointer = pointee.tls else { return false }
-        var (name, count): (UnsafePointer<UInt8>?, UInt32) = (nil, 0)
-        SSL_get0_alpn_selected(session, &name, &count)
-        return count == 2 && name?[0] == UInt8(ascii: "h") && name?[1] == UInt8(ascii: "2")
-    }
+    var hasNegotiatedHTTP2: Bool { pointee.tls.map { SessionProperties(session: $0).selectedHTTP2 } ?? false }
 
     /// Why a server connection ended without a response, by the result of the last read.
     func reason(forReadResult result: Int) -> AnswerReason {

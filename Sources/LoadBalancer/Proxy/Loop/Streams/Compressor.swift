@@ -1,5 +1,6 @@
 import CZlib
 import HTTP1
+import HTTP2
 import RuleLanguage
 
 /// Turns one response body, as its server frames it, into chunks of compressed data.
@@ -66,9 +67,10 @@ final class Compressor {
         var tail: HeadWriter = HeadWriter(base: output + dataEnd, capacity: Self.outputBytes - dataEnd)
         var start: Int = Self.sizeLineBytes
         if dataEnd > start {
-            let line: [UInt8] = Array("\(String(dataEnd - start, radix: 16))\r\n".utf8)
+            var line: HeadWriter = HeadWriter(base: output, capacity: start)
+            InboundMessage.writeChunkSize(dataEnd - start, into: &line)
             start -= line.count
-            (output + start).update(from: line, count: line.count)
+            (output + start).update(from: output, count: line.count)
             tail.append("\r\n")
         }
         if finishes { tail.append(chunks == nil ? "0\r\n\r\n" : "0\r\n") }
