@@ -21,6 +21,7 @@ struct Loop {
     let poller: SlotPoller
     var runQueue: RunQueue = RunQueue()
     var wheel: TimerWheel
+    var batching: EventBatching = EventBatching()
 
     var slab: Slab
     var transport: Transport
@@ -77,7 +78,7 @@ struct Loop {
         self.wakeUp = wakeUp
         self.lease = LeaseWatch(lease)
         poller = try SlotPoller(wakeUp: wakeUp)
-        now = Self.readClock()
+        now = Self.readClock() / 1000
         wheel = TimerWheel(now: now)
         transport = Transport(poller: poller, counters: counters.traffic)
         acceptor = Acceptor(connections: connections, counters: counters)
@@ -92,10 +93,9 @@ struct Loop {
     }
 
     mutating func run() {
+        haven_thread_use_exact_timers()
         while !mailbox.pointee.stop.load(ordering: .relaxed) {
-            let timeout: Int32 = waitLimit()
-            let count: Int = poller.wait(timeout: timeout)
-            now = Self.readClock()
+            let count: Int = awaitEvents()
             takeTable()
             if lease.hasJustEnded() { cutClientsOfVirtualIPs() }
             for index in 0..<count { dispatch(index) }
@@ -112,12 +112,24 @@ struct Loop {
         destroy()
     }
 
-    private static func readClock() -> Int64 { haven_clock(CLOCK_BOOTTIME) / 1_000_000 }
+    /// Microseconds of the monotonic clock.
+    private static func readClock() -> Int64 { haven_clock(CLOCK_BOOTTIME) / 1000 }
+
+    /// Waits for the events of the next iteration, sets its time, and returns their number.
+    @inline(__always)
+    private mutating func awaitEvents() -> Int {
+        let end: Int64 = Self.readClock()
+        counters.traffic.noteIteration(from: now, to: end / 1000)
+        let pause: Int64 = runQueue.isEmpty ? batching.pause(at: end) : 0
+        if pause > 0 { haven_sleep_microseconds(pause) }
+        let count: Int = poller.wait(timeout: waitLimit(at: (end + pause) / 1000))
+        batching.beginIteration(at: Self.readClock())
+        now = batching.now / 1000
+        return count
+    }
 
     /// How long to wait for events, in milliseconds; -1 for no limit.
-    private mutating func waitLimit() -> Int32 {
-        let clock: Int64 = Self.readClock()
-        counters.traffic.noteIteration(from: now, to: clock)
+    private mutating func waitLimit(at clock: Int64) -> Int32 {
         if !runQueue.isEmpty { return 0 }
         var limit: Int64 = -1
         if let next = wheel.nextLook() { limit = max(0, next - clock) }

@@ -6,7 +6,9 @@ extension Loop {
         switch stream.pointee.phase {
         case .forwarding, .responding: relayForClient(stream)
         case .queued, .connecting, .paused: serveWaiting(stream)
-        case .tunnel: serveTunnel(stream)
+        case .tunnel:
+            stream.pointee.sentAt = batching.now
+            serveTunnel(stream)
         case .request: inspectSession(stream)
         case .ended: break
         }

@@ -104,6 +104,8 @@ struct Stream {
     var interims: UInt8 = 0
     /// The hash of the path, for `balance uri`.
     var pathHash: UInt32 = 0
+    /// When the server was last sent something that it has not responded to, by `EventBatching.now`; 0 for nothing.
+    var sentAt: Int64 = 0
     var requestBody: Body = Body()
     var responseBody: Body = Body()
     /// The request as the server gets it, kept until it is sent or, if replayable, until the response begins.
