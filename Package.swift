@@ -105,6 +105,8 @@ targets += group(
         .systemLibrary(name: "CNGHTTP2", pkgConfig: "libnghttp2", providers: [.apt(["libnghttp2-dev"])]),
         // Compression of HTTP responses.
         .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
+        // Queries to chosen DNS servers, through the C library's resolver.
+        .target(name: "CResolver", linkerSettings: [.linkedLibrary("resolv")]),
         shell("LinuxIO", ["CLinux", "Primitives"]),
         shell("Cryptography", ["COpenSSL"]),
         // Reads and checks X.509 certificates and their keys.
@@ -441,7 +443,7 @@ targets += group(
                 "FenceRunner", "Guard", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF",
                 "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
                 "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
-                "TransportCore", "XML", "NodeChecks", "Netlink", logging,
+                "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", logging,
             ]
         ),
         tests(

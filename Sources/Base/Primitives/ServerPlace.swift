@@ -12,11 +12,11 @@ public enum ServerPlace: Hashable, Sendable, CustomStringConvertible {
         return .network(Endpoint(address: endpoint.address, port: port))
     }
 
-    /// `192.0.2.7:80`, or a path.
+    /// `192.0.2.7:80`, a path, or `abns@NAME` for the path `@NAME`.
     public var description: String {
         switch self {
         case .network(let endpoint): endpoint.description
-        case .local(let path): path
+        case .local(let path): path.hasPrefix("@") ? "abns\(path)" : path
         }
     }
 }

@@ -31,7 +31,7 @@ enum ConnectFailure {
         let address: SocketAddress? =
             switch place {
             case .network(let endpoint): SocketAddress(endpoint)
-            case .local(let path): SocketAddress(unixPath: path)
+            case .local(let path): SocketAddress(listenerPath: path)
             }
         guard let address else { return .connectUnreachable }
         return address.withRaw { reason(code, connectingTo: UnsafeRawBufferPointer(start: $0, count: Int($1))) }

@@ -121,6 +121,8 @@ struct FrontendEntry {
     /// `h2-max-concurrent-streams`.
     var streams: Int32 = 0
     var maxConnections: Int32 = 0
+    /// `rate-limit-sessions`; 0 for none.
+    var sessionRateLimit: Int32 = 0
     /// `timeout-client`.
     var client: Int64 = 0
     /// `timeout-http-request`.

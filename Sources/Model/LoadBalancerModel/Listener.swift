@@ -78,6 +78,8 @@ public struct Listener: Hashable, Codable, Sendable {
     public var acceptsInvalidResponses: Bool?
     /// Whether a request is aborted when its client closes its sending side; nil: no.
     public var abortsOnClose: Bool?
+    /// `rate-limit-sessions`: the most new connections per second on each node; nil for no limit.
+    public var sessionRateLimit: Int?
     /// Access log settings; nil: none.
     public var accessLog: AccessLogSettings?
     /// The most concurrent streams of an HTTP/2 client connection; nil: `defaultStreamsPerConnection`.
@@ -187,6 +189,9 @@ public struct ListenerTimeouts: Hashable, Codable, Sendable {
 
 /// An HTTP health check.
 public struct HTTPCheck: Hashable, Codable, Sendable {
+    /// The `host` of an HTTP/1.1 check that has no Host header on purpose.
+    public static let noHost: String = "-"
+
     /// `GET`, `HEAD`, `OPTIONS`, `POST` or `PUT`; default `OPTIONS`, as HAProxy's.
     public var method: String
     /// The request target; default `/`.
@@ -291,6 +296,8 @@ public struct Server: Hashable, Codable, Sendable {
     public var initialWeight: Int?
     /// `proto`: the HTTP version of all its connections; nil: ALPN decides.
     public var httpProtocol: HTTPProtocol?
+    /// `resolvers`: the DNS servers that resolve `host`; nil: the system resolver.
+    public var nameServers: [Endpoint]?
 
     /// Describes a server.
     public init(name: String, endpoint: Endpoint) {

@@ -7,7 +7,7 @@ extension Listener {
             "bind", "accept-proxy", "maxconn", "head-size", "head-fields", "timeout-client", "timeout-http-request",
             "timeout-http-keep-alive", "clitcpka", "clitcpka-idle", "clitcpka-intvl", "clitcpka-cnt",
             "forwarded-proto", "use_backend", "default_backend", "monitor-uri", "monitor-fail", "unique-id-format",
-            "unique-id-header", "timeout-client-fin", "h2-max-concurrent-streams",
+            "unique-id-header", "timeout-client-fin", "h2-max-concurrent-streams", "rate-limit-sessions",
         ]
     )
 

@@ -44,7 +44,9 @@ public struct SocketAddress: Sendable {
     }
 
     /// The socket of a listener: a path, or `@NAME` in the abstract namespace, padded with zeros as HAProxy does.
-    init?(listenerPath path: String) { self.init(unixPath: path.hasPrefix("@") ? "\0" + path.dropFirst() : path) }
+    public init?(listenerPath path: String) {
+        self.init(unixPath: path.hasPrefix("@") ? "\0" + path.dropFirst() : path)
+    }
 
     private mutating func store<Raw>(_ raw: Raw) {
         withUnsafeMutableBytes(of: &storage) { target in

@@ -54,9 +54,16 @@ struct WireWordsTests {
         #expect(try self.server("/run/app.sock send-proxy") == server)
     }
 
+    @Test(arguments: ["abns@app", "db.consul:80 resolvers 192.0.2.9:8600,[::1]:53"])
+    func `Abstract sockets and DNS servers are written back, and need level 4`(text: String) throws {
+        var listener = try ListenerWords.parse(name: "web", words: ["bind=10.0.0.1:80"])
+        listener.servers = [try server(text)]
+        #expect(ServerWords.words(listener.servers[0]).joined(separator: " ") == text && level([listener]) == 4)
+    }
+
     @Test(arguments: [
+        ("db:80 resolvers mydns", "\"mydns\" is not a list of DNS servers; list up to 3 IP addresses"),
         ("unix@run/app.sock", "address cannot be \"run/app.sock\"; use an absolute path"),
-        ("abns@app", "abstract sockets are not supported; use the path of a socket"),
         ("10.0.0.1:80 send-proxy send-proxy-v2", "\"send-proxy\" and \"send-proxy-v2\" are mutually exclusive"),
         ("10.0.0.1:80 check-send-proxy", "\"check-send-proxy\" requires \"check\""),
         ("10.0.0.1:80 send-proxy-v2-ssl", "server option \"send-proxy-v2-ssl\" is not supported; use send-proxy-v2"),

@@ -56,14 +56,30 @@ struct SettingTests {
     }
 
     @Test(arguments: [
-        "retries 500", "balance hdr(host)", "compression algo br", "stick on hdr(a)", "option ldap-check",
+        "retries 500", "balance hdr(host)", "compression algo br", "stick on hdr(a)", "option spop-check",
         "timeout queue soon", "server a 192.0.2.2:80 source 192.0.2.1", "errorfile 503 /absent", "bind fd@3",
-        "option httpchk GET / HTTP/1.1", "http-request set-var(proc.a) src", "server-template s 3 web.example.org:80",
+        "http-request set-var(proc.a) src", "server-template s 3 web.example.org:80",
     ])
     func `A line without an equivalent is listed, and its proxy is kept`(line: String) throws {
         let imported = try importListen(line)
         #expect(imported.lines(.missing) == [3])
         #expect(imported.names == ["web"])
+    }
+
+    @Test(arguments: [
+        ("rate-limit sessions 100", "rate-limit-sessions", "100"), ("maxconn 2000000", "maxconn", "1000000"),
+        ("option httpchk Get /a", "httpchk", "GET /a"), ("option httpchk GET / HTTP/1.1", "httpchk-host", "-"),
+    ])
+    func `Unusual limits and checks are carried over`(line: String, option: String, value: String) throws {
+        let imported = try importListen(line)
+        #expect(imported.lines(.missing) == [])
+        #expect(imported.options(of: "web")[option] == value)
+    }
+
+    @Test(arguments: ["bind :443 ssl crt /a.pem", "server a 192.0.2.2:443 ssl verify none"])
+    func `An old TLS version is a loss only at the security level that allows it`(line: String) throws {
+        #expect(try importListen("\(line) ssl-min-ver TLSv1.1").lines(.missing) == [])
+        #expect(try importListen("\(line) ssl-min-ver TLSv1.1 ciphers ALL:@SECLEVEL=0").lines(.missing) == [3])
     }
 
     @Test(arguments: [
@@ -73,6 +89,12 @@ struct SettingTests {
         ("server a 192.0.2.2:80\n default-server check", "a 192.0.2.2:80"),
         ("server a 192.0.2.2:80 minconn 5 maxqueue 3", "a 192.0.2.2:80 maxconn 5 maxqueue 3"),
         ("server a 192.0.2.2:80 resolvers dns init-addr libc,none check", "a 192.0.2.2:80 check"),
+        ("server a abns@app", "a abns@app"),
+        (
+            "server a db.consul:80 resolvers dns\nresolvers dns\n nameserver a 192.0.2.9:8600\n nameserver b ::1:53",
+            "a db.consul:80 resolvers 192.0.2.9:8600,[::1]:53"
+        ),
+        ("server a db.consul:80 resolvers dns\nresolvers dns\n parse-resolv-conf", "a db.consul:80"),
         ("server-template s 4-4 192.0.2.2:80 weight 2", "s4 192.0.2.2:80 weight 2"),
         (
             "server a 192.0.2.2:80 ssl ca-file ca.pem\nglobal\n ca-base /etc/ca\n ssl-default-server-options no-tlsv12",
@@ -121,7 +143,7 @@ struct SettingTests {
 
     @Test
     func `What apply would refuse is reported at its line`() {
-        let imported = importFile("listen db\n bind :3306\n mode http\n option httpchk Get /\n")
+        let imported = importFile("listen db\n bind :3306\n mode http\n option httpchk DELETE /\n")
         #expect(imported.lines(.fault) == [4])
     }
 

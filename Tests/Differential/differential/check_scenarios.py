@@ -4,7 +4,7 @@ import struct
 from dataclasses import dataclass
 
 from .check_servers import PORTS, Peer, Script
-from .servers import MYSQL_GREETING
+from .servers import LDAP_RESULT, MYSQL_GREETING
 
 HEAD_END: bytes = b"\r\n\r\n"
 HEAD: bytes = b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n"
@@ -60,6 +60,7 @@ SCENARIOS: list[Scenario] = [
     Scenario("http", "option httpchk", "check", answer),
     Scenario("http-get", "option httpchk GET /health", "check", answer),
     Scenario("http-host", "option httpchk;http-check send meth GET ver HTTP/1.1 hdr Host a.test", "check", answer),
+    Scenario("http-1.1-no-host", "option httpchk GET / HTTP/1.1", "check", answer),
     Scenario("http-post", "option httpchk POST /", "check", answer),
     Scenario(
         "http-body",
@@ -125,6 +126,8 @@ SCENARIOS: list[Scenario] = [
         "check",
         lambda peer: peer.send(b"220 a\r\n").read(b"\n").send(b"250 a\r\n").read(b"\n").send(b"221 a\r\n").stay(),
     ),
+    Scenario("ldap", "option ldap-check", "check", lambda peer: peer.read().send(LDAP_RESULT % 0).stay()),
+    Scenario("ldap-refused", "option ldap-check", "check", lambda peer: peer.read().send(LDAP_RESULT % 48)),
     Scenario("mysql-greeting", "option mysql-check", "check", lambda peer: peer.send(GREETING).stay()),
     Scenario(
         "mysql-user",

@@ -16,7 +16,10 @@ from .wire import Message, read_body, read_head
 
 PROXY_V2: bytes = b"\r\n\r\n\0\r\nQUIT\n"
 TLS_HANDSHAKE: bytes = b"\x16"
+# A BindResponse, with a place for its result code.
+LDAP_RESULT: bytes = b"\x30\x0c\2\1\1\x61\7\x0a\1%c\4\0\4\0"
 MYSQL_GREETING: bytes = b"\x0a8.0.0\0\1\0\0\0" + b"s" * 8 + b"\0\xff\xf7\x21\2\0" + bytes(13) + b"s" * 12 + b"\0"
+MYSQL_QUIT: bytes = b"\1\0\0\0\1"
 REASONS: dict[int, str] = {status.value: status.phrase for status in http.HTTPStatus}
 
 
@@ -74,6 +77,8 @@ class Servers:
         try:
             connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if endpoint.port == CHECK_PORT and has_dialogue_check(endpoint.pool):
+                if not dialogue(endpoint.pool)[0] and connection.recv(1, socket.MSG_PEEK) == TLS_HANDSHAKE:
+                    connection = self.context.wrap_socket(connection, server_side=True)
                 return self.serve_dialogue(connection, endpoint)
             transport: dict[str, str] = read_proxy_header(connection)
             if connection.recv(1, socket.MSG_PEEK) == TLS_HANDSHAKE:
@@ -115,7 +120,9 @@ class Servers:
         for answer in replies:
             if not answer or not (received := connection.recv(4096)):
                 break
-            self.checks.append(endpoint.arrival({}, Message("(not HTTP)", body=received)))
+            # HAProxy sends MySQL's COM_QUIT with the login, and Haven after the reply to it.
+            body: bytes = received.removesuffix(MYSQL_QUIT)
+            self.checks.append(endpoint.arrival({}, Message("(not HTTP)", body=body)))
             connection.sendall(answer)
         while connection.recv(4096):
             pass
@@ -156,6 +163,8 @@ def dialogue(pool: Section) -> list[bytes]:
         return [struct.pack("<I", len(MYSQL_GREETING)) + MYSQL_GREETING, b"\7\0\0\2\0\0\0\2\0\0\0"]
     if pool.find("option", "pgsql-check"):
         return [b"", b"R" + struct.pack(">II", 8, 0)]
+    if pool.find("option", "ldap-check"):
+        return [b"", LDAP_RESULT % 0]
     if pool.find("option", "redis-check"):
         return [b"", b"+PONG\r\n"]
     replies: list[bytes] = [b""]

@@ -1,3 +1,4 @@
+import Balancing
 import CLinux
 import CTLS
 import LinuxIO
@@ -109,5 +110,18 @@ struct BindSettingsTests {
         let socket = try StreamSocket.connectUnix(path: "\0\(name)")
         #expect(try proxy.eventually { $0.listeners[0].accepted == 1 })
         _ = consume socket
+    }
+
+    @Test
+    func `A server on an abstract socket is checked and gets requests`() throws {
+        let name = "haven-test-server-\(getpid())"
+        var inner = Listener.test(endpoints[1], proxy.origins) { $0.name = "inner" }
+        inner.setBinds([try BindLine(addresses: "abns@\(name)")])
+        var outer = Listener.test(endpoints[0], [])
+        outer.servers = [Server(name: "local", path: "@\(name)")]
+        outer.servers[0].check = ServerCheck()
+        try proxy.apply([PlannedListener(outer), PlannedListener(inner)])
+        #expect(try proxy.eventually { $0.listeners[0].servers[0].status == .up })
+        #expect(try TestClient(endpoints[0]).get("/").status == 200)
     }
 }

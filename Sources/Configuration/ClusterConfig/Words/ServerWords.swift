@@ -140,12 +140,9 @@ public enum ServerWords {
         }
     }
 
-    /// `ADDRESS:PORT`, `NAME:PORT`, or the path of a Unix socket, which HAProxy writes with or without `unix@`.
+    /// `ADDRESS:PORT`, `NAME:PORT`, `abns@NAME`, or the path of a Unix socket with or without `unix@`.
     private static func server(_ name: String, at text: String) throws(WordProblem) -> Server {
-        if text.hasPrefix("abns@") {
-            let remedy: String = "use the path of a socket, such as /run/app.sock"
-            throw WordProblem("address", "abstract sockets are not supported", remedy: remedy)
-        }
+        if text.hasPrefix("abns@") { return Server(name: name, path: String(text.trimmingPrefix("abns"))) }
         let path: String = text.hasPrefix("unix@") ? String(text.dropFirst(5)) : text
         guard path.hasPrefix("/") || path != text else {
             if let colon: String.Index = text.lastIndex(of: ":"), String(text[..<colon]).isHostName {

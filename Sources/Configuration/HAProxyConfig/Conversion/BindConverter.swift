@@ -92,7 +92,7 @@ struct BindConverter {
                 guard keyword == "ssl-min-ver" else {
                     return draft.exclude(directive, Explanation(error.text, error.remedy))
                 }
-                draft.report.add(.missing, directive, "the lowest version that Haven accepts is TLSv1.2")
+                draft.listOldTLSVersion(directive, ciphers: line.tls.ciphers)
             }
         }
     }

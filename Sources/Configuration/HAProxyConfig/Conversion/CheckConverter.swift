@@ -37,6 +37,9 @@ struct CheckConverter {
             let steps: [String] = [hello, "QUIT"].flatMap { [Self.text(["send", $0 + "\r\n"]), success] }
             draft.set("tcp-check", ([success] + steps).joined(separator: "; "), from: option)
             serverOptions = [ServerOption("check-linger", from: option)]
+        case "ldap-check":
+            // An anonymous LDAPv3 BindRequest, and the result code for success (RFC 4511 §4.2, §4.1.9).
+            draft.set("tcp-check", "send-binary 300c020101600702010304008000; expect binary 0a0100", from: option)
         case "ssl-hello-chk":
             draft.report.add(.note, option, "each check is a whole TLS handshake")
             serverOptions = [ServerOption("ssl-hello-chk", from: option)]
@@ -106,9 +109,15 @@ struct CheckConverter {
             !["connection", "content-length"].contains($0.name.lowercased())
         }
         check.headers = headers.isEmpty ? nil : headers
-        if check.host == nil, check.version == .http11 {
-            check.version = nil
-            draft.report.add(.missing, option, "without a Host header, the check uses HTTP/1.0", "set httpchk-host")
+        if check.method != check.method.uppercased() {
+            let reason: String = "methods are case-sensitive, so Haven sends \(check.method.uppercased())"
+            draft.report.add(.warning, option, reason)
+            check.method = check.method.uppercased()
+        }
+        if check.host == nil, check.version == .http11, !headers.contains(where: { $0.name.lowercased() == "host" }) {
+            check.host = HTTPCheck.noHost
+            let reason: String = "most servers answer an HTTP/1.1 request without a Host header with 400"
+            draft.report.add(.warning, option, reason, "set httpchk-host")
         }
         if check.host != nil { check.version = check.version ?? .http10 }
         let formats: [String] = [check.host ?? ""] + headers.map(\.value)

@@ -50,6 +50,8 @@ struct GlobalSettings {
     private(set) var chroot: String?
     /// The `errorfile` lines of each `http-errors` section.
     private(set) var errorFiles: [String: [Directive]] = [:]
+    /// The lines of each `resolvers` section.
+    private(set) var resolvers: [String: [Directive]] = [:]
     private(set) var statsSockets: StatsSockets = StatsSockets()
 
     /// Reads the sections that are neither proxies nor user lists, and lists what does not apply to proxies.
@@ -61,9 +63,9 @@ struct GlobalSettings {
             case .httpErrors:
                 errorFiles[section.name] = section.directives.filter { $0[0] == "errorfile" && $0.defect == nil }
             case .peers: list(section, .note, "all nodes of the cluster share the entries of stick rules", &report)
-            case .resolvers where !section.directives.contains { $0[0] == "nameserver" }:
-                list(section, .note, "each node resolves names with its system resolver", &report)
-            case .resolvers: list(section, .missing, "each node resolves names with its system resolver", &report)
+            case .resolvers:
+                resolvers[section.name] = section.directives
+                list(section, .note, "each node resolves names every 10 s, and keeps the last answer", &report)
             case .ring, .logForward, .logProfile, .traces:
                 list(section, .missing, ProxyKeywords.logging.reason, &report)
             default: list(section, .missing, "Haven has no equivalent of this section", &report)

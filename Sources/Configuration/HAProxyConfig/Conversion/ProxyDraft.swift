@@ -83,6 +83,15 @@ final class ProxyDraft {
         return base.value + (base.value.hasSuffix("/") ? "" : "/") + value
     }
 
+    /// Lists an `ssl-min-ver` below TLS 1.2, which OpenSSL 3 honours only at security level 0.
+    func listOldTLSVersion(_ directive: Directive, ciphers: String?) {
+        let reason: String = "the lowest version that Haven accepts is TLSv1.2"
+        guard !(directive.words + [ciphers ?? ""]).contains(where: { $0.contains("@SECLEVEL=0") }) else {
+            return report.add(.missing, directive, reason)
+        }
+        report.add(.warning, directive, "\(reason), as for HAProxy with OpenSSL 3")
+    }
+
     /// Sets a listener option, or lists the line.
     @discardableResult
     func set(_ option: String, _ value: String, from directive: Directive) -> Bool {
@@ -109,7 +118,9 @@ final class ProxyDraft {
         {
             setting.value = number.text
             if number.isClamped {
-                report.add(.missing, directive, "\(setting.name) is \(number.text), the nearest that Haven accepts")
+                // A process runs out of file descriptors before it reaches the highest `maxconn`.
+                let kind: ImportFinding.Kind = setting.name == "maxconn" && number.text != "1" ? .warning : .missing
+                report.add(kind, directive, "\(setting.name) is \(number.text), the nearest that Haven accepts")
             }
         }
         do throws(WordProblem) {

@@ -74,6 +74,7 @@ struct ServerConverter {
     }
 
     private func server(_ name: String, at address: String) throws(Explanation) -> Server {
+        if address.hasPrefix("abns@") { return Server(name: name, path: String(address.trimmingPrefix("abns"))) }
         let prefix: String? = ["unix@", "ipv4@", "ipv6@", "tcp@", "tcp4@", "tcp6@"].first(where: address.hasPrefix)
         let text: Substring = address.dropFirst(prefix?.count ?? 0)
         if text.hasPrefix("/") { return Server(name: name, path: String(text)) }

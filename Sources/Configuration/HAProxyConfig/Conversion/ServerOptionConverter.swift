@@ -8,7 +8,7 @@ struct ServerOptionConverter {
     private static let listed: [String: ProxyKeywords.Listing] = ProxyKeywords.table([
         (
             .note, Explanation("each node resolves the name by itself, and keeps the last answer"),
-            ["resolvers", "resolve-prefer", "resolve-net", "resolve-opts", "init-addr"]
+            ["resolve-prefer", "resolve-net", "resolve-opts", "init-addr"]
         ),
         (
             .note, Explanation("it tunes or labels HAProxy's own connections"),
@@ -36,6 +36,8 @@ struct ServerOptionConverter {
                 draft.report.add(.missing, option.directive, "\(option.name): \(reason)")
             } else if let listing: ProxyKeywords.Listing = Self.listed[option.name] {
                 draft.report.add(listing.kind, option.directive, "\(option.name): \(listing.explanation.reason)")
+            } else if option.name == "resolvers" {
+                applyResolvers(option, to: &server)
             } else if option.name == "track" {
                 server.track = tracked(option)
             } else if Server.options[option.name] != nil {
@@ -55,6 +57,26 @@ struct ServerOptionConverter {
         if server.checkTLS == nil { server.check?.protocols = nil }
         if server.maxConnections == nil { server.maxQueue = nil }
         if server.observe?.layer == .layer7, !draft.isHTTP { server.observe?.layer = .layer4 }
+    }
+
+    /// Puts the name servers of a `resolvers` section in the place of its name.
+    private func applyResolvers(_ option: ServerOption, to server: inout Server) {
+        let section: [Directive] = draft.context.globals.resolvers[option.value] ?? []
+        let addresses: [String] = section.filter { $0[0] == "nameserver" }.map { line in
+            let address: Substring = line[2].split(separator: "@").last ?? ""
+            guard let colon: Substring.Index = address.lastIndex(of: ":") else { return String(address) }
+            let host: String = address[..<colon].filter { $0 != "[" && $0 != "]" }
+            guard let known: IPAddress = IPAddress(host) ?? draft.context.host.resolve(host),
+                let port: UInt16 = UInt16(address[colon...].dropFirst())
+            else { return String(address) }
+            return Endpoint(address: known, port: port).description
+        }
+        guard server.host != nil, !addresses.isEmpty else { return }
+        let setting: Setting = Setting(name: option.name, value: addresses.joined(separator: ","))
+        guard draft.apply(Server.options, setting, to: &server, from: option.directive) else { return }
+        for line in section where line[0] == "parse-resolv-conf" || line[2].hasPrefix("tcp") {
+            draft.report.add(.missing, line, "Haven asks only the nameserver lines, and over UDP first")
+        }
     }
 
     /// Why a keyword that usually only tunes HAProxy matters to this server; nil if it does not.
@@ -196,6 +218,10 @@ struct ServerOptionConverter {
                 if try settings.read(option.name, from: &rest) { continue }
                 draft.report.add(.missing, option.directive, "Haven has no server keyword \(option.name)")
             } catch {
+                if option.name == "ssl-min-ver" {
+                    draft.listOldTLSVersion(option.directive, ciphers: list["ciphers"]?.value)
+                    continue
+                }
                 let explanation: Explanation = Explanation(error.text, error.remedy)
                 if Self.trust.contains(option.name) { draft.exclude(option.directive, explanation) }
                 draft.report.add(.missing, option.directive, explanation)

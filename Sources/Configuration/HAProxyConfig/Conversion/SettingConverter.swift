@@ -38,6 +38,9 @@ struct SettingConverter {
         if let total: Directive = draft.global("maxconn") {
             draft.report.add(.note, total, "it limits each listener, and no longer all of them together")
         }
+        if let rate: Directive = draft.takeLast("rate-limit"), rate[2] != "0" {
+            draft.set("rate-limit-sessions", rate[2], from: rate)
+        }
         guard draft.isHTTP else { return }
         if let size: Directive = draft.global("tune.bufsize") {
             let kilobytes: Int32? = size.value.lowercased().hasSuffix("k") ? Int32(size.value.dropLast()) : nil

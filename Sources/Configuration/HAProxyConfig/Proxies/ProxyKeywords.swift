@@ -79,10 +79,6 @@ enum ProxyKeywords {
         (.missing, Explanation("Haven forwards a request body as it arrives"), ["option http-buffer-request"]),
         (.missing, Explanation("Haven has no external checks", "use agent-check"), ["external-check"]),
         (.missing, Explanation("the kernel chooses the source address"), ["source"]),
-        (
-            .missing, Explanation("Haven does not delay new connections", "reject them by conn_rate in a stick table"),
-            ["rate-limit"]
-        ),
         (.missing, Explanation("Haven has no such persistence", "use cookie NAME prefix"), ["appsession"]),
         (
             .missing, Explanation("Haven has no error redirects", "use errorfile"),

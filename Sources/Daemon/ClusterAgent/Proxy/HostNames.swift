@@ -35,7 +35,7 @@ final class HostNames: Sendable {
     ///   - changed: Called on the thread when a name means something else.
     init(
         path: String,
-        ask: @escaping @Sendable (String) -> HostLookup.Answer = HostLookup.ask,
+        ask: @escaping @Sendable (String) -> HostLookup.Answer = HostQuery.ask,
         changed: @escaping @Sendable () -> Void
     ) {
         (self.path, self.ask, self.changed) = (path, ask, changed)
@@ -60,7 +60,7 @@ final class HostNames: Sendable {
 
     /// Puts addresses in the place of names, as far as they are known, and has the others asked for.
     func complete(_ listeners: [PlannedListener]) -> [PlannedListener] {
-        let wanted = Set(listeners.lazy.flatMap { $0.listener.servers.lazy.compactMap(\.host) })
+        let wanted = Set(listeners.lazy.flatMap { $0.listener.servers.lazy.compactMap(HostQuery.text) })
         let (table, isNew, needsThread) = state.withLock { state in
             let isNew = !wanted.isSubset(of: state.due.keys)
             if wanted.count != state.due.count || isNew {

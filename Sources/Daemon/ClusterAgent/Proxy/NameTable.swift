@@ -60,8 +60,9 @@ struct NameTable: Equatable {
         var planned = planned
         for index in planned.listener.servers.indices {
             let server = planned.listener.servers[index]
-            guard let host = server.host else { continue }
+            guard let host = HostQuery.text(for: server) else { continue }
             planned.listener.servers[index].host = nil
+            planned.listener.servers[index].nameServers = nil
             planned.listener.servers[index].endpoint = Endpoint(
                 address: addresses[host] ?? Self.nowhere,
                 port: server.endpoint.port

@@ -40,7 +40,7 @@ extension ListenerView {
             if checksRole, view.health == .down, view.reason.hasPrefix("L7") { view.isWithdrawn = true }
             guard let host = server.host else { return view }
             view.host = host
-            if let address = address(host) {
+            if let address = HostQuery.text(for: server).flatMap(address) {
                 view.endpoint = Endpoint(address: address, port: server.endpoint.port)
             } else {
                 view.reason = "its host name does not resolve"

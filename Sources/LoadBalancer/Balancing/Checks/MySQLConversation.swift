@@ -12,8 +12,8 @@ struct MySQLConversation {
     private static let capabilities: UInt32 = 0x8200
     private static let pluginCapability: UInt32 = 0x0008_0000
     private static let plugin = "mysql_native_password"
-    /// The longest message: 16 MiB.
-    private static let longestMessage: UInt32 = 1 << 24
+    /// The longest message, as HAProxy announces it.
+    private static let longestMessage: UInt32 = 0x0100_8000
     /// utf8_general_ci.
     private static let characterSet: UInt8 = 0x21
 

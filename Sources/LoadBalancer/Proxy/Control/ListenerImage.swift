@@ -134,7 +134,7 @@ struct ListenerImage {
         var entry = ServerEntry()
         if let path = server.configuration.path {
             // A path that is too long leaves it without a family, and so unreachable.
-            if let address = SocketAddress(unixPath: path) { entry.path = append(address) }
+            if let address = SocketAddress(listenerPath: path) { entry.path = append(address) }
             entry.family = entry.path.count > 0 ? AF_UNIX : 0
             return finish(&entry, server)
         }
@@ -203,6 +203,7 @@ extension FrontendEntry {
         heads = configuration.headBounds
         streams = Int32(clamping: configuration.streamsPerConnection ?? Listener.defaultStreamsPerConnection)
         maxConnections = Int32(clamping: configuration.maxConnections)
+        sessionRateLimit = Int32(clamping: configuration.sessionRateLimit ?? 0)
         client = configuration.timeouts.client.count
         clientFin = configuration.timeouts.clientFin?.count ?? 0
         request = configuration.timeouts.httpRequest.count

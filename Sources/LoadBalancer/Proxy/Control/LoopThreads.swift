@@ -11,7 +11,7 @@ final class LoopThreads {
     let places: ServerPlaces
     private let mailboxes: UnsafeMutablePointer<Mailbox>
     private let everyCounters: UnsafeMutablePointer<Counters>
-    private let connections: UnsafeMutablePointer<Atomic<Int32>>
+    private let loads: UnsafeMutablePointer<Acceptor.Load>
     private var wakeUps: [Int32] = []
     private var threads: [pthread_t] = []
 
@@ -20,8 +20,8 @@ final class LoopThreads {
         self.count = count
         mailboxes = .allocate(capacity: count)
         everyCounters = .allocate(capacity: count)
-        connections = .allocate(capacity: ProxyLimits.listenerIDs)
-        for index in 0..<ProxyLimits.listenerIDs { (connections + index).initialize(to: Atomic<Int32>(0)) }
+        loads = .allocate(capacity: ProxyLimits.listenerIDs)
+        for index in 0..<ProxyLimits.listenerIDs { (loads + index).initialize(to: Acceptor.Load()) }
         guard let traffic = TrafficCounters(loops: count) else {
             throw SystemError(call: "mmap", subject: "counters", code: ENOMEM)
         }
@@ -70,7 +70,7 @@ final class LoopThreads {
                 counters: counters[index],
                 ring: rings[index],
                 everyCounters: everyCounters,
-                connections: connections,
+                loads: loads,
                 places: places,
                 wakeUp: wakeUp,
                 lease: lease
@@ -171,8 +171,8 @@ final class LoopThreads {
         mailboxes.deinitialize(count: count)
         mailboxes.deallocate()
         everyCounters.deallocate()
-        connections.deinitialize(count: ProxyLimits.listenerIDs)
-        connections.deallocate()
+        loads.deinitialize(count: ProxyLimits.listenerIDs)
+        loads.deallocate()
     }
 
     /// A sum over all threads.

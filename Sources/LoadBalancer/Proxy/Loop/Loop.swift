@@ -61,7 +61,7 @@ struct Loop {
         counters: Counters,
         ring: ExchangeRing,
         everyCounters: UnsafeMutablePointer<Counters>,
-        connections: UnsafeMutablePointer<Atomic<Int32>>,
+        loads: UnsafeMutablePointer<Acceptor.Load>,
         places: ServerPlaces,
         wakeUp: Int32,
         lease: LeaseWord?
@@ -81,7 +81,7 @@ struct Loop {
         now = Self.readClock() / 1000
         wheel = TimerWheel(now: now)
         transport = Transport(poller: poller, counters: counters.traffic)
-        acceptor = Acceptor(connections: connections, counters: counters)
+        acceptor = Acceptor(loads: loads, counters: counters)
         log = ExchangeLog(counters: counters, ring: ring)
         logger = AccessLogger(thread: thread)
         queues = WaitQueues(places: places, thread: thread)

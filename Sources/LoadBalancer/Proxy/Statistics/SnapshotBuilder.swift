@@ -50,6 +50,7 @@ struct SnapshotBuilder {
             var row: StatisticsRow = reader.frontend(live.id, isHTTP: isHTTP)
             let isFull: Bool = row[.currentSessions] ?? 0 >= listener.maxConnections
             row[.sessionLimit] = Int64(listener.maxConnections)
+            row[.sessionRateLimit] = listener.sessionRateLimit.map { Int64($0) }
             row[text: .status] = supervisor.isLeaving ? "STOP" : isFull ? "FULL" : "OPEN"
             row.state = supervisor.isLeaving ? .down : .up
             result.frontend = row

@@ -28,7 +28,7 @@ extension StatisticsField {
         case .maxQueue, .maxSessions, .maxSessionRate, .maxRequestRate, .maxConnectionRate, .maxQueueTime,
             .maxConnectTime, .maxResponseTime, .maxTotalTime:
             FieldTags("MMP", "u32")
-        case .sessionLimit: FieldTags("CLP", "u32")
+        case .sessionLimit, .sessionRateLimit: FieldTags("CLP", "u32")
         case .sessions, .bytesIn, .bytesOut, .deniedRequests, .deniedResponses, .requestErrors, .connectionErrors,
             .responseErrors, .retries, .redispatches, .checkFailures, .downTransitions, .balanced, .responses1xx,
             .responses2xx, .responses3xx, .responses4xx, .responses5xx, .responsesOther, .requests, .clientAborts,

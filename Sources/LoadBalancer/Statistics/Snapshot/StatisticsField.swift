@@ -68,6 +68,8 @@ public enum StatisticsField: Int, CaseIterable, Sendable {
     case type = 32
     /// `rate`: sessions in the last second.
     case sessionRate = 33
+    /// `rate_lim`: the limit for `sessionRate`.
+    case sessionRateLimit = 34
     /// `rate_max`: the highest `sessionRate`.
     case maxSessionRate = 35
     /// `check_status`: the result of the last check, such as `L7OK`.

@@ -29,8 +29,10 @@ enum ListenerCheckOptions {
             .grammar("HOST", examples: ["api.example.org"], parse: { $0 }, render: { $0 }),
             default: .text("none"),
             level: 1,
-            help: "The Host header of the HTTP check."
+            help:
+                "The Host header of the HTTP check. With `\(HTTPCheck.noHost)`, an HTTP/1.1 check is sent without one."
         )
+        .level(4, for: "`\(HTTPCheck.noHost)`") { $0.host == HTTPCheck.noHost }
         .refining("httpchk"),
         .plain(
             "expect-status",

@@ -251,6 +251,17 @@ enum ListenerOptions {
             help: "The most concurrent client connections on each node. Further ones wait in the kernel's queue."
         ),
         .optional(
+            "rate-limit-sessions",
+            \.sessionRateLimit,
+            .integer(1...1_000_000),
+            default: .text("no limit"),
+            level: 4,
+            help: """
+                The most new client connections per second on each node. Further ones wait in the kernel's queue.
+                A drain lifts the limit, so that a planned move loses none of them.
+                """
+        ),
+        .optional(
             "fullconn",
             \.fullConnections,
             .integer(1...1_000_000),
@@ -299,7 +310,7 @@ enum ListenerOptions {
         "no-tlsv11": "remove it; the lowest version is TLSv1.2",
         "smtpchk": "use tcp-check='expect rstring ^220'",
         "ssl-hello-chk": "use check check-ssl verify none on each server, which checks with a TLS handshake",
-        "ldap-check": "use a TCP check, or a tcp-check script",
+        "ldap-check": "use the tcp-check script that haven import writes for it",
         "external-check": "use agent-check agent-port PORT on each server",
         "stats": "use service=dashboard, or stats-uri=/PATH to serve the dashboard beside other traffic",
         "stats-admin": "remove it; the dashboard is read-only, so change servers with haven lb server",

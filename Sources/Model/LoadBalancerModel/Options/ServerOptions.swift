@@ -7,7 +7,7 @@ extension Server {
         "server option",
         [
             [ServerOptions.cookie], ServerCheckOptions.entries, ServerTLSOptions.entries, HTTP2Options.server,
-            ServerOptions.traffic,
+            ServerOptions.traffic, [ServerOptions.resolvers],
         ]
         .flatMap { $0 },
         unsupported: ServerOptions.unsupported
@@ -28,6 +28,39 @@ enum ServerOptions {
             or `~` in `prefix` mode. If servers share a value, the first usable one is taken.
             """
     )
+
+    /// The C library's resolver takes no more.
+    private static let mostNameServers: Int = 3
+
+    static let resolvers: OptionEntry<Server> = .optional(
+        "resolvers",
+        \.nameServers,
+        .grammar(
+            "ADDRESS[:PORT][,…]",
+            examples: ["192.0.2.53:8600"],
+            parse: { text throws(WordProblem) in try nameServers(text) },
+            render: { $0.map(\.description).joined(separator: ",") }
+        ),
+        default: .text("the system resolver"),
+        level: 4,
+        help: """
+            The DNS servers that resolve the server's host name, such as Consul's.
+            Up to \(mostNameServers) are asked in turn, by default on port 53. Neither `/etc/hosts` nor a search domain applies.
+            """
+    )
+    .requiring(OptionCondition("a host name as the address") { $0.host != nil })
+
+    private static func nameServers(_ text: String) throws(WordProblem) -> [Endpoint] {
+        let items: [String] = text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+        let servers: [Endpoint] = items.compactMap { item in
+            Endpoint(item) ?? IPAddress(item).map { Endpoint(address: $0, port: 53) }
+        }
+        guard servers.count == items.count, servers.count <= mostNameServers else {
+            let remedy: String = "list up to \(mostNameServers) IP addresses, such as 192.0.2.53,192.0.2.54:8600"
+            throw WordProblem("resolvers", "\"\(text)\" is not a list of DNS servers", remedy: remedy)
+        }
+        return servers
+    }
 
     static let traffic: [OptionEntry<Server>] = [
         proxyHeader(
@@ -175,7 +208,6 @@ enum ServerOptions {
         "proxy-v2-options": "use send-proxy-v2, which sends only addresses and ports",
         "set-proxy-v2-tlv-fmt": "use send-proxy-v2, which sends only addresses and ports",
         "init-addr": "remove it; an unresolved name takes only its server down, and the last answer is kept",
-        "resolvers": "remove it; each node queries its own resolver every 10 seconds",
         "source": "remove it",
         "redir": "remove it",
     ]

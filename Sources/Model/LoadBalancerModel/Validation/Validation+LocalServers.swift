@@ -25,7 +25,8 @@ extension Findings {
 
     /// What a server at a path cannot have: it has no address, and so no other ports.
     mutating func checkLocal(_ server: Server, _ path: String, of listener: Listener, _ place: ConfigurationPlace) {
-        let isPlain = path.hasPrefix("/") && path.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F }
+        let isAbstract: Bool = path.hasPrefix("@") && path.count > 1
+        let isPlain = (path.hasPrefix("/") || isAbstract) && path.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F }
         if !isPlain || path.utf8.count > ConfigurationLimits.socketPath {
             let remedy = "use an absolute path of at most \(ConfigurationLimits.socketPath) bytes"
             add(place.at("address"), "\"\(path)\" is not a valid socket path", remedy: remedy)

@@ -76,7 +76,7 @@ struct MySQLCheckTests {
         dialogue.hear(Wire.greeting)
         // Capabilities, longest message, character set, 23 zeros, user, no password, plugin.
         let body =
-            hex("00 82 08 00 00 00 00 01 21") + [UInt8](repeating: 0, count: 23) + Array("haven\0\0".utf8)
+            hex("00 82 08 00 00 80 00 01 21") + [UInt8](repeating: 0, count: 23) + Array("haven\0\0".utf8)
             + Array("mysql_native_password\0".utf8)
         #expect(dialogue.sent == [UInt8(body.count), 0, 0, 1] + body)
         dialogue.hear(Wire.ok)

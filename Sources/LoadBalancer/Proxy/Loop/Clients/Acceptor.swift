@@ -1,8 +1,16 @@
+import Balancing
 import CLinux
 import Synchronization
 
-/// Accepts connections within each listener's `maxconn`, which holds across all loops.
+/// Accepts connections within each listener's `maxconn` and `rate-limit-sessions`, which hold across all loops.
 struct Acceptor {
+    /// What all loops count together for one listener.
+    struct Load: ~Copyable {
+        let connections: Atomic<Int32> = Atomic(0)
+        /// A `SessionRate`.
+        let rate: Atomic<UInt64> = Atomic(0)
+    }
+
     enum Outcome {
         /// A new connection, which counts until `release`.
         case accepted(Int32)
@@ -14,12 +22,12 @@ struct Acceptor {
         case skipped
     }
 
-    /// Open connections by listener number, shared by all loops.
-    private let connections: UnsafeMutablePointer<Atomic<Int32>>
+    /// By listener number.
+    private let loads: UnsafeMutablePointer<Load>
     private let counters: Counters
 
-    init(connections: UnsafeMutablePointer<Atomic<Int32>>, counters: Counters) {
-        self.connections = connections
+    init(loads: UnsafeMutablePointer<Load>, counters: Counters) {
+        self.loads = loads
         self.counters = counters
     }
 
@@ -27,7 +35,7 @@ struct Acceptor {
     @inline(__always)
     func accept(from listening: SlotPointer, limit: Int32, address: inout sockaddr_storage) -> Outcome {
         let number: Int32 = listening.pointee.listener
-        guard connections[Int(number)].add(1, ordering: .relaxed).newValue <= limit else {
+        guard loads[Int(number)].connections.add(1, ordering: .relaxed).newValue <= limit else {
             release(number)
             return .exhausted
         }
@@ -35,6 +43,22 @@ struct Acceptor {
         if case .accepted = outcome { return outcome }
         release(number)
         return outcome
+    }
+
+    /// The connections that a listener has accepted in the last second, as far as `countSession` was called.
+    func sessionRate(of listener: Int32, now: Int64) -> Int {
+        SessionRate(word: loads[Int(listener)].rate.load(ordering: .relaxed), now: now).value
+    }
+
+    func countSession(of listener: Int32, now: Int64) {
+        var (isCounted, word): (Bool, UInt64) = (false, loads[Int(listener)].rate.load(ordering: .relaxed))
+        while !isCounted {
+            (isCounted, word) = loads[Int(listener)].rate.compareExchange(
+                expected: word,
+                desired: SessionRate(word: word, now: now).addingOne,
+                ordering: .relaxed
+            )
+        }
     }
 
     /// Resets the next connection, because the node has no lease for the socket's virtual IP.
@@ -49,7 +73,7 @@ struct Acceptor {
 
     /// A connection of this listener has ended.
     @inline(__always)
-    func release(_ listener: Int32) { connections[Int(listener)].subtract(1, ordering: .relaxed) }
+    func release(_ listener: Int32) { loads[Int(listener)].connections.subtract(1, ordering: .relaxed) }
 
     @inline(__always)
     private static func take(from listening: SlotPointer, _ address: inout sockaddr_storage) -> Outcome {

@@ -5,17 +5,28 @@ import Rules
 
 /// Setting up a client's connection: accept, PROXY header, TLS handshake.
 extension Loop {
-    mutating func acceptClients(_ listening: SlotPointer) {
+    /// With `isClosing`, the backlog is about to be lost, so the rate limit does not apply.
+    mutating func acceptClients(_ listening: SlotPointer, isClosing: Bool = false) {
         listening.clear(.paused)
-        let limit: Int32 = routes.frontend(listening.pointee.listener).pointee.maxConnections
+        let number: Int32 = listening.pointee.listener
+        let frontend: FrontendPointer = routes.frontend(number)
+        let limit: Int32 = frontend.pointee.maxConnections
+        let rateLimit: Int32 = isClosing || frontend.pointee.isDraining ? 0 : frontend.pointee.sessionRateLimit
         let rejects: Bool = listening.has(.virtual) && !lease.isHeld
         for _ in 0..<ProxyLimits.acceptsPerTurn {
             var address: sockaddr_storage = sockaddr_storage()
             let outcome: Acceptor.Outcome =
-                rejects
-                ? acceptor.reject(from: listening) : acceptor.accept(from: listening, limit: limit, address: &address)
+                if rejects {
+                    acceptor.reject(from: listening)
+                } else if rateLimit > 0, acceptor.sessionRate(of: number, now: now) >= rateLimit {
+                    .exhausted
+                } else {
+                    acceptor.accept(from: listening, limit: limit, address: &address)
+                }
             switch outcome {
-            case .accepted(let fd): admit(fd, &address, from: listening)
+            case .accepted(let fd):
+                if rateLimit > 0 { acceptor.countSession(of: number, now: now) }
+                admit(fd, &address, from: listening)
             case .skipped: continue
             case .drained: return
             case .exhausted:

@@ -46,7 +46,7 @@ extension Loop {
     private mutating func stopListening(_ slot: SlotPointer, acceptsBacklog: Bool) {
         for _ in 0..<ProxyLimits.lastAcceptTurns where acceptsBacklog {
             runQueue.remove(slot)
-            acceptClients(slot)
+            acceptClients(slot, isClosing: true)
             if !slot.has(.queued) { break }
         }
         poller.unregister(slot)
