@@ -213,7 +213,7 @@ struct Transport {
     /// Relays a body from `source` to `sink` until it is complete or one of them has to wait.
     mutating func pump(_ body: inout Body, from source: SlotPointer, to sink: SlotPointer) -> PumpResult {
         for _ in 0..<ProxyLimits.readsPerTurn {
-            var result: PumpResult = flush(sink)
+            var result: PumpResult = sink.pointee.output.base == nil ? .done : flush(sink)
             if result == .done, source.pointee.pipeCount > 0 { result = emptyPipe(source, sink) }
             guard result == .done else { return result }
             if body.isComplete { return .done }
