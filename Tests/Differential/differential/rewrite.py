@@ -14,7 +14,7 @@ CHECK_PORT: int = 61002
 LONG_TIME: str = "60s"
 LENGTHENED_TIMEOUTS: frozenset[str] = frozenset("check client connect http-keep-alive http-request server".split())
 # Checks that do not speak HTTP get a port of their own, because a server must know which protocol to answer in.
-DIALOGUE_CHECKS: tuple[str, ...] = ("mysql-check", "pgsql-check", "redis-check", "tcp-check")
+DIALOGUE_CHECKS: tuple[str, ...] = ("ldap-check", "mysql-check", "pgsql-check", "redis-check", "tcp-check")
 # The other global settings concern the process and the host: chroot, user, sockets, logs, limits.
 KEPT_GLOBALS: re.Pattern[str] = re.compile(r"global|ssl-.*|tune\..*|c(a|rt)-base|(pre)?setenv|h1-.*|\.\w+")
 WITH_PORT: re.Pattern[str] = re.compile(r":([\d-]+|\$\{\w+\})$")

@@ -96,6 +96,19 @@ extension RandomConfiguration {
         }
     }
 
+    /// Server options that depend on the pool's check or on the kind of address, which single changes rarely meet.
+    mutating func addCheckedPool() {
+        let servers = ["10.7.0.9:3 check check-proto h2", "db.test:82 resolvers 10.7.0.53,[::1]:8600", "abns@a check"]
+        attempt { _ in
+            let words = ["mode=http", "httpchk=GET / HTTP/1.1", "httpchk-host=-"]
+            return .createListener(try ListenerWords.parse(name: "checked", words: words, isPool: true))
+        }
+        attempt { state in
+            let words = state.rotating(servers, 1)[0].split(separator: " ").map(String.init)
+            return .addServer(listener: "checked", try ServerWords.parse(name: "a", words: words))
+        }
+    }
+
     /// The option's example names a server that no listener here has.
     private mutating func addServerChoice() {
         for (index, listener) in configuration.listeners.enumerated() where listener.stick == nil {

@@ -41,7 +41,7 @@ struct RandomConfiguration {
         let steps: [(inout Self) -> Void] = [
             { $0.addRuleData() }, { $0.addListeners() }, { $0.changeNodes() }, { $0.setProperties() },
             { $0.addFencing() }, { $0.addAlerts() }, { $0.addResources() }, { $0.linkServer() },
-            { for _ in 0..<16 { $0.addConstraint() } }, { $0.addAttachments() },
+            { for _ in 0..<16 { $0.addConstraint() } }, { $0.addAttachments() }, { $0.addCheckedPool() },
         ]
         for (index, step) in steps.enumerated() {
             // A new option in one table must not change what the other steps draw.
