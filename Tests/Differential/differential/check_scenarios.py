@@ -127,7 +127,7 @@ SCENARIOS: list[Scenario] = [
         lambda peer: peer.send(b"220 a\r\n").read(b"\n").send(b"250 a\r\n").read(b"\n").send(b"221 a\r\n").stay(),
     ),
     Scenario("ldap", "option ldap-check", "check", lambda peer: peer.read().send(LDAP_RESULT % 0).stay()),
-    Scenario("ldap-refused", "option ldap-check", "check", lambda peer: peer.read().send(LDAP_RESULT % 48)),
+    Scenario("ldap-refused", "option ldap-check", "check", lambda peer: peer.read().send(LDAP_RESULT % 48).close()),
     Scenario("mysql-greeting", "option mysql-check", "check", lambda peer: peer.send(GREETING).stay()),
     Scenario(
         "mysql-user",
