@@ -80,6 +80,14 @@ struct SettingTests {
     func `An old TLS version is a loss only at the security level that allows it`(line: String) throws {
         #expect(try importListen("\(line) ssl-min-ver TLSv1.1").lines(.missing) == [])
         #expect(try importListen("\(line) ssl-min-ver TLSv1.1 ciphers ALL:@SECLEVEL=0").lines(.missing) == [3])
+        #expect(try importListen("\(line) ssl-min-ver TLSv12").lines(.missing).contains(3))
+    }
+
+    @Test(arguments: [("", [5]), ("ssl-min-ver TLSv1.2", [])] as [(String, [Int])])
+    func `The ciphers of a bind decide about the default TLS version`(own: String, lost: [Int]) throws {
+        let bind = "bind :443 ssl crt /a.pem ciphers ALL:@SECLEVEL=0 \(own)"
+        let imported = try importListen("\(bind)\nglobal\n ssl-default-bind-options ssl-min-ver TLSv1.0")
+        #expect(imported.lines(.missing) == lost)
     }
 
     @Test(arguments: [

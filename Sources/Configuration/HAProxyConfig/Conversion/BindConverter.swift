@@ -51,20 +51,22 @@ struct BindConverter {
         let resolve: (String) -> IPAddress? = draft.context.host.resolve
         var line: BindLine = try BindLine(addresses: directive.value) { [resolve($0)].compactMap(\.self) }
         let own: [String] = Array(directive.words.dropFirst(2))
+        var oldVersion: Directive?
         if line.addresses.contains(where: { $0.endpoint == nil }), let defaults: Directive = draft.global("unix-bind") {
-            read(defaults.arguments, of: defaults, into: &line)
+            read(defaults.arguments, of: defaults, into: &line, oldVersion: &oldVersion)
         }
         for (defaults, words) in own.contains("ssl") ? draft.context.globals.tlsDefaults(for: "bind") : [] {
             draft.report.carry(defaults)
-            read(words, of: defaults, into: &line)
+            read(words, of: defaults, into: &line, oldVersion: &oldVersion)
         }
-        read(own, of: directive, into: &line)
+        read(own, of: directive, into: &line, oldVersion: &oldVersion)
         if line.httpProtocol != nil, !draft.isHTTP {
             line.httpProtocol = nil
             draft.report.add(.warning, directive, "proto has no effect in TCP mode")
         }
         versions.complete(&line, of: directive)
         if line.usesTLS {
+            if let oldVersion { draft.listOldTLSVersion(oldVersion, ciphers: line.tls.ciphers) }
             finishTLS(&line.tls, of: directive)
         } else if own.contains("crt") || own.contains("verify") {
             draft.report.add(.warning, directive, "without ssl, HAProxy serves clear text here", "add ssl")
@@ -72,7 +74,13 @@ struct BindConverter {
         return line
     }
 
-    private func read(_ words: [String], of directive: Directive, into line: inout BindLine) {
+    /// `oldVersion` is the line whose `ssl-min-ver` is in effect, if that is below TLS 1.2.
+    private func read(
+        _ words: [String],
+        of directive: Directive,
+        into line: inout BindLine,
+        oldVersion: inout Directive?
+    ) {
         var rest: ArraySlice<String> = words[...]
         while let keyword: String = rest.popFirst() {
             if keyword == "no-alpn" {
@@ -84,15 +92,19 @@ struct BindConverter {
                 draft.report.add(kind, directive, "Haven has no bind keyword \(keyword)")
                 continue
             }
+            if keyword == "ssl-min-ver" {
+                oldVersion = ProxyDraft.oldTLSVersions.contains(rest.first ?? "") ? directive : nil
+                if oldVersion != nil {
+                    (rest, line.tls.lowestVersion) = (rest.dropFirst(), nil)
+                    continue
+                }
+            }
             if let value: String = rest.first { rest[rest.startIndex] = draft.tlsValue(value, of: keyword) }
             do throws(WordProblem) {
                 if try line.read(keyword, from: &rest) { continue }
                 return draft.exclude(directive, Explanation("Haven has no bind keyword \(keyword)"))
             } catch {
-                guard keyword == "ssl-min-ver" else {
-                    return draft.exclude(directive, Explanation(error.text, error.remedy))
-                }
-                draft.listOldTLSVersion(directive, ciphers: line.tls.ciphers)
+                return draft.exclude(directive, Explanation(error.text, error.remedy))
             }
         }
     }

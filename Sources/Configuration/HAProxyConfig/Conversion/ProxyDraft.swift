@@ -83,12 +83,13 @@ final class ProxyDraft {
         return base.value + (base.value.hasSuffix("/") ? "" : "/") + value
     }
 
+    /// The versions that HAProxy's `ssl-min-ver` accepts and Haven's does not.
+    static let oldTLSVersions: Set<String> = ["SSLv3", "TLSv1.0", "TLSv1.1"]
+
     /// Lists an `ssl-min-ver` below TLS 1.2, which OpenSSL 3 honours only at security level 0.
     func listOldTLSVersion(_ directive: Directive, ciphers: String?) {
         let reason: String = "the lowest version that Haven accepts is TLSv1.2"
-        guard !(directive.words + [ciphers ?? ""]).contains(where: { $0.contains("@SECLEVEL=0") }) else {
-            return report.add(.missing, directive, reason)
-        }
+        if ciphers?.contains("@SECLEVEL=0") == true { return report.add(.missing, directive, reason) }
         report.add(.warning, directive, "\(reason), as for HAProxy with OpenSSL 3")
     }
 

@@ -61,7 +61,9 @@ struct ServerOptionConverter {
 
     /// Puts the name servers of a `resolvers` section in the place of its name.
     private func applyResolvers(_ option: ServerOption, to server: inout Server) {
-        let section: [Directive] = draft.context.globals.resolvers[option.value] ?? []
+        guard server.host != nil, let section: [Directive] = draft.context.globals.resolvers[option.value] else {
+            return
+        }
         let addresses: [String] = section.filter { $0[0] == "nameserver" }.map { line in
             let address: Substring = line[2].split(separator: "@").last ?? ""
             guard let colon: Substring.Index = address.lastIndex(of: ":") else { return String(address) }
@@ -71,7 +73,7 @@ struct ServerOptionConverter {
             else { return String(address) }
             return Endpoint(address: known, port: port).description
         }
-        guard server.host != nil, !addresses.isEmpty else { return }
+        guard !addresses.isEmpty else { return }
         let setting: Setting = Setting(name: option.name, value: addresses.joined(separator: ","))
         guard draft.apply(Server.options, setting, to: &server, from: option.directive) else { return }
         for line in section where line[0] == "parse-resolv-conf" || line[2].hasPrefix("tcp") {
@@ -218,7 +220,7 @@ struct ServerOptionConverter {
                 if try settings.read(option.name, from: &rest) { continue }
                 draft.report.add(.missing, option.directive, "Haven has no server keyword \(option.name)")
             } catch {
-                if option.name == "ssl-min-ver" {
+                if option.name == "ssl-min-ver", ProxyDraft.oldTLSVersions.contains(option.value) {
                     draft.listOldTLSVersion(option.directive, ciphers: list["ciphers"]?.value)
                     continue
                 }
