@@ -16,7 +16,7 @@ public enum ServerPlace: Hashable, Sendable, CustomStringConvertible {
     public var description: String {
         switch self {
         case .network(let endpoint): endpoint.description
-        case .local(let path): path.hasPrefix("@") ? "abns\(path)" : path
+        case .local(let path): AbstractSocket.address(of: path) ?? path
         }
     }
 }

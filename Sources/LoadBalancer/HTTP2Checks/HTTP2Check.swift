@@ -21,8 +21,7 @@ public final class HTTP2Check {
     /// `authority` is used if the check names no host.
     public init(_ check: HTTPCheck, isEncrypted: Bool, authority: String) {
         let own: [(name: String, value: String)] = (check.headers ?? []).map { ($0.name.lowercased(), $0.value) }
-        let named: String? = check.host == HTTPCheck.noHost ? nil : check.host
-        let host: String = named ?? own.first { $0.name == "host" }?.value ?? authority
+        let host: String = check.hostHeader ?? own.first { $0.name == "host" }?.value ?? authority
         unsentBody = Array((check.body ?? "").utf8)[...]
         var all: [(name: String, value: String)] = [
             (":method", check.method), (":scheme", isEncrypted ? "https" : "http"), (":authority", host),

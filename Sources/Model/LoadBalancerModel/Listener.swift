@@ -198,6 +198,8 @@ public struct HTTPCheck: Hashable, Codable, Sendable {
     public var uri: String
     /// The Host header; nil sends none.
     public var host: String?
+    /// The Host header that is sent.
+    public var hostHeader: String? { host == Self.noHost ? nil : host }
     /// Status codes that pass, as inclusive ranges, where `expect` is nil; default 200–399.
     public var expectStatus: [StatusRange]
     /// The request's version; nil: HTTP/1.1 with a Host, HTTP/1.0 without.

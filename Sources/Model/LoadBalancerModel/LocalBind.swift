@@ -53,14 +53,14 @@ public enum ListeningPlace: Hashable, Codable, Sendable, CustomStringConvertible
 
     /// Whether it is a Unix socket in the abstract namespace, which has no file.
     public var isAbstract: Bool {
-        if case .local(let path) = self { path.hasPrefix("@") } else { false }
+        if case .local(let path) = self { AbstractSocket.matches(path) } else { false }
     }
 
     /// `192.0.2.7:80`, `unix@/run/web.sock` or `abns@web`.
     public var description: String {
         switch self {
         case .network(let endpoint): endpoint.description
-        case .local(let path): isAbstract ? "abns\(path)" : "unix@\(path)"
+        case .local(let path): AbstractSocket.address(of: path) ?? "unix@\(path)"
         }
     }
 }

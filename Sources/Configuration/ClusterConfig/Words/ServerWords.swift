@@ -142,7 +142,7 @@ public enum ServerWords {
 
     /// `ADDRESS:PORT`, `NAME:PORT`, `abns@NAME`, or the path of a Unix socket with or without `unix@`.
     private static func server(_ name: String, at text: String) throws(WordProblem) -> Server {
-        if text.hasPrefix("abns@") { return Server(name: name, path: String(text.trimmingPrefix("abns"))) }
+        if let path: String = AbstractSocket.path(of: text) { return Server(name: name, path: path) }
         let path: String = text.hasPrefix("unix@") ? String(text.dropFirst(5)) : text
         guard path.hasPrefix("/") || path != text else {
             if let colon: String.Index = text.lastIndex(of: ":"), String(text[..<colon]).isHostName {

@@ -74,7 +74,7 @@ struct ServerConverter {
     }
 
     private func server(_ name: String, at address: String) throws(Explanation) -> Server {
-        if address.hasPrefix("abns@") { return Server(name: name, path: String(address.trimmingPrefix("abns"))) }
+        if let path: String = AbstractSocket.path(of: address) { return Server(name: name, path: path) }
         let prefix: String? = ["unix@", "ipv4@", "ipv6@", "tcp@", "tcp4@", "tcp6@"].first(where: address.hasPrefix)
         let text: Substring = address.dropFirst(prefix?.count ?? 0)
         if text.hasPrefix("/") { return Server(name: name, path: String(text)) }

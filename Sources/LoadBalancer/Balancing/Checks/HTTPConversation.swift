@@ -25,7 +25,7 @@ struct HTTPConversation {
         let hasHost = check.host != nil || (check.headers ?? []).contains { $0.name.lowercased() == "host" }
         let version = check.version ?? (hasHost ? .http11 : .http10)
         var head = "\(check.method) \(check.uri) \(version.rawValue)\r\n"
-        if let host = check.host, host != HTTPCheck.noHost { head += "Host: \(host)\r\n" }
+        if let host: String = check.hostHeader { head += "Host: \(host)\r\n" }
         for header in check.headers ?? [] { head += "\(header.name): \(header.value)\r\n" }
         if version == .http11 { head += "Connection: close\r\n" }
         let body = Array((check.body ?? "").utf8)

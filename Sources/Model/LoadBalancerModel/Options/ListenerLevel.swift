@@ -1,4 +1,5 @@
 import ConfigurationSchema
+import Primitives
 import RuleLanguage
 
 extension Listener {
@@ -7,7 +8,7 @@ extension Listener {
         var level: UInt8 = Listener.options.level(of: self, atLeast: isPool ? max(floor, 3) : floor)
         for server in servers {
             if level < 2, server.host != nil || server.path != nil || server.drain != nil { level = 2 }
-            if level < 4, server.path?.hasPrefix("@") == true { level = 4 }
+            if level < 4, AbstractSocket.matches(server.path ?? "") { level = 4 }
             level = Server.options.level(of: server, atLeast: level)
         }
         return level < 4 && (hasPerNodeTLSPath || hasLevel4Rules) ? 4 : level

@@ -1,9 +1,10 @@
 import ConfigurationSchema
+import Primitives
 
 /// Listeners and servers at Unix sockets.
 extension Findings {
     mutating func check(_ bind: LocalBind, of listener: Listener, _ place: ConfigurationPlace) {
-        let isAbstract: Bool = ListeningPlace.local(bind.path).isAbstract && bind.path != "@"
+        let isAbstract: Bool = AbstractSocket.matches(bind.path) && bind.path != "@"
         let isPlain: Bool =
             (bind.path.hasPrefix("/") || isAbstract)
             && bind.path.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7F && $0 != 0x2C }
@@ -25,7 +26,7 @@ extension Findings {
 
     /// What a server at a path cannot have: it has no address, and so no other ports.
     mutating func checkLocal(_ server: Server, _ path: String, of listener: Listener, _ place: ConfigurationPlace) {
-        let isAbstract: Bool = path.hasPrefix("@") && path.count > 1
+        let isAbstract: Bool = AbstractSocket.matches(path) && path != "@"
         let isPlain = (path.hasPrefix("/") || isAbstract) && path.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F }
         if !isPlain || path.utf8.count > ConfigurationLimits.socketPath {
             let remedy = "use an absolute path of at most \(ConfigurationLimits.socketPath) bytes"
