@@ -89,11 +89,20 @@ struct FailoverTestTests {
     }
 
     @Test
+    func `The test puts less load on a slow cluster`() {
+        let pauses = [1, 300, 9000].map { FailoverTest.pollInterval(afterQuery: .milliseconds($0)).milliseconds }
+        #expect(pauses == [100, 1200, 2000])
+        let target = ProbeTarget(socket: .local("/a"), request: .greeting)
+        let intervals = [1, 500].map { OutageProbe(Array(repeating: target, count: $0), interval: .milliseconds(500)) }
+        #expect(intervals.map(\.interval.milliseconds) == [500, 1000])
+    }
+
+    @Test
     func `The probe has closed its connections when it ends`() throws {
         let path = "/tmp/haven-probe-\(getpid()).sock"
         let listening = try StreamSocket.listenUnix(path: path, mode: 0o600)
         defer { unlink(path) }
-        let probe = OutageProbe([ProbeTarget(socket: .local(path), request: .http(HTTPCheck()))])
+        let probe = OutageProbe([ProbeTarget(socket: .local(path), request: .http(HTTPCheck()))], interval: .seconds(1))
         probe.begin()
         let isConnected = haven_poll_one(listening.number, Int16(POLLIN), 60_000) > 0
         probe.end()

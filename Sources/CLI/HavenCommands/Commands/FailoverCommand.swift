@@ -14,12 +14,13 @@ struct FailoverCommand: ParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             abstract: "Take a node out of service, bring it back and report what clients saw.",
             discussion: """
-                The test starts only in a healthy cluster. It sends 20 requests per second through each listener, and \
+                The test starts only in a healthy cluster. It sends requests through each listener, and \
                 reports the failed requests and the longest gap between two responses, for both failover and failback.
                 """
         )
 
         private static let timeouts: ClosedRange<Milliseconds> = 1000...86_400_000
+        private static let intervals: ClosedRange<Milliseconds> = 50...2000
 
         @Argument(help: "The node to take out (default: the one with the most resources).")
         var node: NodeName?
@@ -33,6 +34,9 @@ struct FailoverCommand: ParsableCommand {
         @Option(help: "The timeout for each move and for the node's return (default: 5m, or 15m for fence).")
         var timeout: String?
 
+        @Option(help: "The time between two requests to a listener. Raise it for small nodes or rate limits.")
+        var interval: String = "50ms"
+
         @Flag(help: "Print JSON.")
         var json: Bool = false
 
@@ -42,8 +46,20 @@ struct FailoverCommand: ParsableCommand {
                 let remedy: String = "expected a time from 1s to 1d, such as 10m"
                 throw CommandFailure(.usage, "--timeout cannot be \"\(timeout ?? "")\"; \(remedy)")
             }
+            guard let spacing: Milliseconds = Milliseconds(interval, bare: .seconds), Self.intervals.contains(spacing)
+            else {
+                let remedy: String = "expected a time from 50ms to 2s, such as 500ms"
+                throw CommandFailure(.usage, "--interval cannot be \"\(interval)\"; \(remedy)")
+            }
             try FailoverTest.run(
-                FailoverTest.Options(node: node, fault: fault, isConfirmed: isConfirmed, timeout: limit, json: json),
+                FailoverTest.Options(
+                    node: node,
+                    fault: fault,
+                    isConfirmed: isConfirmed,
+                    timeout: limit,
+                    interval: spacing,
+                    json: json
+                ),
                 session
             )
         }

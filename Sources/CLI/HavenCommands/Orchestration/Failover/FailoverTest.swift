@@ -21,10 +21,13 @@ struct FailoverTest {
         var fault: Fault
         var isConfirmed: Bool
         var timeout: Milliseconds
+        var interval: Milliseconds
         var json: Bool
     }
 
     private static let pollInterval: Duration = .milliseconds(100)
+    /// Well below the time after which a standby that is not renewed ends.
+    private static let longestPollInterval: Duration = .seconds(2)
     /// A phase ends once requests have succeeded for this long.
     private static let steadyTime: Duration = .seconds(1)
     /// The longest wait for that, and for servers to pass their checks.
@@ -79,7 +82,10 @@ struct FailoverTest {
         self.session = session
         temporaryStandby = TemporaryStandby(of: view.node, session)
         progress = FailoverProgress(node: view.node, moves: view.moves, before: status)
-        probe = OutageProbe(ProbeTarget.all(in: configuration, moving: view.moves.compactMap(\.address)))
+        probe = OutageProbe(
+            ProbeTarget.all(in: configuration, moving: view.moves.compactMap(\.address)),
+            interval: options.interval.duration
+        )
         report = FailoverReport(node: view.node, fault: options.fault, moves: view.moves, stops: progress.stops)
     }
 
@@ -174,8 +180,8 @@ struct FailoverTest {
         }
         try wait(for: "to return to \(node); see haven status", progress.displaced)
         let deadline: Instant = Clock.monotonic() + Self.settleTimeout
-        while Clock.monotonic() < deadline, !progress.areServersBack(try session.status()) {
-            pause()
+        while case let start = Clock.monotonic(), start < deadline, !progress.areServersBack(try session.status()) {
+            pause(afterQuery: Clock.monotonic() - start)
         }
         report.back = try conclude("back")
     }
@@ -186,7 +192,8 @@ struct FailoverTest {
     private func wait(for goal: String, _ pending: (StatusView) -> [String]) throws(CommandFailure) {
         let deadline: Instant = Clock.monotonic() + options.timeout.duration
         while true {
-            let isLate: Bool = Clock.monotonic() >= deadline
+            let start: Instant = Clock.monotonic()
+            let isLate: Bool = start >= deadline
             do throws(CommandFailure) {
                 let names: String = pending(try session.status()).joined(separator: ", ")
                 if names.isEmpty { return }
@@ -194,7 +201,7 @@ struct FailoverTest {
             } catch {
                 if isLate { throw error }
             }
-            pause()
+            pause(afterQuery: Clock.monotonic() - start)
         }
     }
 
@@ -217,9 +224,14 @@ struct FailoverTest {
         return results
     }
 
-    private func pause() {
+    /// The leader builds the status at real-time priority, so back-to-back queries would starve a slow node's proxy.
+    static func pollInterval(afterQuery duration: Duration) -> Duration {
+        min(max(duration * 4, pollInterval), longestPollInterval)
+    }
+
+    private func pause(afterQuery duration: Duration = .zero) {
         temporaryStandby.renew()
-        Pause.until(Clock.monotonic() + Self.pollInterval)
+        Pause.until(Clock.monotonic() + Self.pollInterval(afterQuery: duration))
     }
 
     /// With `--json`, standard output carries the report alone.

@@ -8,8 +8,6 @@ import Synchronization
 
 /// Sends requests to targets at a steady rate on a thread of its own, and counts what becomes of them.
 final class OutageProbe: Sendable {
-    /// The time between two requests to one target, whatever became of the earlier ones.
-    static let shortestInterval: Duration = .milliseconds(50)
     /// With many targets the interval grows, so that all together get at most this many requests a second.
     static let highestRate: Int = 500
     /// A request fails after this long.
@@ -27,13 +25,14 @@ final class OutageProbe: Sendable {
     }
 
     let targets: [ProbeTarget]
+    /// The time between two requests to one target, whatever became of the earlier ones.
     let interval: Duration
     private let state: Mutex<State>
     private let running: DispatchGroup = DispatchGroup()
 
-    init(_ targets: [ProbeTarget]) {
+    init(_ targets: [ProbeTarget], interval: Duration) {
         self.targets = targets
-        interval = max(Self.shortestInterval, Duration.seconds(targets.count) / Self.highestRate)
+        self.interval = max(interval, Duration.seconds(targets.count) / Self.highestRate)
         let start: Instant = Clock.monotonic()
         state = Mutex(State(tallies: targets.map { _ in RequestTally(start: start) }))
     }
