@@ -25,6 +25,9 @@ public enum Target: String, CaseIterable, Sendable {
     /// Hosts that were power-cycled.
     case fences
 
+    /// Whether it limits a time, and not a count of faults.
+    var isTime: Bool { rawValue.hasSuffix("_ms") }
+
     /// The highest value that meets the target; nil where the step has no such target.
     ///
     /// The limits are set for the profile `lan`. Those that depend on the timers do not apply to `wan`.
@@ -52,6 +55,10 @@ struct TargetResult: Encodable, Equatable {
     /// Nil if a run has no figure, because what it waited for did not happen.
     var worst: Double?
     var limit: Double
+    /// Whether what it waited for happened in every run, but too late.
+    var isLate: Bool
+    /// The load in the least busy run that missed it.
+    var load: MachineLoad?
 
     var isMet: Bool { worst.map { $0 <= limit } ?? false }
 
@@ -67,7 +74,14 @@ struct TargetResult: Encodable, Equatable {
             guard let limit = target.limit(in: step, profile: profile) else { return nil }
             let values: [Double] = runs.compactMap { $0.figure(target) }
             let worst: Double? = values.count == runs.count ? values.max()?.rounded(.up) : nil
-            return TargetResult(name: target.rawValue, worst: worst, limit: limit)
+            let loads: [MachineLoad] = runs.filter { $0.figure(target) ?? 0 > limit }.compactMap(\.load)
+            return TargetResult(
+                name: target.rawValue,
+                worst: worst,
+                limit: limit,
+                isLate: target.isTime && worst ?? 0 > limit,
+                load: loads.min { $0.cpuPercent < $1.cpuPercent }
+            )
         }
     }
 

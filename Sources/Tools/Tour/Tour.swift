@@ -91,7 +91,10 @@ public struct Tour {
         for run in 1...settings.runs {
             for step in StepName.allCases {
                 tell("\n== \(settings.runs > 1 ? "run \(run) of \(settings.runs): " : "")\(step.title)")
-                report.results.append(try itinerary.perform(step))
+                let before: ProcessorLoad = ProcessorLoad()
+                var result: StepResult = try itinerary.perform(step)
+                result.load = MachineLoad(since: before)
+                report.results.append(result)
             }
         }
     }
@@ -103,16 +106,8 @@ public struct Tour {
             try Data(try report.json().utf8).write(to: URL(fileURLWithPath: path))
             tell("\nreport written to \(path)")
         }
-        let objections = report.objections
-        guard objections.isEmpty else {
-            tell("\nVERDICT: NOT GOOD\n" + objections.map { "  \($0)" }.joined(separator: "\n"))
-            return false
-        }
-        tell(
-            "\nVERDICT: GOOD: all targets met, never two owners of \(Stage.address), sessions kept unless their "
-                + "server died, no wrong answer, never two database writers, no write lost that all replicas had or "
-                + "that the shared-disk database had confirmed, no request to a server on a node declared lost"
-        )
-        return true
+        let verdict: Verdict = report.verdict
+        tell("\n\(verdict.text)")
+        return verdict.isGood
     }
 }

@@ -31,6 +31,7 @@ public struct StepResult: Hashable, Sendable {
     public var wrong: [String] = []
     /// What the step measured for its targets, apart from the outage.
     public var figures: [Target: Double] = [:]
+    var load: MachineLoad?
 
     /// Starts a result.
     public init(_ step: StepName) { self.step = step }
@@ -64,8 +65,11 @@ public struct TourReport: Sendable {
     }
 
     /// What spoils the verdict; empty for a good one.
-    public var objections: [String] {
+    public var objections: [String] { verdict.failures + verdict.delays.map(\.text) }
+
+    var verdict: Verdict {
         var objections: [String] = []
+        var delays: [Verdict.Delay] = []
         for step in StepName.allCases {
             let results = results(of: step)
             if results.isEmpty { objections.append("\(step.rawValue): did not run") }
@@ -75,9 +79,13 @@ public struct TourReport: Sendable {
             objections += Self.objections(to: step, losses: results.map(\.loss))
             for target in targets(of: step) where !target.isMet {
                 let worst: String = target.worst.map(Self.figure) ?? "unbounded"
-                objections.append(
+                let text: String =
                     "\(step.rawValue): target missed: \(target.name) is \(worst), at most \(Self.figure(target.limit))"
-                )
+                if target.isLate {
+                    delays.append(Verdict.Delay(text: text, load: target.load))
+                } else {
+                    objections.append(text)
+                }
             }
             let double = results.map(\.doubleOwner).max() ?? 0
             if double > 0 {
@@ -91,7 +99,7 @@ public struct TourReport: Sendable {
                 objections.append("\(step.rawValue): \(wrong.count) wrong answers (\(kinds))")
             }
         }
-        return objections
+        return Verdict(failures: objections, delays: delays)
     }
 
     private static func objections(to step: StepName, losses: [ServerLoss?]) -> [String] {
@@ -182,6 +190,8 @@ public struct TourReport: Sendable {
             /// In milliseconds after the loss, the worst; left out where it is not what the step is about.
             var lastRequest: Double?
             var targets: [TargetResult]
+            /// One for each run.
+            var loads: [MachineLoad]
 
             enum CodingKeys: String, CodingKey {
                 case name
@@ -192,7 +202,7 @@ public struct TourReport: Sendable {
                 case doubleOwner = "double_owner_ms"
                 case services = "services_ms_median"
                 case lastRequest = "last_request_after_loss_ms"
-                case targets
+                case targets, loads
             }
 
             func encode(to encoder: any Encoder) throws {
@@ -206,6 +216,7 @@ public struct TourReport: Sendable {
                 try container.encode(services, forKey: .services)
                 try container.encodeIfPresent(lastRequest, forKey: .lastRequest)
                 try container.encode(targets, forKey: .targets)
+                try container.encode(loads, forKey: .loads)
             }
         }
 
@@ -240,7 +251,8 @@ public struct TourReport: Sendable {
                     }
                 ),
                 lastRequest: losses.map(\.lastRequest).max(),
-                targets: targets(of: step)
+                targets: targets(of: step),
+                loads: results.compactMap(\.load)
             )
         }
         let encoder = JSONEncoder()

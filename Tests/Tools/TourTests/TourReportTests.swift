@@ -117,6 +117,30 @@ struct TourReportTests {
     }
 
     @Test
+    func `A busy computer explains a late answer, and nothing else`() {
+        func verdict(busy: [Int], _ change: (inout StepResult) -> Void) -> String {
+            var all = TourReport()
+            for percent in busy {
+                all.results +=
+                    report {
+                        $0.load = MachineLoad(cpuPercent: percent, loadAverage: 7.5, cpus: 2)
+                        change(&$0)
+                    }.results
+            }
+            return all.verdict.text
+        }
+        let late: (inout StepResult) -> Void = { if $0.step == .hang { $0.web = 900 } }
+        #expect(verdict(busy: [100]) { _ in }.hasPrefix("VERDICT: GOOD"))
+        #expect(verdict(busy: [100], late).hasPrefix("VERDICT: SAFE, SPEED UNKNOWN"))
+        #expect(verdict(busy: [100], late).hasSuffix("is 900, at most 800 (2 CPUs 100% busy, load average 7.5)"))
+        #expect(verdict(busy: [100, 40], late).hasPrefix("VERDICT: NOT GOOD: all safety checks passed"))
+        let unsafe = "VERDICT: NOT GOOD: a safety check failed"
+        #expect(verdict(busy: [100]) { $0.figures[.failedRequests] = 1 }.hasPrefix(unsafe))
+        #expect(verdict(busy: [100]) { $0.figures[.resetAfterTakeover] = nil }.hasPrefix(unsafe))
+        #expect(verdict(busy: [100]) { $0.doubleOwner = 5 }.hasPrefix(unsafe))
+    }
+
+    @Test
     func `A client that is never reset misses its target`() throws {
         let hanging = report { $0.figures[.resetAfterTakeover] = nil }
         #expect(hanging.objections == ["power-off: target missed: reset_after_takeover_ms is unbounded, at most 1000"])
