@@ -1,11 +1,10 @@
-/// What a host keeps when its power goes: the changed parts of /etc, /var/lib and /var/log.
+/// What a host keeps when its power goes: the files that it has written to its `HostLayers`.
 struct HostDisk {
     let specification: LabSpecification
     let paths: LabPaths
     let machine: String
 
-    /// The parts of the machine's own tree that a host sees through a layer of its own.
-    static let layers = [("/etc", "etc"), ("/var/lib", "lib"), ("/var/log", "log")]
+    var layers: HostLayers { HostLayers(specification: specification, disk: paths.disk(machine)) }
 
     /// Present until the first boot has made the directories that must not show the machine's own.
     var freshMark: String { "\(paths.disk(machine))/fresh" }
@@ -15,14 +14,9 @@ struct HostDisk {
     /// - Parameter secrets: Files below /etc/haven-lab, by name.
     /// - Throws: what could not be written.
     func create(secrets: [String: String]) throws(LabError) {
-        let disk = paths.disk(machine)
-        guard !LabFiles.exists(disk) else { return }
-        for (_, layer) in Self.layers {
-            // Overlays take the mode of their root from the upper directory.
-            try LabFiles.makeDirectory("\(disk)/\(layer)/upper", mode: 0o755)
-            try LabFiles.makeDirectory("\(disk)/\(layer)/work")
-        }
-        let etc = "\(disk)/etc/upper"
+        guard !LabFiles.exists(paths.disk(machine)) else { return }
+        let etc: String = layers.upper(of: "/etc")
+        try LabFiles.makeDirectory(etc)
         try LabFiles.write("\(etc)/hosts", specification.hostsFile, mode: 0o644)
         try LabFiles.write("\(etc)/hostname", machine + "\n", mode: 0o644)
         try LabFiles.makeDirectory("\(etc)/haven-lab")
@@ -32,28 +26,21 @@ struct HostDisk {
         try LabFiles.write(freshMark, "")
     }
 
-    /// The shell script by which PID 1 builds its view of the file system, in its own mount namespace.
+    /// The shell script by which PID 1 completes its view of the file system, once `layers` are mounted.
     ///
     /// The lab's directory goes out of sight with the last lines, so everything that comes from it is mounted before.
     var mountScript: String {
-        let disk = paths.disk(machine)
-        let overlays = Self.layers.map { target, layer in
-            let upper = "\(disk)/\(layer)/upper"
-            let work = "\(disk)/\(layer)/work"
-            return "mount -t overlay overlay -o lowerdir=\(target),upperdir=\(upper),workdir=\(work) \(target)"
-        }
         let agents =
             specification.fenceAgents == nil
             ? [] : ["mount -t overlay overlay -o ro,lowerdir=\(paths.fenceAgents):/usr/sbin /usr/sbin"]
         return
-            (["set -eu", "umask 022", Self.hideNamespaces, Self.mountProc] + overlays + agents
+            (["set -eu", "umask 022", Self.hideNamespaces, Self.mountProc] + agents
             + [firstBoot, Self.mountRun(machine)])
             .joined(separator: "\n")
     }
 
     /// A mount of a namespace keeps it alive: a host must hold none, or a powered-off neighbour's stack would linger.
     private static let hideNamespaces = """
-        mount --make-rprivate /
         if mountpoint -q /run/netns; then umount -R -l /run/netns; fi
         """
 

@@ -31,8 +31,9 @@ public enum HostInit {
         let outerPid = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self")
         let disk = HostDisk(specification: specification, paths: paths, machine: machine)
         let systemd: HostSystemd = HostSystemd(specification: specification, paths: paths, machine: machine)
+        if systemd.isWanted { try systemd.enterGroup(outerPid: outerPid) }
+        try disk.layers.mount()
         if systemd.isWanted {
-            try systemd.enterGroup(outerPid: outerPid)
             try LabTool.run("sh", ["-s"], input: disk.mountScript)
             try systemd.installUnits()
             try Descriptor(owning: dup(STDOUT_FILENO)).writeAll(Array("\(readyWord) \(outerPid)\n".utf8))

@@ -52,9 +52,10 @@ struct HostSystemd {
         }
         try LabTool.run("sh", ["-s"], input: Self.isolationScript)
         let directory: String = "/lib/systemd/system"
+        let daemons: String = specification.programDirectories.last ?? ""
         let lines: [String] = unit.split(separator: "\n").map { line in
             guard line.hasPrefix("ExecStart=") else { return String(line) }
-            return "ExecStart=\"\(specification.executable)d\"" + line.drop { $0 != " " }
+            return "ExecStart=\"\(daemons)/havend\"" + line.drop { $0 != " " }
         }
         try LabFiles.write("\(directory)/havend.service", lines.joined(separator: "\n") + "\n", mode: 0o644)
         // There is no journal: output goes to the files that other lab hosts use.

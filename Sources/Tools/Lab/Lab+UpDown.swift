@@ -137,8 +137,7 @@ extension Lab {
         guard let source = specification.fenceAgents else { return }
         try LabFiles.makeDirectory(paths.fenceAgents, mode: 0o755)
         // Those that are programs lie beside the others of the same build.
-        let programs = specification.executable.split(separator: "/").dropLast().joined(separator: "/")
-        for directory in [source, "/\(programs)"] {
+        for directory in [source] + specification.programDirectories where directory != "/usr/sbin" {
             let names = (try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []
             for name in names where name.hasPrefix("fence_") && !name.contains(".") {
                 guard let bytes = FileManager.default.contents(atPath: "\(directory)/\(name)") else { continue }

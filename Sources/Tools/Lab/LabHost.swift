@@ -37,12 +37,19 @@ public struct LabHost: Sendable {
     public func invocation(_ words: [String]) throws(LabError) -> Invocation {
         guard let first = firstProcess else { throw .isOff(host: name) }
         guard let nsenter = Invocation.find("nsenter") else { throw .failed("the program “nsenter” is not installed") }
+        // Entering the mount namespace changes to its root. `--wd=/` would be the computer's root instead.
         var call = Invocation(
             nsenter,
-            ["--target=\(first.pid)", "--mount", "--uts", "--ipc", "--net", "--pid", "--wd=/", "--"] + words
+            ["--target=\(first.pid)", "--mount", "--uts", "--ipc", "--net", "--pid", "--"] + words
         )
         call.environment = Self.environment(specification)
         return call
+    }
+
+    /// Makes the host see the files that the computer has replaced; the calling process must have one thread.
+    public func refreshFiles() throws(LabError) {
+        guard let first = firstProcess else { throw .isOff(host: name) }
+        try HostLayers.refresh(hostProcess: first.pid)
     }
 
     /// Runs a program on this host to its end.
@@ -71,9 +78,8 @@ public struct LabHost: Sendable {
 
     /// What every program on a host finds in its environment: the product's programs come first.
     static func environment(_ specification: LabSpecification) -> [String: String] {
-        let directory = specification.executable.lastIndex(of: "/").map { specification.executable[..<$0] } ?? "/"
         var environment = [
-            "PATH": "\(directory):\(Invocation.searchPath)",
+            "PATH": (specification.programDirectories + [Invocation.searchPath]).joined(separator: ":"),
             "HOME": "/root",
             "LANG": "C.UTF-8",
         ]

@@ -14,6 +14,14 @@ public struct LabSpecification: Codable, Hashable, Sendable {
     public let fenceAgents: String?
     /// The agent's unit file, if the hosts run systemd as PID 1; nil for hosts without systemd.
     public var systemdUnit: String?
+    /// Directories of the computer that all hosts may write to.
+    public private(set) var sharedDirectories: [String]?
+    /// Where `executable` is, and the `sbin` beside that if the agent is installed there.
+    var programDirectories: [String] {
+        let directory: URL = URL(filePath: executable).deletingLastPathComponent()
+        let daemons: String = directory.deletingLastPathComponent().appending(path: "sbin").path
+        return [directory.path] + (LabFiles.exists(executable + "d") ? [] : [daemons].filter(LabFiles.exists))
+    }
 
     /// The host outside of the cluster, from which services are used.
     public static let client = "client"
@@ -55,6 +63,19 @@ public struct LabSpecification: Codable, Hashable, Sendable {
         self.hosts = hosts
         self.executable = executable
         self.fenceAgents = fenceAgents
+    }
+
+    /// Lets all hosts write to a directory of the computer.
+    public mutating func share(_ directory: String) throws(LabError) {
+        let path: String = URL(filePath: directory).resolvingSymlinksInPath().path
+        guard (try? FileManager.default.contentsOfDirectory(atPath: path)) != nil else {
+            throw .invalid("cannot share “\(directory)”: it is not a directory")
+        }
+        for own in HostLayers.system + HostLayers.virtual
+        where MountTable.path(path, isWithin: own) || MountTable.path(own, isWithin: path) {
+            throw .invalid("cannot share “\(directory)”: each host has its own \(own); use a directory in /tmp")
+        }
+        sharedDirectories = (sharedDirectories ?? []) + [path]
     }
 
     private static func isName(_ text: String, allowing extra: String) -> Bool {
@@ -162,24 +183,24 @@ extension LabSpecification {
 }
 
 extension LabSpecification {
-    /// The agent's unit file: that of the sources which a program was built from, else the installed one.
+    /// The agent's unit file: that in the sources or the prefix of a program, else the system's.
     public static func systemdUnit(above executable: String) throws(LabError) -> String {
         let sources: [String] = executable.indices.reversed().filter { executable[$0] == "/" }
-            .map { "\(executable[..<$0])/cluster-configs/systemd" }
+            .flatMap { ["\(executable[..<$0])/cluster-configs/systemd", "\(executable[..<$0])/lib/systemd/system"] }
         let installed: [String] = ["/usr/local/lib", "/usr/lib", "/lib"].map { "\($0)/systemd/system" }
         guard let path = (sources + installed).map({ "\($0)/havend.service" }).first(where: LabFiles.exists) else {
-            throw .failed("havend.service is neither in the source tree of \(executable) nor installed")
+            throw .failed("havend.service is neither in the source tree or prefix of \(executable) nor in /lib/systemd")
         }
         return path
     }
 
-    /// The directory `fence-agents` of the sources that a program was built from; nil for an installed program.
+    /// The directory with the lab's fence agent, in the sources or the prefix of a program.
     public static func fenceAgentsDirectory(above executable: String) -> String? {
         var path = executable[...]
         while let slash = path.lastIndex(of: "/") {
             path = path[..<slash]
-            let candidate = "\(path)/fence-agents"
-            if FileManager.default.isExecutableFile(atPath: "\(candidate)/fence_lab_pdu") { return candidate }
+            for candidate in ["\(path)/fence-agents", "\(path)/lib/haven/fence-agents"]
+            where FileManager.default.isExecutableFile(atPath: "\(candidate)/fence_lab_pdu") { return candidate }
         }
         return nil
     }

@@ -159,16 +159,15 @@ struct Itinerary {
 
     /// By process id, inside the host's own process space.
     private var stopScript: String {
-        let executable = stage.lab.specification.executable
-        let directory = executable.lastIndex(of: "/").map { executable[..<$0] } ?? ""
-        return """
-            for process in /proc/[0-9]*; do
-              for program in havend haven-proxy; do
-                if [ "$process/exe" -ef '\(directory)'/$program ]; then kill -STOP "${process#/proc/}"; fi
-              done
-            done
+        """
+        agent=$(command -v havend) proxy=$(command -v haven-proxy)
+        for process in /proc/[0-9]*; do
+          for program in "$agent" "$proxy"; do
+            if [ "$process/exe" -ef "$program" ]; then kill -STOP "${process#/proc/}"; fi
+          done
+        done
 
-            """
+        """
     }
 
     /// The end of a step after which the node comes back by itself.

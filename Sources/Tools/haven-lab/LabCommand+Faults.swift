@@ -86,7 +86,9 @@ struct LabExec: ParsableCommand {
         guard !words.isEmpty else {
             throw ValidationError("specify a program, as in: haven lab exec \(host) -- ip address")
         }
-        try options.open().host(host).invocation(words).replaceThisProcess()
+        let target: LabHost = try options.open().host(host)
+        try target.refreshFiles()
+        try target.invocation(words).replaceThisProcess()
     }
 }
 

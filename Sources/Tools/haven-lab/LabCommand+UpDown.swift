@@ -22,12 +22,16 @@ struct LabUp: ParsableCommand {
     @Flag(help: "Run systemd as PID 1 of every host, with the agent's unit.")
     var systemd: Bool = false
 
+    @Option(help: "A directory of this computer that all hosts may write to. Repeat it for several.")
+    var share: [String] = []
+
     func run() throws {
         var specification = try options.specification(
             hosts: hosts.split(separator: ",", omittingEmptySubsequences: false).map(String.init),
             fenceAgents: fenceAgents
         )
         if systemd { specification.systemdUnit = try LabSpecification.systemdUnit(above: specification.executable) }
+        for directory in share { try specification.share(directory) }
         let signals = try SignalInput([2, 15, 1])
         try Lab.up(specification, isInterrupted: { signals.next() != nil }, progress: LabUp.tell)
     }

@@ -65,7 +65,7 @@ def build(lab: Lab) -> None:
     ):
         (lab.directory / name).write_text(f"#!/bin/sh\n{script}\n")
         (lab.directory / name).chmod(0o755)
-    must(lab.control("up", "--hosts", ",".join(lab.hosts), timeout=180))
+    must(lab.control("up", "--hosts", ",".join(lab.hosts), "--share", str(lab.directory), timeout=180))
     for host in lab.hosts:
         delay_file(lab, host).touch()
         must(

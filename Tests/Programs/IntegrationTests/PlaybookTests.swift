@@ -70,7 +70,7 @@ extension IntegrationTests {
             return result.output.text
         }
 
-        /// Lab hosts share /usr and /var/cache with this machine, and the package must not be installed there.
+        /// The package needs a writable /usr.
         private static let privateUsr = """
             mount -t tmpfs -o mode=755 tmpfs /var/cache
             cd /var/cache

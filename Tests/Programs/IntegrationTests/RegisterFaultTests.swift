@@ -102,7 +102,9 @@ extension IntegrationTests {
                 (try? cluster.run("ctl1", ["haven", "node", "unstandby", "--all"]))?.isSuccess == true
             }
             try cluster.wait("everything runs again, and its clients are served", within: .seconds(90)) {
-                guard let status = cluster.status("ctl1"), let place = status.place(of: "Register") else { return false }
+                guard let status = cluster.status("ctl1"), let place = status.place(of: "Register") else {
+                    return false
+                }
                 return status.online.count == 3 && status.place(of: "Free") != nil
                     && status.place(of: "VirtualIP") == place && (try? cluster.owners(of: Self.address)) == [place]
             }
@@ -215,7 +217,7 @@ final class SharedDirectory {
     let path: String
 
     init() throws {
-        path = FileManager.default.temporaryDirectory.path + "/haven-faults-\(UUID().uuidString)"
+        path = LabScope.sharedDirectory(of: try TestCluster.current().lab.specification.name) + "/\(UUID().uuidString)"
         try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: false)
     }
 

@@ -1,0 +1,41 @@
+/// The mounts of a mount namespace, from its `mountinfo` file in /proc.
+struct MountTable {
+    /// One mount.
+    struct Entry: Equatable {
+        let path: String
+        let options: [Substring]
+        let source: String
+    }
+
+    /// In the kernel's order; of several mounts at one path, only the last.
+    private(set) var entries: [Entry] = []
+
+    init(mountInfo: String) {
+        for line in mountInfo.split(separator: "\n") {
+            let fields: [Substring] = line.split(separator: " ", omittingEmptySubsequences: false)
+            guard let dash: Int = fields.firstIndex(of: "-"), dash > 5, dash + 2 < fields.count else { continue }
+            let path: String = Self.unescaped(fields[4])
+            entries.removeAll { $0.path == path }
+            entries.append(Entry(path: path, options: fields[5].split(separator: ","), source: "\(fields[dash + 2])"))
+        }
+    }
+
+    /// Whether `path` is `directory` or lies below it.
+    static func path(_ path: String, isWithin directory: String) -> Bool {
+        directory == "/" || path == directory || path.hasPrefix(directory + "/")
+    }
+
+    /// Those of `paths` that lie below `directory`, but not below another of them that does.
+    static func outermost(_ paths: [String], below directory: String) -> [String] {
+        let inner: Set<String> = Set(paths.filter { $0 != directory && path($0, isWithin: directory) })
+        return inner.filter { one in !inner.contains { $0 != one && path(one, isWithin: $0) } }.sorted()
+    }
+
+    /// The kernel writes space, tab, newline and backslash as a backslash and three octal digits.
+    private static func unescaped(_ field: Substring) -> String {
+        let parts: [Substring] = field.split(separator: "\\", omittingEmptySubsequences: false)
+        return parts.dropFirst().reduce(String(parts[0])) { text, part in
+            text + (UInt8(part.prefix(3), radix: 8).map { String(UnicodeScalar($0)) } ?? "") + part.dropFirst(3)
+        }
+    }
+}
