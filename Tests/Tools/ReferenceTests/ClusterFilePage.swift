@@ -157,8 +157,7 @@ enum ClusterFilePage {
             title: "Virtual IP parameters",
             depth: 3,
             text: """
-                `haven resource create` takes the same parameters. Leaving out `cidr_netmask`, and every parameter from
-                `iflabel` to `arp_bg`, needs [protocol level](../guide/upgrades.md#protocol-levels) 3.
+                `haven resource create` takes the same parameters.
                 """,
             example: """
                 resources:

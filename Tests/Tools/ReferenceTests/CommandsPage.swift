@@ -17,8 +17,22 @@ enum CommandsPage {
             """
         )
         page.table(["command", "purpose"], root.visibleSubcommands.map(row))
-        for command in root.visibleSubcommands { add(command, to: &page) }
+        let shared = sharedRows(of: root)
+        page.heading("Shared options")
+        page.prose("These have the same meaning in every command whose synopsis has them, unless it describes them.")
+        page.table(["option", "meaning"], shared)
+        for command in root.visibleSubcommands { add(command, without: shared, to: &page) }
         return page.text
+    }
+
+    /// For each option, the description that most commands have, if at least five do.
+    private static func sharedRows(of root: CommandTree.Command) -> [[String]] {
+        func rows(_ command: CommandTree.Command) -> [[String]] {
+            command.visibleArguments.map(row) + command.visibleSubcommands.flatMap(rows)
+        }
+        let counts = Dictionary(rows(root).filter { $0[0].hasPrefix("`-") }.map { ($0, 1) }, uniquingKeysWith: +)
+        return Dictionary(grouping: counts.filter { $0.value >= 5 }) { $0.key[0] }.sorted { $0.key < $1.key }
+            .compactMap { $0.value.max { ($0.value, $0.key[1]) < ($1.value, $1.key[1]) }?.key }
     }
 
     private static func title(_ command: CommandTree.Command) -> String { command.path.joined(separator: " ") }
@@ -31,7 +45,7 @@ enum CommandsPage {
         text.replacing("<", with: "\\<").replacing("*", with: "\\*")
     }
 
-    private static func add(_ command: CommandTree.Command, to page: inout Markdown) {
+    private static func add(_ command: CommandTree.Command, without shared: [[String]], to page: inout Markdown) {
         page.heading(title(command), depth: min(command.path.count, 3))
         let aliases = (command.aliases ?? []).map { "Alias: `\($0)`." }
         let usual = command.defaultSubcommand.map { "The default command is `\($0)`." }
@@ -47,13 +61,12 @@ enum CommandsPage {
                 page.prose(escaped(String(paragraph)))
             }
         }
-        if !command.visibleArguments.isEmpty {
-            page.table(["argument", "meaning"], command.visibleArguments.map(row))
-        }
+        let own = command.visibleArguments.map(row).filter { !shared.contains($0) }
+        if !own.isEmpty { page.table(["argument", "meaning"], own) }
         if !command.visibleSubcommands.isEmpty {
             page.table(["command", "purpose"], command.visibleSubcommands.map(row))
         }
-        for subcommand in command.visibleSubcommands { add(subcommand, to: &page) }
+        for subcommand in command.visibleSubcommands { add(subcommand, without: shared, to: &page) }
     }
 
     private static func row(_ argument: CommandTree.Argument) -> [String] {

@@ -12,10 +12,6 @@ enum OptionPages {
         "A `SCORE` is a whole number, `INFINITY` or `-INFINITY`; 1000000 and more is `INFINITY`."
     private static let seconds =
         "A number without a unit counts seconds on the command line; a cluster file needs the unit."
-    private static let levels = """
-        A cluster refuses an option until it has reached the option's
-        [protocol level](../guide/upgrades.md#protocol-levels).
-        """
 
     static func listeners() -> String {
         var page = Markdown("Listener options", source: "Listener.options")
@@ -32,7 +28,7 @@ enum OptionPages {
             `--unset` restores the default of an option and of those that refine it.
 
             \(units) A number without a unit counts milliseconds on the command line; a cluster file needs the unit.
-            \(booleans) \(levels)
+            \(booleans)
             """
         )
         add(Listener.options.descriptions, to: &page)
@@ -57,8 +53,7 @@ enum OptionPages {
             The address is `ADDRESS:PORT`, `HOST:PORT`, or the path of a Unix socket on each node, with or without
             `unix@`. Each node resolves a host name every 10s. Two servers of one listener cannot have the same address.
 
-            \(units) A number without a unit counts milliseconds. \(levels) Host names and Unix sockets need protocol
-            level 2.
+            \(units) A number without a unit counts milliseconds.
             """
         )
         add(Server.options.descriptions, separator: " ", to: &page)
@@ -82,7 +77,7 @@ enum OptionPages {
             [cluster file](cluster-file.md#resources) the attributes are the keys of `meta`. Where the default is the
             cluster property, see [cluster properties](cluster-properties.md).
 
-            \(units) \(seconds) \(booleans) \(scores) \(levels)
+            \(units) \(seconds) \(booleans) \(scores)
             """
         )
         page.heading("Resources")
@@ -116,7 +111,7 @@ enum OptionPages {
             `monitor role=Promoted` (or `Master`) selects the *promoted monitor*, which applies to promoted instances of
             an OCF resource. `role=Unpromoted`, `Slave` and `Started` all select the ordinary monitor.
 
-            \(units) \(seconds) \(levels)
+            \(units) \(seconds)
             """
         )
         page.heading("Defaults by resource class")
@@ -143,7 +138,7 @@ enum OptionPages {
             a [cluster file](cluster-file.md#alerts). A recipient inherits those of its alert. An empty value restores
             the default.
 
-            \(units) \(seconds) \(booleans) \(levels)
+            \(units) \(seconds) \(booleans)
             """
         )
         add(AlertMeta.options.descriptions, to: &page)
@@ -158,7 +153,7 @@ enum OptionPages {
             `haven node check` and `haven resource notify`, and keys in a [cluster file](cluster-file.md#node-checks).
             An empty value restores the default.
 
-            \(units) \(seconds) \(booleans) \(levels)
+            \(units) \(seconds) \(booleans)
             """
         )
         page.heading("Node checks", depth: 2)
@@ -177,7 +172,7 @@ enum OptionPages {
             An empty value restores the default. In a [cluster file](cluster-file.md#top-level) the properties are the
             keys of `properties`. `haven resource defaults` shows and sets \(defaults) too.
 
-            \(units) \(seconds) \(booleans) \(scores) \(levels)
+            \(units) \(seconds) \(booleans) \(scores)
             """
         )
         add(ClusterProperties.options.descriptions.map(withoutUnsetValue), to: &page)
@@ -245,10 +240,9 @@ enum OptionPages {
         default: break
         }
         let reset = option.unsetValue.map { $0.isEmpty ? "; an empty value restores it" : "; `\($0)` restores it" }
-        let later = option.laterSyntax.map { "; \($0.level) for \($0.text)" }
         let required = [option.parent, option.condition].compactMap(\.self).map { "Requires: `\($0)`" }
         return ["Syntax: \(syntax)", "Default: \(defaultText(option))\(reset ?? "")"]
-            + option.aliases.map { "Alias: `\($0)`" } + required + ["Protocol level: \(option.level)\(later ?? "")"]
+            + option.aliases.map { "Alias: `\($0)`" } + required
     }
 
     private static func examples(_ option: OptionDescription, _ separator: String) -> [String] {

@@ -11,7 +11,7 @@ struct ReferenceTests {
         "listener-options": OptionPages.listeners, "server-options": OptionPages.servers,
         "meta-attributes": OptionPages.metaAttributes, "operation-options": OptionPages.operations,
         "cluster-properties": OptionPages.properties, "alert-options": OptionPages.alerts,
-        "node-check-options": OptionPages.nodeChecks,
+        "node-check-options": OptionPages.nodeChecks, "upgrade-options": UpgradePage.text,
     ]
 
     @Test(arguments: pages.keys.sorted())

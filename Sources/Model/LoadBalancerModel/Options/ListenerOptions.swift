@@ -72,7 +72,7 @@ enum ListenerOptions {
             .choice(),
             default: .tcp,
             alwaysWritten: true,
-            help: "Whether the proxy relays a byte stream or parses HTTP/1.x requests and responses."
+            help: "Whether the proxy relays a byte stream or parses HTTP requests and responses."
         ),
         .plain(
             "balance",

@@ -37,7 +37,7 @@ package enum ListenerTLSOptions {
                 that it supports, ECDSA first.
 
                 A certificate stored with `haven lb cert load` takes precedence over the file at its path. In all TLS
-                paths, `{node}` stands for the node's name (protocol level 4).
+                paths, `{node}` stands for the node's name.
 
                 Each node's agent reads the files and checks them every 2s, so a renewed certificate needs no reload.
                 `haven status` names a file that cannot be used. The other TLS options require `crt` or `crt-list`, and
