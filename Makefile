@@ -18,13 +18,19 @@ toolchain:
 build-dependencies: toolchain
 	@.ci/system-packages build
 
-# Dependencies of the lab, the tests and the benchmarks.
+# Dependencies of the tests and the benchmarks.
 ground: toolchain
 	@.ci/system-packages build test
 
-# Builds all programs.
+# Builds the programs that are shipped, into BUILT.
+ifeq ($(CONFIGURATION),release)
+BUILT = $(abspath $(PACKAGE_BUILD)/release)
+build: programs
+else
+BUILT = $(CURDIR)/.build/$(CONFIGURATION)
 build: build-dependencies
 	$(SWIFT) build -c $(CONFIGURATION)
+endif
 
 # make package, make install
 include packaging/package.mk
@@ -42,14 +48,14 @@ vm-lab: package
 # root. STEPS="standby:ctl1 stop" selects steps, KEEP=1 leaves the lab running.
 openstack-lab: ground build
 	@.ci/system-packages openstack
-	HAVEN_BIN="$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)" Tests/OpenStack/run $(STEPS)
+	HAVEN_BIN="$(BUILT)" Tests/OpenStack/run $(STEPS)
 
 # Takes over a Pacemaker site and a keepalived site under load, and gives them back. Needs root. SITES=keepalived and
 # ROUNDS=plain select parts, HAVEN_BIN=directory tests those programs without a build. See docs/internals/takeover.md.
 .PHONY: takeover-lab
 takeover-lab: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages takeover
-	PATH="$(or $(HAVEN_BIN),$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)):$$PATH" Tests/Takeover/run $(SITES)
+	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Takeover/run $(SITES)
 
 # Syncs the stock haproxy.cfg of OpenStack-Ansible and of kolla-ansible to a lab cluster, changes it, renews a
 # certificate and drains servers with Ansible, under load. Needs root. SITES=kolla selects one, HAVEN_BIN=directory
@@ -57,19 +63,20 @@ takeover-lab: ground $(if $(HAVEN_BIN),,build)
 .PHONY: sync-lab
 sync-lab: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages deployment
-	PATH="$(or $(HAVEN_BIN),$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)):$$PATH" Tests/Deployment/run $(SITES)
+	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Deployment/run $(SITES)
 
 # The tour: builds three controllers on this host, injects faults and measures what clients see. Needs root. KEEP=1
 # leaves the lab running, RUNS=n repeats all steps n times, PROFILE=fast|lan|wan selects the timing profile. Results go
 # to lab-report.json.
-lab: ground build
-	@"$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
+lab: build
+	@.ci/system-packages lab
+	@"$(BUILT)/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
 	  $(if $(KEEP),--keep) --report lab-report.json
 
 # Random, overlapping faults against a lab cluster of NODES (3) for MINUTES (30), judged from outside. Needs root.
 # SEED=n repeats a plan, and HAVEN_BIN=directory tests those programs without a build. See docs/internals/endurance.md.
 .PHONY: endure endure-scale endure-memory endure-prove
-ENDURE = HAVEN_BIN="$(or $(HAVEN_BIN),$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path))" \
+ENDURE = HAVEN_BIN="$(or $(HAVEN_BIN),$(BUILT))" \
   Tests/Endure/run $(if $(NODES),--nodes $(NODES))
 endure endure-scale endure-memory endure-prove: ground $(if $(HAVEN_BIN),,build)
 endure:
@@ -172,39 +179,36 @@ simulator: ground
 
 # Measures the cost of an idle agent in clusters of 5 and 32 nodes, all on this host in a private network.
 bench-heartbeat: ground
-	$(SWIFT) build -c release --product bench
-	$(SWIFT) build -c release --product havend
-	.build/release/bench heartbeat
+	packaging/build $(PACKAGE_BUILD) bench havend
+	$(PACKAGE_BUILD)/release/bench heartbeat
 
 # Measures how long three real agents take to detect a dead one, RUNS (10) times in the profiles lan and fast;
 # PROFILE=fast|lan|wan selects one. NODES=n sets the cluster size: all agents run on this host at real-time priority,
 # and 32 saturate it.
 bench-detection: ground
-	$(SWIFT) build -c release --product bench
-	$(SWIFT) build -c release --product havend
-	.build/release/bench detection $(if $(NODES),--nodes $(NODES)) $(if $(PROFILE),--profile $(PROFILE)) $(if $(RUNS),--runs $(RUNS))
+	packaging/build $(PACKAGE_BUILD) bench havend
+	$(PACKAGE_BUILD)/release/bench detection $(if $(NODES),--nodes $(NODES)) $(if $(PROFILE),--profile $(PROFILE)) $(if $(RUNS),--runs $(RUNS))
 
 # Times the scheduler with 1,000 and 10,000 resources, and crm_simulate if it is installed.
 bench-placement: compare-schedulers
-	.build/release/oracle time
+	$(PACKAGE_BUILD)/release/oracle time
 
 # Compares Haven's scheduler with Pacemaker's crm_simulate (package pacemaker-cli-utils) on random clusters and events;
 # fails if a placement differs. SEEDS=A..+N selects the chains of four decisions. SAVE=1 stores the results of
 # crm_simulate for `make test`.
 oracle: compare-schedulers
-	.build/release/oracle compare $(or $(SEEDS),1..+2500) $(if $(SAVE),--save Tests/Configuration/PacemakerCIBTests/Oracle/outcomes.txt)
+	$(PACKAGE_BUILD)/release/oracle compare $(or $(SEEDS),1..+2500) $(if $(SAVE),--save Tests/Configuration/PacemakerCIBTests/Oracle/outcomes.txt)
 
 .PHONY: compare-schedulers
-compare-schedulers: export HAVEN_TESTS = oracle
 compare-schedulers: ground
-	$(SWIFT) build -c release --product oracle
+	packaging/build $(PACKAGE_BUILD) oracle
 
 # Compares haven-proxy with the distribution's HAProxy and nginx: CPU time, latency and memory. Needs root. Results also
 # go to bench-results/lb.md and lb.json. WORKLOADS=128,16k selects workloads; RUNS=n and SECONDS=n set the number and
 # length of runs. HAPROXY=path selects another HAProxy, BASELINE=path adds a second build of haven-proxy, and NGINX=no
 # leaves nginx out.
 bench-lb: proxy-bench
-	.build/release/bench lb $(if $(WORKLOADS),--workloads $(WORKLOADS)) $(if $(RUNS),--runs $(RUNS)) \
+	$(PACKAGE_BUILD)/release/bench lb $(if $(WORKLOADS),--workloads $(WORKLOADS)) $(if $(RUNS),--runs $(RUNS)) \
 	  $(if $(SECONDS),--seconds $(SECONDS)) $(if $(HAPROXY),--haproxy '$(HAPROXY)') \
 	  $(if $(BASELINE),--baseline '$(BASELINE)') $(if $(NGINX),--nginx $(NGINX))
 
@@ -214,29 +218,28 @@ bench: bench-lb
 
 # Compares haven-proxy's instructions per request with docs/instructions.txt, which SAVE=1 rewrites. Needs valgrind.
 bench-instructions: proxy-bench
-	.build/release/bench instructions $(if $(SAVE),--save yes) $(if $(WORKLOADS),--workloads $(WORKLOADS))
+	$(PACKAGE_BUILD)/release/bench instructions $(if $(SAVE),--save yes) $(if $(WORKLOADS),--workloads $(WORKLOADS))
 
 # Times configuration changes in haven-proxy and a three-node cluster with 10,000 servers in 1,000 pools. Needs root.
 bench-changes: proxy-bench
-	$(SWIFT) build -c release --product havend
-	.build/release/bench changes
+	packaging/build $(PACKAGE_BUILD) havend
+	$(PACKAGE_BUILD)/release/bench changes
 
 # Times scrapes of 1,000 servers from haven-proxy and from HAProxy. Needs root.
 .PHONY: bench-scrape
 bench-scrape: proxy-bench
-	.build/release/bench scrape
+	$(PACKAGE_BUILD)/release/bench scrape
 
 .PHONY: proxy-bench
 proxy-bench: ground
-	$(SWIFT) build -c release --product haven-proxy
-	$(SWIFT) build -c release --product bench
+	packaging/build $(PACKAGE_BUILD) bench haven-proxy
 
 # Runs the lab cluster under full CPU load, MINUTES (10) with real-time agents and as long without
 # (PRIORITY=realtime|normal|both): no live node may be declared lost. Idle resource use is measured first. Needs root.
 # PAUSES=1 also pauses each agent at random, for up to 80% of the time after which a node is declared lost; SEED=n seeds
 # the pauses.
 soak: ground build
-	@"$$($(SWIFT) build -c $(CONFIGURATION) --show-bin-path)/haven" lab soak --lab soak \
+	@"$(BUILT)/haven" lab soak --lab soak \
 	  --minutes $(or $(MINUTES),10) --priority $(or $(PRIORITY),both) $(if $(PAUSES),--pauses --seed $(or $(SEED),1))
 
 # Rewrites the generated pages of docs/reference from the option tables and the command tree.

@@ -610,19 +610,28 @@ targets += group(
     ]
 )
 
+// The optimizer takes most of a release build's time, and these mostly wait for an agent, a file or a person.
+let unoptimized: Set<String> = [
+    "ClusterSetup", "FenceCommands", "HAProxyConfig", "HavenCommands", "ImportReport", "KeepalivedConfig", "Lab",
+    "PacemakerCIB", "Tour", "haven-lab", "manpages",
+]
+for target in targets where unoptimized.contains(target.name) && Context.environment["HAVEN_FUZZ"] == nil {
+    target.swiftSettings?.append(.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release)))
+}
+
 let package = Package(
     name: "haven",
     dependencies: [
         // The command line of every program: help, errors and exit codes as users know them.
-        .package(url: "https://github.com/apple/swift-argument-parser.git", from: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-argument-parser.git", exact: "1.8.2"),
         // The agent's log lines.
-        .package(url: "https://github.com/apple/swift-log.git", from: "1.16.2"),
+        .package(url: "https://github.com/apple/swift-log.git", exact: "1.16.2"),
         // Cluster YAML, with the line and column of every value.
-        .package(url: "https://github.com/jpsim/Yams.git", from: "6.2.2"),
+        .package(url: "https://github.com/jpsim/Yams.git", exact: "6.2.2"),
         // Asynchronous sockets under the operators' interface.
-        .package(url: "https://github.com/swhitty/FlyingFox.git", from: "0.27.1"),
+        .package(url: "https://github.com/swhitty/FlyingFox.git", exact: "0.27.1"),
         // SQLite for what must survive a power loss.
-        .package(url: "https://github.com/groue/GRDB.swift.git", from: "7.10.0"),
+        .package(url: "https://github.com/groue/GRDB.swift.git", exact: "7.10.0"),
     ],
     targets: targets + [.plugin(name: "StampVersion", capability: .buildTool(), path: "packaging/StampVersion")]
 )
@@ -632,7 +641,7 @@ if Context.environment["HAVEN_FUZZ"] != nil {
     package.targets += group("Tools", [program("fuzz", ["Fuzzing"])])
 }
 
-// `make chaos` builds what these targets need, and nothing else.
+// Limits a build to these targets and what they need, as `swift build --product` takes only one.
 if let chosen = Context.environment["HAVEN_TESTS"]?.split(separator: " ").map(String.init) {
     var (needed, open) = (Set(chosen + ["StampVersion"]), chosen)
     while let name = open.popLast() {

@@ -2,8 +2,8 @@
 .PHONY: programs package install install-lab
 
 PREFIX ?= /usr/local
-# Apart from .build, because other compiler flags there would make each build undo the other.
-PACKAGE_BUILD ?= .build-package
+# The one release build, which the labs and benchmarks use too.
+PACKAGE_BUILD ?= .build
 # The build that `make install` takes the programs from.
 PROGRAMS ?= $(PACKAGE_BUILD)/release
 # Written by packaging/build, and removed while it runs.
