@@ -4,34 +4,68 @@ import Synchronization
 /// Carries messages from any thread to one that waits in a loop; bounded, so that a stuck receiver is noticed by the
 /// sender and does not fill memory.
 public final class Mailbox<Message: Sendable>: Sendable {
+    private struct Queue {
+        var incoming: [Message] = []
+        /// Older than `incoming`, the oldest last.
+        var outgoing: [Message] = []
+        var dropped: UInt64 = 0
+    }
+
     /// Register its descriptor for reading; it is readable while messages wait.
     public let wakeUp: WakeUp
     private let limit: Int
-    private let waiting = Mutex<[Message]>([])
+    private let queue: Mutex<Queue> = Mutex(Queue())
 
-    /// Makes an empty mailbox that holds at most `limit` messages.
+    /// Makes an empty mailbox that refuses a `post` while `limit` messages wait.
     public init(limit: Int) throws(SystemError) {
         self.limit = limit
         wakeUp = try WakeUp()
     }
 
+    /// How many messages `post` has dropped.
+    public var dropped: UInt64 { queue.withLock { $0.dropped } }
+
     /// Puts a message in; false when the mailbox is full and the message was dropped.
     public func post(_ message: Message) -> Bool {
-        let taken = waiting.withLock { queue in
-            guard queue.count < limit else { return false }
-            queue.append(message)
+        let taken: Bool = queue.withLock { queue in
+            guard queue.incoming.count + queue.outgoing.count < limit else {
+                queue.dropped += 1
+                return false
+            }
+            queue.incoming.append(message)
             return true
         }
         if taken { wakeUp.ring() }
         return taken
     }
 
+    /// Puts a message in even when the mailbox is full; the sender's limit on work in progress must bound these.
+    public func deliver(_ message: Message) {
+        queue.withLock { $0.incoming.append(message) }
+        wakeUp.ring()
+    }
+
     /// Takes all messages out, in the order in which they came.
     public func takeAll() -> [Message] {
         wakeUp.clear()
-        return waiting.withLock { queue in
-            defer { queue = [] }
-            return queue
+        return queue.withLock { queue in
+            defer { (queue.outgoing, queue.incoming) = ([], []) }
+            return Array(queue.outgoing.reversed()) + queue.incoming
+        }
+    }
+
+    /// Handles messages, oldest first, until `handle` returns false; the loop is then woken again for the rest.
+    public func drain(while handle: (Message) -> Bool) {
+        wakeUp.clear()
+        while let message: Message = next() {
+            guard handle(message) else { return wakeUp.ring() }
+        }
+    }
+
+    private func next() -> Message? {
+        queue.withLock { queue in
+            if queue.outgoing.isEmpty { queue.outgoing = exchange(&queue.incoming, with: []).reversed() }
+            return queue.outgoing.popLast()
         }
     }
 }

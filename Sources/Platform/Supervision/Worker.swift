@@ -38,6 +38,9 @@ public final class Worker<Message: Sendable>: Sendable {
 
     /// Sends a message; false when too many wait already, in which case it was dropped.
     public func post(_ message: Message) -> Bool { mailbox.post(message) }
+
+    /// Sends a message that must not be dropped; see `Mailbox.deliver`.
+    public func deliver(_ message: Message) { mailbox.deliver(message) }
 }
 
 /// Where messages go; filled in by the thread that owns the loop.

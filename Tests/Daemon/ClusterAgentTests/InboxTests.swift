@@ -1,6 +1,7 @@
 import AdminAPI
 import Primitives
 import Recovery
+import Supervision
 import Testing
 
 @testable import ClusterAgent
@@ -9,9 +10,8 @@ import Testing
 struct InboxTests {
     @Test
     func `A full inbox drops log lines, and keeps completions in order`() throws {
-        let inbox = try Inbox<AgentNews>(capacity: 2)
+        let inbox = try Mailbox<AgentNews>(limit: 2)
         #expect((1...3).map { _ in inbox.put(.remark("")) } == [true, true, false])
-        #expect(inbox.put(.fenceEnded(NodeID(1), 1, failure: nil, devices: [])) && inbox.put(.disk(.failing(""))))
         var handled: [UInt64] = []
         for number: UInt64 in 1...20 {
             inbox.put(.operationEnded("r", operation: number, .succeeded))
@@ -21,6 +21,22 @@ struct InboxTests {
             }
         }
         #expect(handled == Array(1...20) && inbox.dropped == 1)
+    }
+
+    @Test
+    func `A fence result and a disk's failure arrive through a full inbox`() throws {
+        let inbox = try Mailbox<AgentNews>(limit: AgentLoop.inboxCapacity)
+        for _ in 0...AgentLoop.inboxCapacity { inbox.put(.remark("")) }
+        try #require(inbox.dropped == 1)
+        inbox.put(.fenceEnded(NodeID(2), 7, failure: nil, devices: ["bmc"]))
+        inbox.put(.disk(.failing("full")))
+        inbox.drain { _ in false }
+        let rest = Array(inbox.takeAll().dropFirst(AgentLoop.inboxCapacity - 1))
+        try #require(rest.count == 2)
+        guard case .fenceEnded(NodeID(2), 7, nil, ["bmc"], _) = rest[0], case .disk(.failing("full")) = rest[1] else {
+            Issue.record("other events arrived: \(rest)")
+            return
+        }
     }
 
     @Test(.timeLimit(.minutes(1)))

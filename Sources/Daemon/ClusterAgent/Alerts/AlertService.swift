@@ -48,7 +48,7 @@ final class AlertService {
     private let worker: Worker<AlertWorker.Message>
     private let outbox: Outbox = Outbox()
     private let links: PeerLinks
-    private let inbox: Inbox<AgentNews>
+    private let inbox: Mailbox<AgentNews>
     /// What the alert thread has; nil until the log has been replayed.
     private var version: ConfigurationVersion?
     private var hasAlerts: Bool = false

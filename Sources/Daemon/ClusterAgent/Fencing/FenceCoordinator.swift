@@ -7,6 +7,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import Supervision
 
 /// Executes the core's fence actions, and monitors the fence devices.
 ///
@@ -14,7 +15,7 @@ import ReplicatedState
 final class FenceCoordinator {
     private let fences: FenceDesk
     private let links: PeerLinks
-    private let inbox: Inbox<AgentNews>
+    private let inbox: Mailbox<AgentNews>
     private var watch: FenceWatch
     /// The version of the configuration that the watch has.
     private var watchedVersion: ConfigurationVersion?

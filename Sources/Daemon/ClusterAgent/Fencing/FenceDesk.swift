@@ -4,6 +4,7 @@ import LinuxIO
 import NodeCore
 import Primitives
 import Recovery
+import Supervision
 import Synchronization
 
 /// The core thread's way to the fence runner.
@@ -21,7 +22,7 @@ final class FenceDesk: Sendable {
 
     /// For questions of operators, which have nothing to do with orders.
     let runner: FenceRunner
-    private let inbox: Inbox<AgentNews>
+    private let inbox: Mailbox<AgentNews>
     private let table: SharedTable
 
     /// Shared with the runner's thread, which looks up whom an event is about.
@@ -29,7 +30,7 @@ final class FenceDesk: Sendable {
         let content = Mutex(Table())
     }
 
-    init(searchPath: [String], memory: String, inbox: Inbox<AgentNews>) throws(SystemError) {
+    init(searchPath: [String], memory: String, inbox: Mailbox<AgentNews>) throws(SystemError) {
         let table = SharedTable()
         self.table = table
         self.inbox = inbox

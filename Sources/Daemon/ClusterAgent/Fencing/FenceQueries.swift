@@ -7,13 +7,14 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import Supervision
 import Synchronization
 
 /// Answers queries about fence devices and fence agents.
 struct FenceQueries {
     let status: StatusBuilder
     let runner: FenceRunner
-    let inbox: Inbox<AgentNews>
+    let inbox: Mailbox<AgentNews>
 
     private var state: ClusterState { status.core.state }
 

@@ -5,17 +5,18 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import Supervision
 
 /// Has the fence runner ask devices for their nodes while this node leads, and passes the answers to the core.
 final class HostListRefresher {
     private let runner: FenceRunner
-    private let inbox: Inbox<AgentNews>
+    private let inbox: Mailbox<AgentNews>
     private var watch: HostListWatch = HostListWatch()
     private var followed: (version: ConfigurationVersion, isLeading: Bool)?
     private var nodes: [NodeName] = []
     private var recorded: [String: FenceHosts]?
 
-    init(runner: FenceRunner, inbox: Inbox<AgentNews>) {
+    init(runner: FenceRunner, inbox: Mailbox<AgentNews>) {
         self.runner = runner
         self.inbox = inbox
     }

@@ -8,6 +8,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import Supervision
 
 /// The core thread: passes events from sockets, timers and workers to the node's core and to the subsystems around it.
 ///
@@ -24,7 +25,7 @@ final class AgentLoop {
 
     private(set) var core: NodeCore
     let log: Logger
-    let inbox: Inbox<AgentNews>
+    let inbox: Mailbox<AgentNews>
     let storage: NodeStorage
     let links: PeerLinks
     let membership: PeerMembership

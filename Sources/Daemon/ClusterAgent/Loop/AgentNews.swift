@@ -3,9 +3,10 @@ import ClusterModel
 import Primitives
 import Recovery
 import ResourceRunner
+import Supervision
 
 /// What other threads tell the core thread.
-enum AgentNews: InboxEvent {
+enum AgentNews: Sendable {
     /// An operator's request.
     case request(AdminRequest, uid: UInt32, reply: AdminReply)
     /// It is written down that all nodes stop; now each is asked to, and then the operator is answered.
@@ -63,6 +64,7 @@ enum AgentNews: InboxEvent {
     /// Something of a worker for the log.
     case remark(String)
 
+    /// Whether nothing waits for this event, or its sender handles a refusal.
     var isDroppable: Bool {
         switch self {
         // Refused, repeated, polled, or only for the log.
@@ -71,5 +73,15 @@ enum AgentNews: InboxEvent {
             true
         default: false
         }
+    }
+}
+
+extension Mailbox where Message == AgentNews {
+    /// Adds an event; false if it is droppable and the mailbox is full.
+    @discardableResult
+    func put(_ event: AgentNews) -> Bool {
+        if event.isDroppable { return post(event) }
+        deliver(event)
+        return true
     }
 }

@@ -14,6 +14,7 @@ import Processes
 import ReplicatedState
 import ResourceRunner
 import Store
+import Supervision
 
 /// What an agent is made of, put together in the order that safety asks for: the lock first, so that no second agent
 /// reads or writes anything; then what the disk holds; the incarnation raised durably before anything is sent.
@@ -21,7 +22,7 @@ struct AgentParts {
     let identity: Identity
     let paths: AgentPaths
     let log: Logger
-    let inbox: Inbox<AgentNews>
+    let inbox: Mailbox<AgentNews>
     let disk: DiskWorker
     let leaseWord: LeaseWord
     let links: PeerLinks
@@ -48,7 +49,7 @@ struct AgentParts {
         var identity = try Self.identity(of: paths)
         try Self.finishRejoin(paths, log: log)
         identity = try Self.identity(of: paths)
-        let inbox = try Inbox<AgentNews>(capacity: AgentLoop.inboxCapacity)
+        let inbox = try Mailbox<AgentNews>(limit: AgentLoop.inboxCapacity)
         self.inbox = inbox
         let opened = try Self.openStore(paths, identity)
         disk = DiskWorker(store: opened.store, seal: opened.seal) { inbox.put(.disk($0)) }
@@ -110,7 +111,7 @@ struct AgentParts {
     private static func proxySupervisor(
         _ options: AgentOptions,
         sticks: StickDesk,
-        inbox: Inbox<AgentNews>,
+        inbox: Mailbox<AgentNews>,
         log: Logger
     ) -> ProxySupervisor {
         ProxySupervisor(

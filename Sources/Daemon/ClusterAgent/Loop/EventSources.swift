@@ -2,6 +2,7 @@ import ClusterModel
 import ConfigurationSchema
 import Glibc
 import LinuxIO
+import Supervision
 
 /// The core thread's poller, and the tokens under which descriptors are registered with it.
 final class EventSources {
@@ -27,7 +28,7 @@ final class EventSources {
     var poller: Poller
     private let signals: SignalInput
 
-    init(inbox: Inbox<AgentNews>, joins: Int32) throws {
+    init(inbox: Mailbox<AgentNews>, joins: Int32) throws {
         signals = try SignalInput([SIGTERM, SIGINT])
         poller = try Poller()
         try poller.add(inbox.wakeUp.descriptor.number, .read, token: Self.inboxToken)

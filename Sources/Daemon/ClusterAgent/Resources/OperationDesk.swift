@@ -5,6 +5,7 @@ import Primitives
 import Recovery
 import ReplicatedState
 import ResourceRunner
+import Supervision
 
 /// The core thread's way to the runner: operations go to its thread, addresses are dropped without it.
 final class OperationDesk {
@@ -33,7 +34,7 @@ final class OperationDesk {
     init(
         settings: RunnerSettings,
         realtimePriority: Int32?,
-        inbox: Inbox<AgentNews>,
+        inbox: Mailbox<AgentNews>,
         log: Logger
     ) throws(SystemError) {
         self.log = log
@@ -58,7 +59,7 @@ final class OperationDesk {
     /// Without nf_tables virtual IPs work all the same; what they lose is named in every status.
     private static func openKeeper(
         _ realtimePriority: Int32?,
-        _ inbox: Inbox<AgentNews>
+        _ inbox: Mailbox<AgentNews>
     ) -> (keeper: AddressKeeper?, notices: [String]) {
         do throws(SystemError) {
             let keeper = try AddressKeeper(realtimePriority: realtimePriority) { inbox.put(.remark($0)) }

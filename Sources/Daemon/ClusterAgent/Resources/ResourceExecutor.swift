@@ -17,7 +17,7 @@ final class ResourceExecutor {
     private let leaseGuard: GuardDesk
     private let lease: LeaseWord
     private let proxy: ProxySupervisor
-    private let inbox: Inbox<AgentNews>
+    private let inbox: Mailbox<AgentNews>
     private let log: Logger
     private var plannedStops: PlannedStops
     private let managerWatch: Worker<ManagerWatch.Message>

@@ -25,7 +25,7 @@ final class StatsCommandRunner {
     }
 
     private let proxySocket: String
-    private let inbox: Inbox<AgentNews>
+    private let inbox: Mailbox<AgentNews>
     private let responses: Mailbox<Response>
     private let loop: EventLoop
     private var pending: [UInt64: (AdminResponse) -> Void] = [:]
@@ -34,7 +34,7 @@ final class StatsCommandRunner {
     private var nextNumber: UInt64 = 0
     private var responseWatch: EventLoop.Token?
 
-    init(proxySocket: String, inbox: Inbox<AgentNews>, responses: Mailbox<Response>, loop: EventLoop) {
+    init(proxySocket: String, inbox: Mailbox<AgentNews>, responses: Mailbox<Response>, loop: EventLoop) {
         (self.proxySocket, self.inbox, self.responses, self.loop) = (proxySocket, inbox, responses, loop)
         responseWatch = try? loop.watch(responses.wakeUp.descriptor.number, .read) { [self] _ in
             for (number, response) in responses.takeAll() { pending.removeValue(forKey: number)?(response) }
@@ -261,7 +261,7 @@ final class StatsCommandRunner {
     private func submit(_ request: AdminRequest, uid: UInt32, then handle: @escaping (AdminResponse) -> Void) {
         nextNumber += 1
         let number: UInt64 = nextNumber
-        let reply: AdminReply = { [responses] in _ = responses.post((number, $0)) }
+        let reply: AdminReply = { [responses] in responses.deliver((number, $0)) }
         guard responseWatch != nil, inbox.put(.request(request, uid: uid, reply: reply)) else {
             return handle(.failed(AdminFailure(.failed, "the agent is overloaded", remedy: "try again")))
         }

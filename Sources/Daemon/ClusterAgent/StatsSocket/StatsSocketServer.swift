@@ -18,7 +18,7 @@ final class StatsSocketServer {
     private let faults: StatsSocketFaults = StatsSocketFaults()
     private var extraPaths: [String] = []
 
-    init(paths: AgentPaths, inbox: Inbox<AgentNews>, log: Logger) throws(SystemError) {
+    init(paths: AgentPaths, inbox: Mailbox<AgentNews>, log: Logger) throws(SystemError) {
         let responses: Mailbox<StatsCommandRunner.Response> = try Mailbox(limit: StatsSocketLimits.connections)
         worker = try Worker(name: "stats-socket", limit: StatsSocketLimits.messages) { [faults] loop in
             let runner: StatsCommandRunner = StatsCommandRunner(

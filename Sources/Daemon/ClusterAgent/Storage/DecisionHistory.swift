@@ -5,6 +5,7 @@ import LinuxIO
 import NodeCore
 import Primitives
 import ReplicatedState
+import Supervision
 
 /// Records the plans that this node makes as the leader, and serves queries about them without blocking.
 final class DecisionHistory {
@@ -16,12 +17,12 @@ final class DecisionHistory {
     }
 
     private let decisions: DecisionDesk
-    private let inbox: Inbox<AgentNews>
+    private let inbox: Mailbox<AgentNews>
     private var lastPlan: (term: Term, number: UInt64) = (0, 0)
     /// The queries of peers that are being served, each with its expiry.
     private var peerQueries: [Random128: Instant] = [:]
 
-    init(directory: String, inbox: Inbox<AgentNews>) {
+    init(directory: String, inbox: Mailbox<AgentNews>) {
         self.inbox = inbox
         decisions = DecisionDesk(directory) { inbox.put(.remark($0)) }
     }

@@ -5,18 +5,19 @@ import LinuxIO
 import NodeCore
 import Primitives
 import ReplicatedState
+import Supervision
 
 /// The core thread's access to the disk: the log, snapshots, and the files that direct the next start.
 final class NodeStorage {
     private let disk: DiskWorker
     private let paths: AgentPaths
-    private let inbox: Inbox<AgentNews>
+    private let inbox: Mailbox<AgentNews>
     /// Encoding a state with thousands of servers takes long.
     ///
     /// The core requests one snapshot at a time.
     private let encoder: DispatchQueue = DispatchQueue(label: "haven-snapshot")
 
-    init(disk: DiskWorker, paths: AgentPaths, inbox: Inbox<AgentNews>) {
+    init(disk: DiskWorker, paths: AgentPaths, inbox: Mailbox<AgentNews>) {
         self.disk = disk
         self.paths = paths
         self.inbox = inbox
