@@ -60,7 +60,7 @@ final class DecisionStoreTests {
     func `What a leader does is kept with what it decided from`() async throws {
         var leader = try #require(LoneLeader())
         for _ in 0..<100 where leader.core.plan == nil { leader.wait() }
-        let desk = DecisionDesk(directory) { Issue.record("\($0)") }
+        let desk = try DecisionDesk(directory) { Issue.record("\($0)") }
         var noted: UInt64 = 0
         // As the agent does after each input.
         func note() {

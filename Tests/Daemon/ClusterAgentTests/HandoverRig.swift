@@ -74,12 +74,12 @@ final class HandoverRig {
     }
 
     /// Starts an agent's watch.
-    func start(hardStop: Duration = .seconds(60)) {
+    func start(hardStop: Duration = .seconds(60)) throws {
         var log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         log.logLevel = .critical
         let sticks = StickDesk()
         sticks.follow([planned])
-        let supervisor = ProxySupervisor(
+        let supervisor = try ProxySupervisor(
             program: program,
             controlPath: controlPath,
             leasePath: directory + "/lease",

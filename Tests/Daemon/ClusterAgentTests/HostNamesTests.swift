@@ -64,7 +64,7 @@ struct HostNamesTests {
         defer { unlink(path) }
         let news = DispatchSemaphore(value: 0)
         let answer = addresses("10.0.0.7")
-        let names = HostNames(
+        let names = try HostNames(
             path: path,
             ask: { $0 == "a" ? answer : .fault("unknown") },
             changed: { news.signal() }
@@ -74,7 +74,7 @@ struct HostNamesTests {
         #expect(names.version == 1 && names.complete([planned(["a", "b"])])[0].nodes == ["on-b": .lost])
         #expect(names.faults.map(\.name) == ["b"])
         names.shutDown()
-        let next = HostNames(path: path, ask: { _ in .fault("nobody answers") }, changed: {})
+        let next = try HostNames(path: path, ask: { _ in .fault("nobody answers") }, changed: {})
         #expect(next.complete([planned(["a"])])[0].listener.servers[0].endpoint.description == "10.0.0.7:80")
         next.shutDown()
     }

@@ -43,7 +43,7 @@ struct LateHandoverTests {
     @Test(arguments: ["exec sleep 1000", Self.stopped])
     func `A new program that stays silent is given up, and clients notice nothing`(script: String) throws {
         let rig = try HandoverRig()
-        rig.start()
+        try rig.start()
         let kept = try first(rig)
         let old = try #require(rig.process)
         let built = try #require(BuiltProxy.program)
@@ -79,7 +79,7 @@ struct LateHandoverTests {
         }
         try renew()
         let rig = try HandoverRig { $0.tls = ListenerTLS(certificates: [path]) }
-        rig.start()
+        try rig.start()
         #expect(
             HandoverRig.eventually {
                 (try? ProxyClient(path: rig.controlPath, deadline: Clock.monotonic() + .seconds(5)))?.hello.generation
@@ -99,7 +99,7 @@ struct LateHandoverTests {
     @Test
     func `Of three that follow each other two finish beside the newest, and a fourth ends the oldest`() throws {
         let rig = try HandoverRig()
-        rig.start()
+        try rig.start()
         var kept = [try first(rig)]
         var former: [ProxyPeer] = []
         for count in 1...2 {
@@ -126,7 +126,7 @@ struct LateHandoverTests {
             $0.balance = .random
             $0.stick = Stickiness(key)
         }
-        rig.start()
+        try rig.start()
         var pairs = [try first(rig)]
         for _ in 0..<2 {
             let old = try ProxyPeer(path: rig.controlPath)

@@ -17,7 +17,7 @@ struct ProxyHandoverTests {
     @Test
     func `Another program file takes over by itself, and old connections go on`() throws {
         let rig = try HandoverRig()
-        rig.start()
+        try rig.start()
         var found: HandoverRig.Pair?
         #expect(
             HandoverRig.eventually {
@@ -50,7 +50,7 @@ struct ProxyHandoverTests {
         reason: String
     ) throws {
         let rig = try HandoverRig()
-        rig.start()
+        try rig.start()
         #expect(HandoverRig.eventually { rig.connect() != nil })
         let kept = try #require(rig.connect())
         let old = try #require(rig.process)
@@ -68,7 +68,7 @@ struct ProxyHandoverTests {
     @Test
     func `Connections that do not end are ended with the time for them`() throws {
         let rig = try HandoverRig()
-        rig.start(hardStop: .milliseconds(300))
+        try rig.start(hardStop: .milliseconds(300))
         #expect(HandoverRig.eventually { rig.connect() != nil })
         let kept = try #require(rig.connect())
         let old = try ProxyPeer(path: rig.controlPath)
@@ -103,7 +103,7 @@ struct ProxyHandoverTests {
             try next.client.takeSockets(of: old.client, deadline: deadline)
             _ = try next.client.apply(plan, deadline: deadline)
         }
-        rig.start()
+        try rig.start()
         let (stays, goes) = isListening ? (next.child, old.child) : (old.child, next.child)
         #expect(HandoverRig.eventually { rig.process == stays.pid && rig.supervisor?.isRunning == true })
         #expect(kept.isWhole && rig.connect() != nil)

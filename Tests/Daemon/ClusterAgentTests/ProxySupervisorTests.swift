@@ -42,7 +42,7 @@ struct ProxySupervisorTests {
             var log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
             log.logLevel = .critical
             let program = BuiltProxy.program
-            supervisor = ProxySupervisor(
+            supervisor = try ProxySupervisor(
                 program: program,
                 controlPath: Self.controlPath,
                 leasePath: Self.leasePath,
@@ -136,7 +136,7 @@ struct ProxySupervisorTests {
         #expect(!answers.isEmpty && answers.allSatisfy { $0 == "no-server" })
         var log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         log.logLevel = .critical
-        let none = ProxySupervisor(program: nil, controlPath: "/x", leasePath: "/x", log: log)
+        let none = try ProxySupervisor(program: nil, controlPath: "/x", leasePath: "/x", log: log)
         #expect(!none.ask(reports.question))
     }
 
@@ -274,7 +274,7 @@ struct ProxySupervisorTests {
     func `A port that somebody else had is listened on once it is free`() throws {
         let rig = try HandoverRig()
         let other = try StreamSocket.listen(on: rig.endpoint, StreamSocket.ListenOptions()).release()
-        rig.start()
+        try rig.start()
         #expect(HandoverRig.eventually { rig.warnings.contains { $0.contains("cannot listen on") } })
         _ = haven_close(other)
         #expect(HandoverRig.eventually { rig.warnings.isEmpty })

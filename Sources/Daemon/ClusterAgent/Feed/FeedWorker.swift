@@ -1,10 +1,10 @@
 import AdminAPI
-import Dispatch
 import LinuxIO
 import NodeCore
 import Primitives
 import ProxyControl
 import ReplicatedState
+import Supervision
 import Synchronization
 import Timeline
 
@@ -29,7 +29,7 @@ final class FeedWorker: Sendable {
     /// The longest, so that a pause of the process during one feed does not delay the next.
     private static let longestPause: Duration = .milliseconds(500)
 
-    private let queue: DispatchQueue = DispatchQueue(label: "haven-feed", qos: .utility)
+    private let worker: JobWorker
     private let input: Mutex<Input> = Mutex(Input())
     private let assembler: Mutex<FeedAssembler> = Mutex(FeedAssembler(startedAt: Clock.wallMilliseconds()))
     private let preview: Mutex<StoredLogPreview> = Mutex(StoredLogPreview())
@@ -43,8 +43,9 @@ final class FeedWorker: Sendable {
         timeline: TimelineFeed,
         recipients: @escaping @Sendable () -> [AlertRecipientView],
         send: @escaping @Sendable ([OutgoingSummary]) -> Void
-    ) {
+    ) throws(SystemError) {
         (self.proxy, self.timeline, self.recipients, self.send) = (proxy, timeline, recipients, send)
+        worker = try JobWorker(name: "haven-feed", isBackground: true)
         timeline.subscribe { [weak self] _ in self?.scheduleRender() }
     }
 
@@ -64,7 +65,7 @@ final class FeedWorker: Sendable {
             input.messages.append((message, peer))
             return input.messages.count == 1
         }
-        if isFirst { queue.async { [self] in handleMessages() } }
+        if isFirst { worker.run { [self] in handleMessages() } }
     }
 
     private func handleMessages() {
@@ -83,7 +84,7 @@ final class FeedWorker: Sendable {
             input.isOutdated = true
             return !exchange(&input.isBusy, with: true)
         }
-        if isIdle { queue.async { [self] in renderIfOutdated() } }
+        if isIdle { worker.run { [self] in renderIfOutdated() } }
     }
 
     /// Renders, pauses, and repeats until nothing has changed during a pause.
@@ -98,7 +99,7 @@ final class FeedWorker: Sendable {
         publish()
         // Pausing for as long as the work took keeps it to half of a processor in a large cluster.
         let pause: Duration = min(max(Clock.monotonic() - start, sendingPause, Self.shortestPause), Self.longestPause)
-        queue.asyncAfter(deadline: .now() + .milliseconds(Int(pause.milliseconds))) { [self] in renderIfOutdated() }
+        worker.run(at: Clock.monotonic() + pause) { [self] in renderIfOutdated() }
     }
 
     /// Returns the pause that the announced parts need.

@@ -7,8 +7,6 @@ import Synchronization
 
 /// Computes forecasts from a copy of the core, because validating and scheduling would delay heartbeats.
 final class ForecastWorker {
-    private typealias Job = @Sendable () -> Void
-
     /// The requests of peers that are being answered; a peer repeats its request while it waits.
     private final class Active: Sendable {
         let requests: Mutex<Set<Random128>> = Mutex([])
@@ -19,7 +17,7 @@ final class ForecastWorker {
 
     private let active: Active = Active()
     /// Started on first use, because only a leader needs it.
-    private lazy var worker: Worker<Job>? = try? Worker<Job>(name: "forecast", limit: Self.capacity) { _ in { $0() } }
+    private lazy var worker: JobWorker? = try? JobWorker(name: "forecast", limit: Self.capacity)
 
     /// Replies with the forecast; `id` identifies a request that may be repeated.
     func answer(
@@ -34,8 +32,8 @@ final class ForecastWorker {
             if let id { active.requests.withLock { _ = $0.remove(id) } }
             reply(response)
         }
-        if worker?.post({ finish(ForecastAnswer(core: core, health: health).answer(supposition)) }) != true {
-            finish(.failed(AdminFailure(.refused, "too many requests are in progress; try again")))
+        if worker?.offer({ finish(ForecastAnswer(core: core, health: health).answer(supposition)) }) != true {
+            finish(.failed(.busy))
         }
     }
 }

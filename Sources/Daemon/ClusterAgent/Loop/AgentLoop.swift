@@ -79,8 +79,8 @@ final class AgentLoop {
         let life: Random128 = try AgentParts.machineLife(parts.paths)
         attributes = AttributeWriter(AttributeDesk(node: node, life: life, incarnation: core.incarnation))
         sources = try EventSources(inbox: inbox, joins: parts.joins.descriptor)
-        storage = NodeStorage(disk: parts.disk, paths: parts.paths, inbox: inbox)
-        membership = PeerMembership(parts, sources: sources)
+        storage = try NodeStorage(disk: parts.disk, paths: parts.paths, inbox: inbox)
+        membership = try PeerMembership(parts, sources: sources)
         peerRequests = PeerRequests(links: links)
         barriers = ChangeBarriers(links: links, proxy: proxy)
         arbiter = ArbiterClient(sources: sources, log: log)
@@ -89,15 +89,15 @@ final class AgentLoop {
         fencing = FenceCoordinator(parts)
         statsSocket = try StatsSocketServer(paths: parts.paths, inbox: inbox, log: log)
         sticks = StickReplicator(tables: parts.sticks, links: links, proxy: proxy)
-        history = DecisionHistory(directory: parts.paths.decisions, inbox: inbox)
-        timeline = TimelineRecorder(parts, feed: timelineFeed)
+        history = try DecisionHistory(directory: parts.paths.decisions, inbox: inbox)
+        timeline = try TimelineRecorder(parts, feed: timelineFeed)
         diagnostics = AgentDiagnostics(parts)
         alerts = try AlertService(parts, timeline: timelineFeed)
         nodeChecks = try NodeCheckService(node: node, log: log)
         leaderRequests = RequestDesk(id: node)
-        reports = ReportCollector(program: parts.toolProgram, socket: parts.paths.socket)
+        reports = try ReportCollector(program: parts.toolProgram, socket: parts.paths.socket)
         let counts: AlertStatistics = alerts.statistics
-        clusterFeed = FeedWorker(
+        clusterFeed = try FeedWorker(
             proxy: proxy,
             timeline: timelineFeed,
             recipients: { counts.recipients },

@@ -52,7 +52,7 @@ struct AgentParts {
         let inbox = try Mailbox<AgentNews>(limit: AgentLoop.inboxCapacity)
         self.inbox = inbox
         let opened = try Self.openStore(paths, identity)
-        disk = DiskWorker(store: opened.store, seal: opened.seal) { inbox.put(.disk($0)) }
+        disk = try DiskWorker(store: opened.store, seal: opened.seal) { inbox.put(.disk($0)) }
         let session = try SystemRandom.random128()
         let incarnation = opened.incarnation
         let durable = opened.durable
@@ -105,7 +105,7 @@ struct AgentParts {
         operations.manage(core.state.configuration)
         fences = try FenceDesk(searchPath: options.fenceAgentPath, memory: paths.controllers, inbox: inbox)
         sticks = StickDesk { inbox.put(.sticks) }
-        proxy = Self.proxySupervisor(options, sticks: sticks, inbox: inbox, log: log)
+        proxy = try Self.proxySupervisor(options, sticks: sticks, inbox: inbox, log: log)
     }
 
     private static func proxySupervisor(
@@ -113,8 +113,8 @@ struct AgentParts {
         sticks: StickDesk,
         inbox: Mailbox<AgentNews>,
         log: Logger
-    ) -> ProxySupervisor {
-        ProxySupervisor(
+    ) throws(SystemError) -> ProxySupervisor {
+        try ProxySupervisor(
             program: options.proxyProgram,
             controlPath: options.paths.proxySocket,
             leasePath: options.paths.lease,

@@ -20,11 +20,11 @@ final class PeerMembership {
     /// The keys that the transport has.
     private var keys: ClusterKeys?
 
-    init(_ parts: AgentParts, sources: EventSources) {
+    init(_ parts: AgentParts, sources: EventSources) throws(SystemError) {
         joinedName = parts.identity.own?.name
         links = parts.links
         joins = parts.joins
-        identityFile = IdentityRecord(parts.identity, path: parts.paths.identity, log: parts.log)
+        identityFile = try IdentityRecord(parts.identity, path: parts.paths.identity, log: parts.log)
         self.sources = sources
         log = parts.log
     }

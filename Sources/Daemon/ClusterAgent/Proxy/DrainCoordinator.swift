@@ -73,13 +73,8 @@ final class DrainCoordinator: Sendable {
     /// The servers that are out of rotation.
     var withdrawn: Set<ServerKey> { state.withLock { $0.servers.withdrawn } }
 
-    /// The seconds until `advance` is due.
-    func pause(atMost limit: Double) -> Double {
-        nextQuery.map { min(limit, max(0, Double($0.nanoseconds - Clock.monotonic().nanoseconds) / 1e9)) } ?? limit
-    }
-
     /// When the proxy is to be queried next; nil while nothing drains.
-    private var nextQuery: Instant? {
+    var nextQuery: Instant? {
         state.withLock { state in
             let query: DrainQuery = state.query
             if query != state.answered { return state.answeredAt }

@@ -1,9 +1,9 @@
-import Dispatch
 import Foundation
 import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import Supervision
 import Synchronization
 
 /// Asks what the names of servers mean, on a thread of its own, since an answer may take long.
@@ -19,12 +19,11 @@ final class HostNames: Sendable {
         var due: [String: Instant] = [:]
         /// Raised whenever a name means something else.
         var version = 0
-        var hasThread = false
         var isClosed = false
     }
 
     private let state: Mutex<State>
-    private let signal = DispatchSemaphore(value: 0)
+    private let worker: JobWorker
     private let path: String
     private let ask: @Sendable (String) -> HostLookup.Answer
     private let changed: @Sendable () -> Void
@@ -33,14 +32,17 @@ final class HostNames: Sendable {
     ///   - path: The file for the answers.
     ///   - ask: What is asked.
     ///   - changed: Called on the thread when a name means something else.
+    /// - Throws: when the thread cannot be started.
     init(
         path: String,
         ask: @escaping @Sendable (String) -> HostLookup.Answer = HostQuery.ask,
         changed: @escaping @Sendable () -> Void
-    ) {
+    ) throws(SystemError) {
         (self.path, self.ask, self.changed) = (path, ask, changed)
         let known = FileManager.default.contents(atPath: path).map { String(decoding: $0, as: UTF8.self) }
         state = Mutex(State(table: NameTable(known ?? "")))
+        worker = try JobWorker(name: "haven-names")
+        worker.runToEnd { [self] in run($0) }
     }
 
     /// Raised whenever a name means something else.
@@ -61,42 +63,33 @@ final class HostNames: Sendable {
     /// Puts addresses in the place of names, as far as they are known, and has the others asked for.
     func complete(_ listeners: [PlannedListener]) -> [PlannedListener] {
         let wanted = Set(listeners.lazy.flatMap { $0.listener.servers.lazy.compactMap(HostQuery.text) })
-        let (table, isNew, needsThread) = state.withLock { state in
+        let (table, isNew) = state.withLock { state in
             let isNew = !wanted.isSubset(of: state.due.keys)
             if wanted.count != state.due.count || isNew {
                 state.due = state.due.filter { wanted.contains($0.key) }
                 for name in wanted where state.due[name] == nil { state.due[name] = .zero }
                 state.table.keepOnly(wanted)
             }
-            let needsThread = !wanted.isEmpty && !state.hasThread
-            if needsThread { state.hasThread = true }
-            return (state.table, isNew, needsThread)
+            return (state.table, isNew)
         }
-        if needsThread {
-            let thread = Thread { [self] in run() }
-            thread.name = "haven-names"
-            thread.start()
-        }
-        if isNew { signal.signal() }
+        if isNew { worker.wake() }
         return wanted.isEmpty ? listeners : listeners.map(table.complete)
     }
 
     /// Ends the thread, after the answer that it waits for.
     func shutDown() {
         state.withLock { $0.isClosed = true }
-        signal.signal()
+        worker.wake()
     }
 
-    private func run() {
+    private func run(_ loop: EventLoop) {
         while true {
             let (next, isClosed) = state.withLock { state in
                 (state.due.min { ($0.value, $0.key) < ($1.value, $1.key) }, state.isClosed)
             }
             if isClosed { return }
-            let now = Clock.monotonic()
-            guard let next, next.value <= now else {
-                let left = next.map { ($0.value - now).milliseconds + 1 } ?? Self.interval.milliseconds
-                _ = signal.wait(timeout: .now() + .milliseconds(Int(left)))
+            guard let next, next.value <= Clock.monotonic() else {
+                try? loop.pass(until: next?.value)
                 continue
             }
             receive(ask(next.key), for: next.key)

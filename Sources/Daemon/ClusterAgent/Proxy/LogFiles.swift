@@ -1,52 +1,51 @@
-import Dispatch
-import Foundation
+import LinuxIO
+import Primitives
 import ProxyControl
+import Supervision
 import Synchronization
 
 /// Keeps the access log files open, and reopens them after rotation.
 ///
-/// It has a thread while there are files, because a file system may hang, and the proxy's plans must not wait for it.
+/// It has its own thread, because a file system may hang, and the proxy's plans must not wait for it.
 final class LogFiles: Sendable {
     private struct State {
         var wanted: Set<String> = []
         var open: [LogFile] = []
-        var hasThread: Bool = false
+        var isClosed: Bool = false
     }
 
-    /// Seconds between checks for rotation.
-    private static let checkInterval: Double = 0.25
+    /// The time between checks for rotation.
+    private static let checkInterval: Duration = .milliseconds(250)
 
     private let state: Mutex<State> = Mutex(State())
-    private let signal: DispatchSemaphore = DispatchSemaphore(value: 0)
+    private let worker: JobWorker
     private let changed: @Sendable () -> Void
 
     /// `changed` is called when there is a new file to pass on.
-    init(changed: @escaping @Sendable () -> Void) { self.changed = changed }
+    init(changed: @escaping @Sendable () -> Void) throws(SystemError) {
+        self.changed = changed
+        worker = try JobWorker(name: "haven-logfiles")
+        worker.runToEnd { [self] in run($0) }
+    }
 
     /// The files as they were opened last.
     var current: [LogFile] { state.withLock { $0.open } }
 
     /// Sets the paths to keep open; returns at once.
     func keep(_ paths: Set<String>) {
-        let needsThread: Bool? = state.withLock { (state: inout State) in
-            guard state.wanted != paths else { return nil }
-            state.wanted = paths
-            return !exchange(&state.hasThread, with: true)
-        }
-        guard let needsThread else { return }
-        guard needsThread else {
-            signal.signal()
-            return
-        }
-        let thread: Thread = Thread { [self] in run() }
-        thread.name = "haven-logfiles"
-        thread.start()
+        if state.withLock({ exchange(&$0.wanted, with: paths) != paths }) { worker.wake() }
     }
 
-    private func run() {
+    /// Closes the files and ends the thread; returns at once.
+    func shutDown() {
+        state.withLock { ($0.wanted, $0.isClosed) = ([], true) }
+        worker.wake()
+    }
+
+    private func run(_ loop: EventLoop) {
         var files: [String: LogFile] = [:]
         while true {
-            let wanted: Set<String> = state.withLock { $0.wanted }
+            let (wanted, isClosed): (Set<String>, Bool) = state.withLock { ($0.wanted, $0.isClosed) }
             files = files.filter { wanted.contains($0.key) }
             var isChanged: Bool = false
             for path in wanted where files[path]?.isCurrent != true {
@@ -55,13 +54,10 @@ final class LogFiles: Sendable {
                 (files[path], isChanged) = (fresh, true)
             }
             // The former files are closed outside of the lock.
-            let (_, goesOn): ([LogFile], Bool) = state.withLock { (state: inout State) in
-                state.hasThread = !state.wanted.isEmpty || !files.isEmpty
-                return (exchange(&state.open, with: Array(files.values)), state.hasThread)
-            }
-            guard goesOn else { return }
+            _ = state.withLock { exchange(&$0.open, with: Array(files.values)) }
+            if isClosed { return }
             if isChanged { changed() }
-            _ = signal.wait(timeout: .now() + Self.checkInterval)
+            try? loop.pass(until: files.isEmpty ? nil : Clock.monotonic() + Self.checkInterval)
         }
     }
 }

@@ -6,7 +6,7 @@ extension ProxySupervisor {
     /// How often the proxy is asked how it is.
     static let statusInterval = Duration.seconds(1)
     /// How often it is looked whether the proxy still runs.
-    static let lookInterval = 0.1
+    static let lookInterval: Duration = .milliseconds(100)
     /// How often it is asked whether all its loops go round.
     static let heartbeatInterval = Duration.milliseconds(300)
     /// How long it may be silent before it counts as hung, is killed and started again.

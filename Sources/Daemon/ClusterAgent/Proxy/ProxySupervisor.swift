@@ -2,7 +2,6 @@ import AdminAPI
 import Balancing
 import ClusterModel
 import Cryptography
-import Dispatch
 import Foundation
 import LinuxIO
 import LoadBalancerModel
@@ -11,6 +10,7 @@ import Primitives
 import Processes
 import ProxyControl
 import ReplicatedState
+import Supervision
 import Synchronization
 
 /// Keeps the data plane running with the newest plan, on a thread of its own.
@@ -21,7 +21,7 @@ final class ProxySupervisor: Sendable {
     static let mostQuestions = 16
 
     private let shared = Mutex(ProxyState())
-    private let signal = DispatchSemaphore(value: 0)
+    private let worker: JobWorker
     private let program: String?
     private let controlPath: String
     let leasePath: String
@@ -43,14 +43,13 @@ final class ProxySupervisor: Sendable {
         sticks: StickDesk = StickDesk(),
         drains: DrainCoordinator = DrainCoordinator(),
         log: Logger
-    ) {
+    ) throws(SystemError) {
         (self.program, self.controlPath, self.leasePath) = (program, controlPath, leasePath)
         (self.hardStop, self.sticks, self.drains, self.log) = (hardStop, sticks, drains, log)
-        names = HostNames(path: "\(controlPath).names", changed: { [signal] in signal.signal() })
-        logFiles = LogFiles(changed: { [signal] in signal.signal() })
-        let thread = Thread { [self] in run() }
-        thread.name = "haven-proxyctl"
-        thread.start()
+        worker = try JobWorker(name: "haven-proxyctl")
+        names = try HostNames(path: "\(controlPath).names", changed: { [worker] in worker.wake() })
+        logFiles = try LogFiles(changed: { [worker] in worker.wake() })
+        worker.runToEnd { [self] in run($0) }
     }
 
     /// Makes the proxy do what this view says, with keys of session tickets that come from the cluster's secret; returns at
@@ -63,17 +62,17 @@ final class ProxySupervisor: Sendable {
             shared.secret = secret
             return true
         }
-        if changed { signal.signal() }
+        if changed { worker.wake() }
     }
 
     /// There is something new for the proxy.
-    func wake() { signal.signal() }
+    func wake() { worker.wake() }
 
     /// Ends the proxy and the thread; returns at once.
     func shutDown() {
         shared.withLock { $0.isClosed = true }
         names.shutDown()
-        signal.signal()
+        worker.wake()
     }
 
     var reportedListeners: [ListenerStatus] { shared.withLock { $0.isRunning ? $0.status?.listeners ?? [] : [] } }
@@ -134,9 +133,9 @@ final class ProxySupervisor: Sendable {
             }
     }
 
-    private func run() {
+    private func run(_ loop: EventLoop) {
         defer { shared.withLock { $0.hasEnded = true } }
-        defer { logFiles.keep([]) }
+        defer { logFiles.shutDown() }
         guard let program else { return }
         var child: ChildProcess?
         let handover = ProxyHandover(
@@ -153,14 +152,14 @@ final class ProxySupervisor: Sendable {
                 var client = try connect(program: program, child: &child)
                 var applied: [PlannedListener]?
                 shared.withLock { $0.isRunning = true }
-                while !isClosed { (client, applied) = try serve(client, &child, applied, handover) }
+                while !isClosed { (client, applied) = try serve(client, &child, applied, handover, loop) }
             } catch {
                 shared.withLock {
                     $0.noteFailure(now: Clock.monotonic(), isHang: error as? ProxyControlError == .timeout)
                 }
                 handover.drop()
                 requests.refuseAll()
-                if !isClosed { restart(after: error, &child) }
+                if !isClosed { restart(after: error, &child, loop) }
             }
         }
         shared.withLock { $0.isRunning = false }
@@ -176,7 +175,7 @@ final class ProxySupervisor: Sendable {
     private var isClosed: Bool { shared.withLock { $0.isClosed } }
 
     /// Ends what is left of a proxy that failed, and waits until it may be started again.
-    private func restart(after error: any Error, _ child: inout ChildProcess?) {
+    private func restart(after error: any Error, _ child: inout ChildProcess?, _ loop: EventLoop) {
         let fault: String = Self.fault(for: error)
         endHung(&child)
         let pause = shared.withLock { shared in
@@ -185,10 +184,7 @@ final class ProxySupervisor: Sendable {
         }
         log.warning("haven-proxy: \(fault); restarting it in \(pause.milliseconds) ms")
         let end = Clock.monotonic() + pause
-        while !isClosed, Clock.monotonic() < end {
-            let left = Double((end - Clock.monotonic()).milliseconds + 1) / 1000
-            _ = signal.wait(timeout: .now() + max(0, left))
-        }
+        while !isClosed, Clock.monotonic() < end { try? loop.pass(until: end) }
     }
 
     /// Kills a proxy at once, whoever started it: one that hangs would keep its listening sockets, and with them its
@@ -231,13 +227,15 @@ final class ProxySupervisor: Sendable {
     ///   - child: Its process, where this agent started it; then that of the one that took over.
     ///   - known: What it does already; nil where this agent has not told it anything.
     ///   - handover: The way to the next one.
+    ///   - loop: The thread's event loop, for waiting.
     /// - Returns: The proxy to go on with, and what it does.
     /// - Throws: When it has ended, or has to be ended.
     private func serve(
         _ client: ProxyClient,
         _ child: inout ChildProcess?,
         _ known: [PlannedListener]?,
-        _ handover: ProxyHandover
+        _ handover: ProxyHandover,
+        _ loop: EventLoop
     ) throws -> (ProxyClient, [PlannedListener]?) {
         client.tolerateStarvation(for: Self.busyPatience - Self.patience)
         var applied = known
@@ -274,10 +272,7 @@ final class ProxySupervisor: Sendable {
                 applied = listeners
                 shared.withLock { ($0.delivered, $0.index.delivered) = (view, index) }
             }
-            if applied != nil {
-                try sticks.exchange(with: client, wantsAll: isUnheard, patience: Self.patience, hear: handover.hear)
-                isUnheard = false
-            }
+            if applied != nil { try exchangeSticks(client, wantsAll: exchange(&isUnheard, with: false), handover) }
             if Clock.monotonic() >= nextStatus, try readStatus(client, &reading) {
                 let interval = handover.isFinishing ? ProxyHandover.tendInterval : Self.statusInterval
                 nextStatus = Clock.monotonic() + interval
@@ -298,10 +293,18 @@ final class ProxySupervisor: Sendable {
                 shared.withLock { $0.handover = handover.news }
                 try drains.advance(client, leaving: handover.leavingClients)
             }
-            let pause: Double = applied == nil ? Self.lookInterval : drains.pause(atMost: Self.lookInterval)
-            _ = signal.wait(timeout: .now() + (reading.isOpen || drains.withdrawn != withdrawn ? 0 : pause))
+            let isBusy: Bool = reading.isOpen || drains.withdrawn != withdrawn
+            let due: Instant? = isBusy ? Instant.zero : applied == nil ? nil : drains.nextQuery
+            try? loop.pass(until: .earlier(due, Clock.monotonic() + Self.lookInterval))
         }
         return (client, applied)
+    }
+
+    private func exchangeSticks(_ client: ProxyClient, wantsAll: Bool, _ handover: ProxyHandover) throws {
+        // Wake-ups are merged, so there may be more batches than iterations.
+        if try sticks.exchange(with: client, wantsAll: wantsAll, patience: Self.patience, hear: handover.hear) {
+            worker.wake()
+        }
     }
 
     private func judge(_ applied: [PlannedListener], version: ConfigurationVersion, by watch: inout ListenerWatch) {
@@ -357,7 +360,7 @@ final class ProxySupervisor: Sendable {
 
     /// Queues a query for the proxy; false if too many are waiting, or the proxy is not running.
     func ask(_ request: ProxyRequests.Request) -> Bool {
-        defer { signal.signal() }
+        defer { worker.wake() }
         return shared.withLock { $0.isRunning && !$0.isClosed && requests.add(request) }
     }
 

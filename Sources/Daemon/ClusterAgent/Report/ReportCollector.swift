@@ -1,7 +1,9 @@
 import AdminAPI
-import Dispatch
 import Foundation
+import LinuxIO
+import Primitives
 import Processes
+import Supervision
 import Synchronization
 
 /// Runs `haven report --part` for a report that another node assembles, and hands its output out in pieces.
@@ -22,15 +24,16 @@ final class ReportCollector: Sendable {
     /// Small enough for the core thread to encode and seal between two heartbeats.
     static let pieceBytes: Int = 48 << 10
     private static let timeout: Duration = .seconds(60)
-    /// How long a part can be fetched, in seconds.
-    private static let lifetime: Double = 600
+    /// How long a part can be fetched.
+    private static let lifetime: Duration = .seconds(600)
 
     private let part: Mutex<Part?> = Mutex(nil)
-    private let queue: DispatchQueue = DispatchQueue(label: "haven-report", qos: .utility)
+    private let worker: JobWorker
     private let invocation: Invocation?
 
     /// `program` is the path of `haven`, if it is installed.
-    init(program: String?, socket: String) {
+    init(program: String?, socket: String) throws(SystemError) {
+        worker = try JobWorker(name: "haven-report", isBackground: true)
         invocation = program.map { path in
             var invocation: Invocation = Invocation(path, ["report", "--part"])
             invocation.environment = ["PATH": Invocation.searchPath, "HAVEN_SOCKET": socket]
@@ -47,7 +50,7 @@ final class ReportCollector: Sendable {
             if query.offset != 0 { return Self.failure("its part has expired, or another report has replaced it") }
             if case .running? = part?.progress { return .reportPiece(.pending) }
             part = Part(report: query.report, progress: .running)
-            queue.async { [self] in collect(query.report, invocation) }
+            worker.run { [self] in collect(query.report, invocation) }
             return .reportPiece(.pending)
         }
     }
@@ -55,7 +58,7 @@ final class ReportCollector: Sendable {
     private func collect(_ report: UInt64, _ invocation: Invocation) {
         let progress: Progress = Self.run(invocation)
         part.withLock { $0 = Part(report: report, progress: progress) }
-        queue.asyncAfter(deadline: .now() + Self.lifetime) { [self] in
+        worker.run(at: Clock.monotonic() + Self.lifetime) { [self] in
             part.withLock { if $0?.report == report { $0 = nil } }
         }
     }

@@ -130,7 +130,7 @@ final class PeerRequests {
         finish: @escaping (PeerRound, NodeCore) -> Void
     ) {
         guard rounds.count + stops.count < Self.capacity, let id = try? SystemRandom.random128() else {
-            return reply(.failed(AdminFailure(.refused, "too many requests are in progress; try again")))
+            return reply(.failed(.busy))
         }
         let now: Instant = Clock.monotonic()
         let timeout: Duration = timeout ?? request.declaration.timeout(core.state.configuration.properties)

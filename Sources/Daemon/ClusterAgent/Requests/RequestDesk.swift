@@ -117,7 +117,7 @@ struct RequestDesk {
             leaderlessFrom: now + core.consensus.timing.electionTimeout * 2
         )
         guard pending.count < Self.mostPending else {
-            respond(&new, id, .failed(AdminFailure(.refused, "too many requests are in progress; try again")), &actions)
+            respond(&new, id, .failed(.busy), &actions)
             return
         }
         pending[id] = new

@@ -7,13 +7,11 @@ import Supervision
 /// The applied state of such a node is its last snapshot, which may lack every resource. The preview may include
 /// uncommitted entries, so it must never be the base of a configuration change.
 final class StatusPreview {
-    private typealias Job = @Sendable () -> Void
-
     /// The most queries that wait for the thread.
     private static let capacity: Int = 16
 
     /// Started on first use, because most agents never need it.
-    private lazy var worker: Worker<Job>? = try? Worker<Job>(name: "status", limit: Self.capacity) { _ in { $0() } }
+    private lazy var worker: JobWorker? = try? JobWorker(name: "status", limit: Self.capacity)
 
     /// Replies with what `render` makes of the best state that this node has.
     func answer(
@@ -35,9 +33,6 @@ final class StatusPreview {
         reply: @escaping AdminReply,
         render: @escaping @Sendable (NodeCore) -> AdminResponse
     ) {
-        let job: Job = { reply(render(core.previewingStoredLog())) }
-        if worker?.post(job) != true {
-            reply(.failed(AdminFailure(.refused, "too many requests are in progress; try again")))
-        }
+        if worker?.offer({ reply(render(core.previewingStoredLog())) }) != true { reply(.failed(.busy)) }
     }
 }

@@ -1,8 +1,9 @@
 import AdminAPI
-import Dispatch
+import LinuxIO
 import Placement
 import Primitives
 import ReplicatedState
+import Supervision
 import Synchronization
 
 /// The core thread's way to what this node decided when it led: plans go there as they are made, and whatever takes time,
@@ -18,7 +19,7 @@ final class DecisionDesk: Sendable {
         var madeAt: Int64
     }
 
-    /// What is known on the queue alone.
+    /// What is known on the worker alone.
     private struct Memory {
         var store: DecisionStore
         var journal: PlacementJournal?
@@ -30,18 +31,21 @@ final class DecisionDesk: Sendable {
 
     /// The most plans that wait; behind them only the newest one is kept, which shows what the others changed.
     static let mostWaiting = 8
+    /// Queries are refused while this many jobs wait.
+    private static let mostJobs: Int = 1024
 
-    private let queue = DispatchQueue(label: "haven-decisions", qos: .utility)
+    private let worker: JobWorker
     private let waiting = Mutex<[Sample]>([])
     private let memory: Mutex<Memory?>
     private let directory: String
     private let report: @Sendable (String) -> Void
 
     /// Keeps decisions in a directory; what is wrong with that is told to `report`.
-    init(_ directory: String, report: @escaping @Sendable (String) -> Void) {
+    init(_ directory: String, report: @escaping @Sendable (String) -> Void) throws(SystemError) {
         self.directory = directory
         self.report = report
         memory = Mutex(nil)
+        worker = try JobWorker(name: "haven-decisions", limit: Self.mostJobs, isBackground: true)
     }
 
     /// Takes a new plan, and returns at once.
@@ -52,15 +56,13 @@ final class DecisionDesk: Sendable {
             waiting.append(sample)
             return isFull
         }
-        if !isFull { queue.async { [self] in work() } }
+        if !isFull { worker.run { [self] in work() } }
     }
 
     /// Answers what is asked about this node's decisions, on another thread.
     func answer(_ request: AdminRequest, _ reply: @escaping @Sendable (AdminResponse) -> Void) {
-        queue.async { [self] in
-            let response = recall { Self.answer(request, $0.store) }
-            reply(response)
-        }
+        let isQueued: Bool = worker.offer { [self] in reply(recall { Self.answer(request, $0.store) }) }
+        if !isQueued { reply(.failed(.busy)) }
     }
 
     private static func answer(_ request: AdminRequest, _ store: DecisionStore) -> AdminResponse {

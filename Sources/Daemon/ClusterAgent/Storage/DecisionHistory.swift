@@ -22,9 +22,9 @@ final class DecisionHistory {
     /// The queries of peers that are being served, each with its expiry.
     private var peerQueries: [Random128: Instant] = [:]
 
-    init(directory: String, inbox: Mailbox<AgentNews>) {
+    init(directory: String, inbox: Mailbox<AgentNews>) throws(SystemError) {
         self.inbox = inbox
-        decisions = DecisionDesk(directory) { inbox.put(.remark($0)) }
+        decisions = try DecisionDesk(directory) { inbox.put(.remark($0)) }
     }
 
     /// The query to send to the other nodes; nil if this node's own response settles the request.

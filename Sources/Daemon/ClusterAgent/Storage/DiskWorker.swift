@@ -1,9 +1,9 @@
 import Bytes
 import Consensus
-import Foundation
+import LinuxIO
 import Primitives
 import Store
-import Synchronization
+import Supervision
 
 /// The only thread that writes durable state, so that no sync to a disk is ever waited for on the core thread.
 ///
@@ -19,76 +19,87 @@ final class DiskWorker: Sendable {
         case broken(String)
     }
 
-    /// How long a full disk is left alone before the next try.
-    static let retryPause = 0.5
+    /// Writes batches in one transaction, and syncs.
+    typealias Commit = @Sendable ([PersistBatch]) throws -> Void
 
-    private struct Queue {
-        var batches: [PersistBatch] = []
-        var isClosed = false
+    /// The thread's own state.
+    private final class Writer {
+        private let commit: Commit
+        private let report: (Outcome) -> Void
+        private let loop: EventLoop
+        private var waiting: [PersistBatch] = []
+        private var timer: EventLoop.Token?
+        private var isClosed: Bool = false
+
+        init(commit: @escaping Commit, report: @escaping (Outcome) -> Void, loop: EventLoop) {
+            (self.commit, self.report, self.loop) = (commit, report, loop)
+        }
+
+        func receive(_ message: Message) {
+            switch message {
+            case .write(let batch): waiting.append(batch)
+            case .close: isClosed = true
+            }
+            // A timer runs after all the messages that were waiting.
+            flush(at: .zero)
+        }
+
+        private func flush(at deadline: Instant) {
+            loop.remove(timer)
+            timer = loop.schedule(at: deadline) { [self] in flush() }
+        }
+
+        private func flush() {
+            do {
+                let receipt: PersistReceipt? = try PersistBatch.writeTogether(waiting, commit)
+                waiting.removeAll(keepingCapacity: true)
+                if let receipt { report(.written(receipt)) }
+                if isClosed { loop.stop() }
+            } catch {
+                if let failure = error as? StoreError, case .diskFull = failure {
+                    report(.failing(failure.description))
+                    return flush(at: Clock.monotonic() + DiskWorker.retryPause)
+                }
+                report(.broken("\(error)"))
+                loop.stop()
+            }
+        }
     }
 
-    private let store: DurableStore
-    private let seal: StoreSeal
-    private let queue = Mutex(Queue())
-    private let signal = DispatchSemaphore(value: 0)
-    private let report: @Sendable (Outcome) -> Void
+    private enum Message: Sendable {
+        case write(PersistBatch)
+        case close
+    }
+
+    /// How long a full disk is left alone before the next try.
+    private static let retryPause: Duration = .milliseconds(500)
+
+    /// Also held here, so that the thread does not close the database while the process exits.
+    private let commit: Commit
+    private let worker: Worker<Message>
 
     /// Starts the thread; outcomes are reported on it.
-    init(store: DurableStore, seal: StoreSeal, report: @escaping @Sendable (Outcome) -> Void) {
-        self.store = store
-        self.seal = seal
-        self.report = report
-        let thread = Thread { [self] in run() }
-        thread.name = "haven-disk"
-        thread.start()
+    init(commit: @escaping Commit, report: @escaping @Sendable (Outcome) -> Void) throws(SystemError) {
+        self.commit = commit
+        worker = try Worker(name: "haven-disk", limit: 0) { Writer(commit: commit, report: report, loop: $0).receive }
+    }
+
+    convenience init(
+        store: DurableStore,
+        seal: StoreSeal,
+        report: @escaping @Sendable (Outcome) -> Void
+    ) throws(SystemError) {
+        let commit: Commit = { batches in try store.write(batches.map { try DurableBatch($0.writes, seal) }) }
+        try self.init(commit: commit, report: report)
     }
 
     /// Queues a batch behind all before it.
     ///
     /// The core itself bounds what it hands out before it hears of a receipt.
-    func write(_ batch: PersistBatch) {
-        queue.withLock { $0.batches.append(batch) }
-        signal.signal()
-    }
+    func write(_ batch: PersistBatch) { worker.deliver(.write(batch)) }
 
     /// Ends the thread after what is queued.
-    func close() {
-        queue.withLock { $0.isClosed = true }
-        signal.signal()
-    }
-
-    private func run() {
-        var waiting: [PersistBatch] = []
-        while true {
-            if waiting.isEmpty { signal.wait() }
-            let isClosed = queue.withLock { queue in
-                waiting += queue.batches
-                queue.batches.removeAll(keepingCapacity: true)
-                return queue.isClosed
-            }
-            if waiting.isEmpty {
-                if isClosed { return }
-                continue
-            }
-            do {
-                let receipt = try PersistBatch.writeTogether(waiting) { batches in
-                    try store.write(batches.map { try DurableBatch($0.writes, seal) })
-                }
-                waiting.removeAll(keepingCapacity: true)
-                if let receipt { report(.written(receipt)) }
-            } catch let error as StoreError {
-                guard case .diskFull = error else {
-                    report(.broken(error.description))
-                    return
-                }
-                report(.failing(error.description))
-                _ = signal.wait(timeout: .now() + Self.retryPause)
-            } catch {
-                report(.broken("\(error)"))
-                return
-            }
-        }
-    }
+    func close() { worker.deliver(.close) }
 }
 
 extension DurableBatch {

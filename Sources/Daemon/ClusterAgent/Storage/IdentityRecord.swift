@@ -1,23 +1,30 @@
 import ClusterModel
 import ClusterSetup
-import Dispatch
 import LinuxIO
 import Logging
 import Primitives
+import Supervision
+import Synchronization
 
 /// Keeps the list of nodes in the identity file current, for commands that run while no agent does, and for the next
 /// start: before the log is heard again, an agent knows its peers from it.
 final class IdentityRecord {
+    private final class Unwritten: Sendable {
+        let identity: Mutex<Identity?> = Mutex(nil)
+    }
+
     private var identity: Identity
+    private let unwritten: Unwritten = Unwritten()
     private let path: String
     private let log: Logger
     /// Files are written in order, and never on the core thread.
-    private let writer = DispatchQueue(label: "haven-identity")
+    private let writer: JobWorker
 
-    init(_ identity: Identity, path: String, log: Logger) {
+    init(_ identity: Identity, path: String, log: Logger) throws(SystemError) {
         self.identity = identity
         self.path = path
         self.log = log
+        writer = try JobWorker(name: "haven-identity")
     }
 
     /// These are the nodes now.
@@ -28,8 +35,10 @@ final class IdentityRecord {
         guard nodes != identity.known || pending != identity.pendingAddresses else { return }
         identity.pendingAddresses = pending
         identity.members = nodes
-        let (newest, path, log) = (identity, path, log)
-        writer.async {
+        unwritten.identity.withLock { [identity] in $0 = identity }
+        // If a job waits already, it writes this version.
+        _ = writer.offer { [unwritten, path, log] in
+            guard let newest: Identity = unwritten.identity.withLock({ $0.take() }) else { return }
             do {
                 try DurableFile.replace(path, content: try newest.encoded(), mode: 0o600)
             } catch { log.error("cannot update \(path): \(error)") }

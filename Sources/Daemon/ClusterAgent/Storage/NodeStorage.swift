@@ -1,6 +1,5 @@
 import ClusterSetup
 import Consensus
-import Dispatch
 import LinuxIO
 import NodeCore
 import Primitives
@@ -15,12 +14,13 @@ final class NodeStorage {
     /// Encoding a state with thousands of servers takes long.
     ///
     /// The core requests one snapshot at a time.
-    private let encoder: DispatchQueue = DispatchQueue(label: "haven-snapshot")
+    private let encoder: JobWorker
 
-    init(disk: DiskWorker, paths: AgentPaths, inbox: Mailbox<AgentNews>) {
+    init(disk: DiskWorker, paths: AgentPaths, inbox: Mailbox<AgentNews>) throws(SystemError) {
         self.disk = disk
         self.paths = paths
         self.inbox = inbox
+        encoder = try JobWorker(name: "haven-snapshot")
     }
 
     /// Queues a write; its receipt arrives in the inbox.
@@ -28,7 +28,7 @@ final class NodeStorage {
 
     /// Encodes a state on another thread; the bytes arrive in the inbox.
     func encodeSnapshot(of state: ClusterState, upTo index: LogIndex) {
-        encoder.async { [inbox] in inbox.put(.snapshot(upTo: index, WireCodec.codec.encodeState(state))) }
+        encoder.run { [inbox] in inbox.put(.snapshot(upTo: index, WireCodec.codec.encodeState(state))) }
     }
 
     /// Makes the next agent start on another branch of the log.

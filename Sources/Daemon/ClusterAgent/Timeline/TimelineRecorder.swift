@@ -29,7 +29,7 @@ final class TimelineRecorder {
     private var plansSeen: UInt64 = 0
     private var nextTick: Instant = .zero
 
-    init(_ parts: AgentParts, feed: TimelineFeed) {
+    init(_ parts: AgentParts, feed: TimelineFeed) throws(SystemError) {
         links = parts.links
         let warn: @Sendable (String) -> Void = { [inbox = parts.inbox] in inbox.put(.warning($0)) }
         let file: TimelineFile = TimelineFile(
@@ -37,7 +37,7 @@ final class TimelineRecorder {
             name: parts.identity.cluster.description
         )
         let name: NodeName = parts.identity.own?.name ?? parts.identity.node.description
-        worker = TimelineWorker(
+        worker = try TimelineWorker(
             node: parts.core.id,
             source: LocalEvents(name: name, incarnation: parts.core.incarnation),
             session: parts.core.session.low,

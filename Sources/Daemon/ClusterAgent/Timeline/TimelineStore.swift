@@ -1,6 +1,6 @@
-import Dispatch
 import LinuxIO
 import Primitives
+import Supervision
 import Synchronization
 import Timeline
 
@@ -25,14 +25,15 @@ final class TimelineStore: Sendable {
     /// A replacement briefly takes disk space that the replicated log may need, so a failed one is rarely retried.
     private static let compactionInterval: Duration = .seconds(60)
 
-    private let queue: DispatchQueue = DispatchQueue(label: "haven-timeline-disk", qos: .utility)
+    private let worker: JobWorker
     private let backlog: Mutex<Backlog> = Mutex(Backlog())
     private let file: Mutex<TimelineFile>
     private let report: @Sendable (String) -> Void
 
-    init(_ file: TimelineFile, report: @escaping @Sendable (String) -> Void) {
+    init(_ file: TimelineFile, report: @escaping @Sendable (String) -> Void) throws(SystemError) {
         self.file = Mutex(file)
         self.report = report
+        worker = try JobWorker(name: "haven-timeline-disk", isBackground: true)
     }
 
     /// Reads the file on the caller's thread.
@@ -67,7 +68,7 @@ final class TimelineStore: Sendable {
 
     /// Writes and syncs what is queued, then calls `completion`.
     func flush(completion: @escaping @Sendable () -> Void) {
-        queue.async { [self] in
+        worker.run { [self] in
             write(syncs: true)
             completion()
         }
@@ -78,7 +79,7 @@ final class TimelineStore: Sendable {
             defer { backlog.isScheduled = true }
             return backlog.isScheduled
         }
-        if !isScheduled { queue.async { [self] in write(syncs: syncs) } }
+        if !isScheduled { worker.run { [self] in write(syncs: syncs) } }
     }
 
     private func write(syncs: Bool) {

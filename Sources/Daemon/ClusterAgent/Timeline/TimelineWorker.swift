@@ -5,6 +5,7 @@ import LinuxIO
 import Primitives
 import ProxyControl
 import ReplicatedState
+import Supervision
 import Synchronization
 import Timeline
 
@@ -24,24 +25,27 @@ final class TimelineWorker: Sendable {
         var inputs: [TimelineInput] = []
         var dropped: Int = 0
         var isScheduled: Bool = true
-        var earliestRun: DispatchTime = .now()
+        var earliestRun: Instant = .zero
     }
 
     /// Enough for the start of as many resources as a configuration can hold.
     private static let mostWaiting: Int = 16_384
+    /// Queries are refused while this many jobs wait.
+    private static let mostJobs: Int = 1024
     /// The least time between two runs, so that a burst of events leaves in a few messages.
-    private static let pace: DispatchTimeInterval = .milliseconds(20)
+    private static let pace: Duration = .milliseconds(20)
     private static let closeTimeout: DispatchTimeInterval = .seconds(2)
 
-    private let queue: DispatchQueue = DispatchQueue(label: "haven-timeline", qos: .utility)
+    private let worker: JobWorker
     private let waiting: Mutex<Waiting> = Mutex(Waiting())
-    /// Nil until the file is read, which is the first job of the queue.
+    /// Nil until the file is read, which is the first job of the worker.
     private let replica: Mutex<TimelineReplica?> = Mutex(nil)
     private let ports: Ports
 
-    init(node: NodeID, source: LocalEvents, session: UInt64, ports: Ports) {
+    init(node: NodeID, source: LocalEvents, session: UInt64, ports: Ports) throws(SystemError) {
         self.ports = ports
-        queue.async { [self] in
+        worker = try JobWorker(name: "haven-timeline", limit: Self.mostJobs, isBackground: true)
+        worker.run { [self] in
             let loaded: TimelineReplica = TimelineReplica(
                 node: node,
                 source: source,
@@ -56,26 +60,27 @@ final class TimelineWorker: Sendable {
 
     /// Queues an input and returns at once.
     func put(_ input: TimelineInput) {
-        let due: DispatchTime? = waiting.withLock { waiting in
+        let due: Instant? = waiting.withLock { waiting in
             if waiting.inputs.count < Self.mostWaiting { waiting.inputs.append(input) } else { waiting.dropped += 1 }
             defer { waiting.isScheduled = true }
             return waiting.isScheduled ? nil : waiting.earliestRun
         }
-        if let due { queue.asyncAfter(deadline: due) { [self] in run() } }
+        if let due { worker.run(at: due) { [self] in run() } }
     }
 
     /// Answers a query, including everything that was queued before it.
     func answer(_ query: TimelineQuery, reply: @escaping AdminReply) {
-        queue.async { [self] in
+        let isQueued: Bool = worker.offer { [self] in
             run()
             if let view: TimelineView = replica.withLock({ $0?.answer(query) }) { reply(.timeline(view)) }
         }
+        if !isQueued { reply(.failed(.busy)) }
     }
 
     /// Waits briefly until the queued events are on disk.
     func close() {
         let done: DispatchSemaphore = DispatchSemaphore(value: 0)
-        queue.async { [self] in
+        worker.run { [self] in
             run()
             ports.store.flush { done.signal() }
         }
@@ -84,7 +89,7 @@ final class TimelineWorker: Sendable {
 
     private func run() {
         let work: Waiting = waiting.withLock { waiting in
-            defer { waiting = Waiting(isScheduled: false, earliestRun: .now() + Self.pace) }
+            defer { waiting = Waiting(isScheduled: false, earliestRun: Clock.monotonic() + Self.pace) }
             return waiting
         }
         if work.dropped > 0 { ports.warn("the timeline is overloaded and has missed \(work.dropped) updates") }

@@ -65,7 +65,7 @@ final class TimelineFileTests {
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         try FileManager.default.createSymbolicLink(atPath: path, withDestinationPath: "/dev/full")
         let reports = Mutex(0)
-        let store = TimelineStore(file) { _ in reports.withLock { $0 += 1 } }
+        let store = try TimelineStore(file) { _ in reports.withLock { $0 += 1 } }
         for number in 1...3 {
             store.append(records(number...number))
             flush(store)
@@ -77,8 +77,8 @@ final class TimelineFileTests {
     }
 
     @Test
-    func `The file is compacted to what the timeline keeps`() {
-        let store = TimelineStore(file) { Issue.record("\($0)") }
+    func `The file is compacted to what the timeline keeps`() throws {
+        let store = try TimelineStore(file) { Issue.record("\($0)") }
         store.append(records(1...1200))
         flush(store)
         store.maintain(log, now: .zero)
