@@ -88,6 +88,21 @@ struct RequestDeskTests {
     }
 
     @Test
+    func `Every request has a handler for the route that it declares`() throws {
+        let requests = try Sampler.samples(of: AdminRequest.self)
+        try #require(Set(requests.map { "\($0)".prefix { $0 != "(" } }).count == Sampler.caseCount(AdminRequest.self))
+        for request in requests {
+            let declared = request.declaration
+            switch request.handler {
+            case .local: #expect(declared.route == .local, "\(request)")
+            case .leader(.query): #expect(declared.route == .leader && !declared.isChange, "\(request)")
+            case .leader(.change): #expect(declared.route == .leader && declared.isChange, "\(request)")
+            case .allNodes: #expect(declared.route == .allNodes, "\(request)")
+            }
+        }
+    }
+
+    @Test
     func `A forwarded change names the node on which its command ran`() throws {
         let leader = try #require(LoneLeader())
         var desk = RequestDesk(id: NodeID(1))
@@ -166,11 +181,11 @@ struct RequestDeskTests {
                 #expect(actions.isEmpty)
                 desk.advance(core: node.core, now: node.now + .milliseconds(1300), into: &actions)
             }
-            guard case .read(let request, .here, _)? = actions.first else {
+            guard case .read(_, .here, _)? = actions.first else {
                 Issue.record("no answer: \(actions)")
                 return
             }
-            #expect(request == question && desk.pending.isEmpty)
+            #expect(desk.pending.isEmpty)
         }
     }
 

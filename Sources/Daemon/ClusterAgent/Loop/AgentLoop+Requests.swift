@@ -8,22 +8,21 @@ import Primitives
 import Recovery
 import ReplicatedState
 
-/// Hands each admin request to its handler, along the route that the request declares.
+/// Routes admin requests, and has the handlers that involve several subsystems.
 extension AgentLoop {
     /// Routes a request from this node's admin socket.
     func route(_ request: AdminRequest, uid: UInt32, reply: @escaping AdminReply) {
-        switch request.declaration.route {
-        case .local: handleLocally(request, uid: uid, reply: reply)
+        switch request.handler {
+        case .local(let handle), .allNodes(let handle, _): handle(self, RequestHandler.Call(uid: uid, reply: reply))
         case .leader: handleOnLeader(request, uid: uid, reply: reply)
-        case .allNodes: handleOnAllNodes(request, uid: uid, reply: reply)
         }
     }
 
     /// Routes a request from a peer, which repeats it until it gets a response.
     func route(_ request: AdminRequest, id: Random128, uid: UInt32, from peer: NodeID) {
-        switch request.declaration.route {
+        switch request.handler {
         case .local: break
-        case .allNodes: handleOwnPart(of: request, id: id, uid: uid, from: peer)
+        case .allNodes(_, let handle): handle(self, RequestHandler.PeerCall(id: id, uid: uid, peer: peer))
         case .leader:
             if case .confirmOff(let node) = request, !core.consensus.isQuorate,
                 let response = confirmForQuorum(node, RequestOrigin(id: id, node: peer, uid: uid))
@@ -38,57 +37,57 @@ extension AgentLoop {
         links.send(.answer(id, response), to: peer, now: Clock.monotonic())
     }
 
+    func respond(_ response: AdminResponse, id: Random128, to origin: RequestDesk.Origin) {
+        switch origin {
+        case .here(let reply): reply(response)
+        case .peer(let peer): respond(response, id: id, to: peer)
+        }
+    }
+
+    /// A reply to a peer that another thread may give.
+    func reply(to peer: NodeID, id: Random128) -> AdminReply {
+        { [inbox] in inbox.put(.peerResponse($0, id: id, to: peer)) }
+    }
+
     private var done: AdminResponse { .done(version: core.state.version, notes: []) }
 
-    private var loadBalancer: LoadBalancerQueries { LoadBalancerQueries(core: core, proxy: proxy) }
+    var loadBalancer: LoadBalancerQueries { LoadBalancerQueries(core: core, proxy: proxy) }
 
-    private var statusBuilder: StatusBuilder {
+    var statusBuilder: StatusBuilder {
         StatusBuilder(core: core, now: Clock.monotonic(), arbiterWatch: arbiter.watch)
     }
 
     // MARK: The local route
 
-    private func handleLocally(_ request: AdminRequest, uid: UInt32, reply: @escaping AdminReply) {
-        switch request {
-        case .quorumStatus:
-            var builder: StatusBuilder = statusBuilder
-            builder.wallClock = Clock.wallMilliseconds()
-            statusPreview.answer(from: builder, reply: reply) { .quorum($0.quorum()) }
-        case .timing: reply(.timing(statusBuilder.timing()))
-        case .timeline(let query): timeline.answer(query, reply: reply)
-        case .nodeProgress: reply(.nodeProgress(NodeProgress(core: core, proxy: proxy.progress)))
-        case .versions(let query):
-            statusPreview.answer(from: core, reply: reply) { VersionReader($0).answer(query, uid: uid) }
-        case .certificates:
-            statusPreview.answer(from: core, reply: reply) {
-                .certificates(CertificateView.all(in: $0.state, on: $0.id))
-            }
-        case .keyStatus: reply(.keys(KeyView(core)))
-        case .linkStatus: reply(.links(links.views(core.state.configuration)))
-        case .exchanges(let listener, let last): loadBalancer.exchanges(listener, last: last, reply: reply)
-        case .accessLog(let request): loadBalancer.accessLog(request, reply: reply)
-        case .stickTable(let listener, let last): reply(sticks.table(of: listener, last: last, core: core))
-        case .storeSticks(let listener, let entries): reply(sticks.store(entries, in: listener, core: core))
-        case .clearSticks(let listener, let client): reply(sticks.clear(listener, client: client, core: core))
-        case .fencing(let query): fencing.answer(query, status: statusBuilder, reply: reply)
-        case .resourceAgents(let query): resources.answer(query, reply: reply)
-        case .reportPiece(let query): reply(reports.answer(query))
-        case .facts:
-            let visible: RecordedAttributes = attributes.visible(over: core.state.recorded)
-            reply(.facts(ClusterFacts(statusBuilder, attributes: visible, joinedAs: membership.joinedName)))
-        case .debugStart(let resource):
-            submit(.status, uid: uid) { [inbox] in inbox.put(.debugStart(resource, $0, reply: reply)) }
-        case .note(let changes, let delay): setAttributes(changes, delay: delay, reply: reply)
-        case .token(let node): reply(membership.issueToken(for: node, core: core))
-        case .stopNode(let name):
-            guard let node = core.otherNode(named: name) else { return reply(.failed(.noOtherNode(name, core))) }
-            peerRequests.stop([node], uid: uid, core: core, reply: reply)
-        case .unblock(let dead): reply(unblock(dead, uid: uid))
-        default: reply(.failed(.noHandler))
-        }
+    var facts: ClusterFacts {
+        let visible: RecordedAttributes = attributes.visible(over: core.state.recorded)
+        return ClusterFacts(statusBuilder, attributes: visible, joinedAs: membership.joinedName)
     }
 
-    private func unblock(_ names: [NodeName], uid: UInt32) -> AdminResponse {
+    func answerQuorumStatus(reply: @escaping AdminReply) {
+        var builder: StatusBuilder = statusBuilder
+        builder.wallClock = Clock.wallMilliseconds()
+        statusPreview.answer(from: builder, reply: reply) { .quorum($0.quorum()) }
+    }
+
+    func answerVersions(_ query: VersionQuery, uid: UInt32, reply: @escaping AdminReply) {
+        statusPreview.answer(from: core, reply: reply) { VersionReader($0).answer(query, uid: uid) }
+    }
+
+    func answerCertificates(reply: @escaping AdminReply) {
+        statusPreview.answer(from: core, reply: reply) { .certificates(CertificateView.all(in: $0.state, on: $0.id)) }
+    }
+
+    func debugStart(_ resource: ResourceName, uid: UInt32, reply: @escaping AdminReply) {
+        submit(.status, uid: uid) { [inbox] in inbox.put(.debugStart(resource, $0, reply: reply)) }
+    }
+
+    func stopNode(_ name: NodeName, uid: UInt32, reply: @escaping AdminReply) {
+        guard let node = core.otherNode(named: name) else { return reply(.failed(.noOtherNode(name, core))) }
+        peerRequests.stop([node], uid: uid, core: core, reply: reply)
+    }
+
+    func unblock(_ names: [NodeName], uid: UInt32) -> AdminResponse {
         switch QuorumOverride.unblock(dead: names, core: core) {
         case .refused(let failure): return .failed(failure)
         case .allowed(let dead):
@@ -106,7 +105,7 @@ extension AgentLoop {
         core.state.protocolLevel >= AttributeWriter.protocolLevel && core.consensus.leader != nil
     }
 
-    private func setAttributes(_ changes: [AttributeChange], delay: Milliseconds, reply: @escaping AdminReply) {
+    func setAttributes(_ changes: [AttributeChange], delay: Milliseconds, reply: @escaping AdminReply) {
         let (recorded, now): (RecordedAttributes?, Instant) = (core.state.recorded, Clock.monotonic())
         switch attributes.set(changes, delay: delay, recorded, canRecord: canRecordAttributes, now: now, reply: reply) {
         case .refused(let reason): reply(.failed(AdminFailure(.refused, reason)))
@@ -125,6 +124,7 @@ extension AgentLoop {
 
     // MARK: The route to the leader
 
+    /// What the receiving node does before and after it submits a request to the leader.
     private func handleOnLeader(_ request: AdminRequest, uid: UInt32, reply: @escaping AdminReply) {
         switch request {
         case .status:
@@ -143,17 +143,23 @@ extension AgentLoop {
         }
     }
 
-    /// Answers a query on the leader, or on any node while there is none.
-    ///
-    /// `RequestDesk` handles the changes.
-    private func answerAsLeader(_ query: AdminRequest) -> AdminResponse {
-        switch query {
-        case .status: .status(status(forPeer: true).status(digest: core.consensus.configurationDigest))
-        case .configuration: .configuration(core.state.configuration, version: core.state.version)
-        case .settlement: .settlement(SettlementAnswer(core: core, isQuorate: statusBuilder.isQuorate).view())
-        case .failoverCheck(let node): FailoverCheck(core: core, now: Clock.monotonic()).answer(node)
-        case .placement(let resource): PlacementAnswer(core: core).answer(resource)
-        default: .failed(.noHandler)
+    func answerStatus(to origin: RequestDesk.Origin, id: Random128) {
+        switch origin {
+        case .here(let reply):
+            statusPreview.answer(from: status(forPeer: false), reply: reply) { builder in
+                .status(builder.status(digest: builder.core.consensus.configurationDigest))
+            }
+        case .peer(let peer):
+            respond(.status(status(forPeer: true).status(digest: core.consensus.configurationDigest)), id: id, to: peer)
+        }
+    }
+
+    func answerForecast(_ supposition: Supposition, to origin: RequestDesk.Origin, id: Random128) {
+        switch origin {
+        case .here(let reply): forecasts.answer(supposition, core: core, health: proxy.reportedListeners, reply: reply)
+        case .peer(let peer):
+            let respond: AdminReply = reply(to: peer, id: id)
+            forecasts.answer(supposition, core: core, health: proxy.reportedListeners, id: id, reply: respond)
         }
     }
 
@@ -236,18 +242,7 @@ extension AgentLoop {
             case .skipDrain(let target): feed(.skipDrain(target))
             case .forward(let id, let request, let uid, let peer):
                 links.send(.request(id, request, uid: uid), to: peer, now: Clock.monotonic())
-            case .read(.status, .here(let reply), _):
-                statusPreview.answer(from: status(forPeer: false), reply: reply) { builder in
-                    .status(builder.status(digest: builder.core.consensus.configurationDigest))
-                }
-            case .read(.forecast(let supposition), .here(let reply), _):
-                forecasts.answer(supposition, core: core, health: proxy.reportedListeners, reply: reply)
-            case .read(.forecast(let supposition), .peer(let peer), let id):
-                forecasts.answer(supposition, core: core, health: proxy.reportedListeners, id: id) { [inbox] in
-                    inbox.put(.peerResponse($0, id: id, to: peer))
-                }
-            case .read(let query, .here(let reply), _): reply(answerAsLeader(query))
-            case .read(let query, .peer(let peer), let id): respond(answerAsLeader(query), id: id, to: peer)
+            case .read(let query, let origin, let id): query(self, origin, id)
             case .answer(let id, let response, let peer): respond(response, id: id, to: peer)
             }
         }
@@ -255,55 +250,44 @@ extension AgentLoop {
 
     // MARK: The route to all nodes
 
-    private func handleOnAllNodes(_ request: AdminRequest, uid: UInt32, reply: @escaping AdminReply) {
-        switch request {
-        case .loadBalancerStatus(let listener, let everyNode):
-            let own: AdminResponse = loadBalancer.status(listener)
-            guard everyNode, case .loadBalancer(let report) = own else { return reply(own) }
-            let part: AdminRequest = .loadBalancerStatus(listener: listener, everyNode: false)
-            peerRequests.gather(part, uid: uid, core: core, reply: reply) { $0.merged(into: report) }
-        case .peerSessions:
-            guard core.state.protocolLevel >= request.declaration.protocolLevel else {
-                return reply(.serverSessions([:]))
-            }
-            let reachable: [NodeID] = core.otherNodes.filter(core.isHeard)
-            peerRequests.gather(request, uid: uid, core: core, reply: reply) { $0.summedSessions(of: reachable) }
-        case .onNode(let name, let query):
-            if name == core.nodeName(core.id) { return route(query.request, uid: uid, reply: reply) }
-            peerRequests.ask(name, query, uid: uid, core: core, reply: reply)
-        case .history, .decision: history.lookUp(request, for: .operator(request, uid: uid, reply: reply))
-        case .fencing(let query): fencing.answer(query, status: statusBuilder, reply: reply)
-        case .testAlerts(let names, let version, let everyNode):
-            testAlerts(names, version: version, everyNode: everyNode, uid: uid, reply: reply)
-        case .stop(everyNode: false):
-            reply(done)
-            beginLeaving()
-        case .stop(everyNode: true):
-            guard core.consensus.isQuorate else { return stopAllAgents(uid: uid, reply: reply) }
-            stopCluster(after: .stopAll, uid: uid, reply: reply)
-        default: reply(.failed(.noHandler))
-        }
+    func gatherLoadBalancerStatus(_ listener: String?, everyNode: Bool, uid: UInt32, reply: @escaping AdminReply) {
+        let own: AdminResponse = loadBalancer.status(listener)
+        guard everyNode, case .loadBalancer(let report) = own else { return reply(own) }
+        let part: AdminRequest = .loadBalancerStatus(listener: listener, everyNode: false)
+        peerRequests.gather(part, uid: uid, core: core, reply: reply) { $0.merged(into: report) }
     }
 
-    /// Handles this node's part of a request that a peer sent to all nodes.
-    private func handleOwnPart(of request: AdminRequest, id: Random128, uid: UInt32, from peer: NodeID) {
-        switch request {
-        case .onNode(_, let query):
-            route(query.request, uid: uid) { [inbox] in inbox.put(.peerResponse($0, id: id, to: peer)) }
-        case .loadBalancerStatus(let listener, _): respond(loadBalancer.status(listener), id: id, to: peer)
-        case .peerSessions:
-            guard proxy.isRunning else { return respond(.serverSessions([:]), id: id, to: peer) }
-            statsSocket.countSessions { [inbox] in inbox.put(.peerResponse($0, id: id, to: peer)) }
-        case .history, .decision:
-            history.lookUp(request, id: id, for: peer, properties: core.state.configuration.properties)
-        case .testAlerts(let names, let version, _): testAlerts(names, version: version, id: id, for: peer)
-        case .fencing(.check(let devices)): fencing.monitor(.askAgain(devices), feed: feed)
-        case .stop:
-            respond(done, id: id, to: peer)
-            shutdown.markAwaited()
-            if !shutdown.isLeaving { beginLeaving() }
-        default: break
+    func gatherSessions(uid: UInt32, reply: @escaping AdminReply) {
+        guard core.state.protocolLevel >= AdminRequest.peerSessions.declaration.protocolLevel else {
+            return reply(.serverSessions([:]))
         }
+        let reachable: [NodeID] = core.otherNodes.filter(core.isHeard)
+        peerRequests.gather(.peerSessions, uid: uid, core: core, reply: reply) { $0.summedSessions(of: reachable) }
+    }
+
+    func countSessions(for call: RequestHandler.PeerCall) {
+        guard proxy.isRunning else { return respond(.serverSessions([:]), id: call.id, to: call.peer) }
+        statsSocket.countSessions(reply: reply(to: call.peer, id: call.id))
+    }
+
+    func ask(_ name: NodeName, _ query: NodeQuery, uid: UInt32, reply: @escaping AdminReply) {
+        if name == core.nodeName(core.id) { return route(query.request, uid: uid, reply: reply) }
+        peerRequests.ask(name, query, uid: uid, core: core, reply: reply)
+    }
+
+    func stop(everyNode: Bool, uid: UInt32, reply: @escaping AdminReply) {
+        guard everyNode else {
+            reply(done)
+            return beginLeaving()
+        }
+        guard core.consensus.isQuorate else { return stopAllAgents(uid: uid, reply: reply) }
+        stopCluster(after: .stopAll, uid: uid, reply: reply)
+    }
+
+    func stop(for call: RequestHandler.PeerCall) {
+        respond(done, id: call.id, to: call.peer)
+        shutdown.markAwaited()
+        if !shutdown.isLeaving { beginLeaving() }
     }
 
     /// Commits the stop first, so that no node is fenced for stopping and any majority can restart the cluster.

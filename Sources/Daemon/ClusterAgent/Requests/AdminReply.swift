@@ -11,7 +11,6 @@ typealias AdminReply = @Sendable (AdminResponse) -> Void
 /// Failures that several handlers share.
 extension AdminFailure {
     static let noRandomness: AdminFailure = AdminFailure(.failed, "cannot get random numbers from the kernel")
-    static let noHandler: AdminFailure = AdminFailure(.failed, "the agent has no handler for this request")
     static let busy: AdminFailure = AdminFailure(.refused, "too many requests are in progress; try again")
     static let noLeader: AdminFailure = AdminFailure(
         .noQuorum,

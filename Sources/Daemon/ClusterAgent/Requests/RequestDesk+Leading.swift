@@ -11,6 +11,7 @@ extension RequestDesk {
     mutating func begin(
         _ request: inout Pending,
         _ id: Random128,
+        _ planner: RequestHandler.Planner,
         core: NodeCore,
         now: Instant,
         into actions: inout [Action]
@@ -29,7 +30,7 @@ extension RequestDesk {
         if case .skipDrain(let scope) = request.request, let target = Self.target(of: scope, core.state.configuration) {
             actions.append(.skipDrain(target))
         }
-        switch changes(for: &request, core: core) {
+        switch planner(self, &request, core) {
         case .failure(let failure): respond(&request, id, .failed(failure.failure), &actions)
         case .success(.answer(let response)): respond(&request, id, response, &actions)
         case .success(.changes(let changes)):
@@ -93,64 +94,37 @@ extension RequestDesk {
         init(_ message: String, remedy: String = "") { failure = AdminFailure(.refused, message, remedy: remedy) }
     }
 
-    private func changes(for request: inout Pending, core: NodeCore) -> Result<Beginning, Refusal> {
-        let state = core.state
-        switch request.request {
-        case .edit(let edit, let expected):
-            if let expected, expected != state.version {
-                let text =
-                    "the configuration was changed concurrently (it is now at version \(state.version))"
-                return .success(
-                    .answer(.failed(AdminFailure(.conflict, text, remedy: "review it and repeat the command")))
-                )
-            }
-            return Self.configuration(after: edit, core).flatMap { changed in
-                if let refusal = AddressCheck(core).objection(toVirtualIPsOf: changed) { return .failure(refusal) }
-                if let refusal = Self.objection(toDeletionsIn: changed, core) { return .failure(refusal) }
-                var changes: [Change] = Self.liftingStandbyLimits(for: edit, state)
-                if changed != state.configuration {
-                    changes.insert(.configure(expected: state.version, changed), at: 0)
-                }
-                if changes.isEmpty {
-                    return .success(.answer(.done(version: state.version, notes: ["nothing to change"])))
-                }
-                return .success(.changes(changes))
-            }
-        case .move(let resource, let to, let end): return move(resource, to: to, for: end, core: core)
-        case .ban(let resource, let node, let end): return ban(&request, resource, node, for: end, core: core)
-        case .restart(let resource, let node): return restart(resource, on: node, state)
-        case .skipDrain: return .success(.answer(.done(version: state.version, notes: [])))
-        case .clear(let resource): return clear(resource, on: nil, state)
-        case .clearOnNode(let resource, let name):
-            return node(name, state).flatMap { clear(resource, on: $0, state) }
-        case .cleanup(let resource, let node): return cleanup(resource, node: node, state: state)
-        case .fence(let name): return fence(name, core: core)
-        case .confirmOff(let name): return confirmOff(name, core: core)
-        case .refresh(let resource, let node):
-            return cleanup(resource, node: node, state: state).map { cleanups in
-                // First, so that a start that the cleanup allows waits for the probes.
-                let refresh: Change = .refresh(resource.map(state.configuration.members))
-                return if case .changes(let changes) = cleanups { .changes([refresh] + changes) } else {
-                    .changes([refresh])
-                }
-            }
-        case .stopLeavingResources: return .success(.changes([.stopAllLeavingResources]))
-        case .stopAll: return .success(.changes([.stopAll]))
-        case .record(let changes, let batch): return .success(.changes([.attributes(changes, batch)]))
-        case .seedAttributes(let seed, let names): return .success(.changes([.seedAttributes(seed, resources: names)]))
-        case .limitStandby(let name):
-            return node(name, state).map { .changes([.limitStandby(node: $0, isLimited: true)]) }
-        case .replaceNode(let name, let addresses): return replaceNode(name, addresses: addresses, core: core)
-        case .storeCertificate(let certificate): return .success(.changes([.storeCertificate(certificate)]))
-        case .removeCertificate(let path, let force):
-            return .success(.changes([.removeCertificate(path: path, force: force)]))
-        case .rotateKey(let force): return rotateKey(&request, force: force, core: core)
-        case .retireKey(let force): return retireKey(force: force, core: core)
-        default: return .success(.answer(.failed(.noHandler)))
+    func edit(_ edit: ConfigurationEdit, expected: ConfigurationVersion?, core: NodeCore) -> Result<Beginning, Refusal>
+    {
+        let state: ClusterState = core.state
+        if let expected, expected != state.version {
+            let text: String = "the configuration was changed concurrently (it is now at version \(state.version))"
+            return .success(.answer(.failed(AdminFailure(.conflict, text, remedy: "review it and repeat the command"))))
+        }
+        return Self.configuration(after: edit, core).flatMap { changed in
+            if let refusal = AddressCheck(core).objection(toVirtualIPsOf: changed) { return .failure(refusal) }
+            if let refusal = Self.objection(toDeletionsIn: changed, core) { return .failure(refusal) }
+            var changes: [Change] = Self.liftingStandbyLimits(for: edit, state)
+            if changed != state.configuration { changes.insert(.configure(expected: state.version, changed), at: 0) }
+            if changes.isEmpty { return .success(.answer(.done(version: state.version, notes: ["nothing to change"]))) }
+            return .success(.changes(changes))
         }
     }
 
-    private func rotateKey(_ request: inout Pending, force: Bool, core: NodeCore) -> Result<Beginning, Refusal> {
+    func refresh(_ resource: ResourceName?, node: NodeName?, state: ClusterState) -> Result<Beginning, Refusal> {
+        cleanup(resource, node: node, state: state).map { cleanups in
+            // First, so that a start that the cleanup allows waits for the probes.
+            let refresh: Change = .refresh(resource.map(state.configuration.members))
+            guard case .changes(let changes) = cleanups else { return .changes([refresh]) }
+            return .changes([refresh] + changes)
+        }
+    }
+
+    func limitStandby(_ name: NodeName, _ state: ClusterState) -> Result<Beginning, Refusal> {
+        node(name, state).map { .changes([.limitStandby(node: $0, isLimited: true)]) }
+    }
+
+    func rotateKey(_ request: inout Pending, force: Bool, core: NodeCore) -> Result<Beginning, Refusal> {
         let keys = core.state.keys ?? ClusterKeys()
         let behind = core.nodesBehind(absentCount: true).joined(separator: ", ")
         if keys.isRotating {
@@ -173,7 +147,7 @@ extension RequestDesk {
         return .success(.changes([change]))
     }
 
-    private func retireKey(force: Bool, core: NodeCore) -> Result<Beginning, Refusal> {
+    func retireKey(force: Bool, core: NodeCore) -> Result<Beginning, Refusal> {
         let behind = core.nodesBehind(absentCount: true).joined(separator: ", ")
         if !behind.isEmpty, !force {
             return .failure(
@@ -195,7 +169,7 @@ extension RequestDesk {
     }
 
     /// Moves a resource, or a group by its first member, which the others follow.
-    private func move(
+    func move(
         _ name: ResourceName,
         to: NodeName?,
         for end: OrderEnd?,
@@ -254,7 +228,7 @@ extension RequestDesk {
         return false
     }
 
-    private func cleanup(
+    func cleanup(
         _ resource: ResourceName?,
         node name: NodeName?,
         state: ClusterState
@@ -278,7 +252,7 @@ extension RequestDesk {
         return .success(.changes(Array(changes.prefix(NodeCore.mostRequests / 2))))
     }
 
-    private func fence(_ name: NodeName, core: NodeCore) -> Result<Beginning, Refusal> {
+    func fence(_ name: NodeName, core: NodeCore) -> Result<Beginning, Refusal> {
         let state = core.state
         let target: NodeID
         switch node(name, state) {

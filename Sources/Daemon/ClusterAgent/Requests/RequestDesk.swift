@@ -30,11 +30,12 @@ struct RequestDesk {
         /// Answer a peer.
         case answer(Random128, AdminResponse, to: NodeID)
         /// Answer a question from what this node knows: it is the best informed one now.
-        case read(AdminRequest, Origin, Random128)
+        case read(RequestHandler.Query, Origin, Random128)
     }
 
     struct Pending {
         var request: AdminRequest
+        var work: RequestHandler.LeaderWork
         var uid: UInt32
         var origin: Origin
         var deadline: Instant
@@ -90,7 +91,7 @@ struct RequestDesk {
         }.min()
     }
 
-    /// Takes a request in.
+    /// Takes in a request whose route is the leader.
     mutating func take(
         _ request: AdminRequest,
         id: Random128,
@@ -109,8 +110,10 @@ struct RequestDesk {
             // A peer that knows an older leader asks again when it knows better.
             guard core.isLeading else { return }
         }
+        guard case .leader(let work) = request.handler else { preconditionFailure("not a request for the leader") }
         var new = Pending(
             request: request,
+            work: work,
             uid: uid,
             origin: origin,
             deadline: now + request.declaration.timeout(core.state.configuration.properties),
@@ -208,11 +211,11 @@ struct RequestDesk {
             switch request.stage {
             case .waitsForLeader(let nextTry):
                 if let nextTry, now < nextTry { continue }
-                if !request.request.declaration.isChange, core.isLeading || isLeaderless(request, core, now: now) {
+                if case .query(let query) = request.work, core.isLeading || isLeaderless(request, core, now: now) {
                     pending[id] = nil
-                    actions.append(.read(request.request, request.origin, id))
-                } else if core.isLeading {
-                    begin(&request, id, core: core, now: now, into: &actions)
+                    actions.append(.read(query, request.origin, id))
+                } else if case .change(let planner) = request.work, core.isLeading {
+                    begin(&request, id, planner, core: core, now: now, into: &actions)
                 } else {
                     request.stage = .waitsForLeader(nextTry: now + Self.retryInterval)
                     if case .here = request.origin, let leader = core.consensus.leader, leader != self.id {
