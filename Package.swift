@@ -245,6 +245,8 @@ targets += group(
                 "Primitives", "Recovery", "ReplicatedState",
             ]
         ),
+        // Forwarding, retries and deduplication of operators' requests.
+        pure("RequestCore", ["Primitives"]),
         // The cluster-wide event timeline: merging, bounds, exchange and failover summaries.
         pure("Timeline", ["Primitives"]),
         // Which events become alerts, who delivers them, and what agents and webhooks receive.
@@ -276,6 +278,7 @@ targets += group(
             ],
             exclude: ["Golden"]
         ),
+        tests("RequestCoreTests", ["Primitives", "RequestCore"]),
         tests("TimelineTests", ["Primitives", "Timeline"]),
         tests("ArbiterTests", ["Arbiter", "Bytes", "Primitives"]),
         tests("AlertingTests", ["Alerting", "ClusterModel", "LoadBalancerModel", "Primitives", "Timeline"]),
@@ -443,7 +446,7 @@ targets += group(
                 "FenceRunner", "Guard", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF",
                 "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
                 "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
-                "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", logging,
+                "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", "RequestCore", logging,
             ]
         ),
         tests(
@@ -457,7 +460,7 @@ targets += group(
                 "Consensus", "Cryptography", "FenceProtocol", "Guard", "LinuxIO", "LoadBalancerModel", "NodeCore",
                 "OCF", "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState",
                 "ResourceRunner", "RuleLanguage", "RuntimeAPI", "Statistics", "Store", "TestSupport", "Timeline",
-                "TransportCore", "Alerting", "Supervision", "NodeChecks", logging,
+                "TransportCore", "Alerting", "Supervision", "NodeChecks", "RequestCore", logging,
             ]
         ),
     ]

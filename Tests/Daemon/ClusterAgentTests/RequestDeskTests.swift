@@ -4,6 +4,7 @@ import Consensus
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 import Synchronization
 import Testing
 
@@ -61,9 +62,9 @@ struct RequestDeskTests {
         #expect(leader.core.state.version == 1)
 
         var later: [RequestDesk.Action] = []
-        desk.advance(core: leader.core, now: leader.now + RequestDesk.retryInterval, into: &later)
+        desk.advance(core: leader.core, now: leader.now + RequestLimits.retryInterval, into: &later)
         #expect(answer.response.withLock { $0 } == .done(version: 1, notes: []))
-        #expect(proposals(later).isEmpty && desk.pending.isEmpty)
+        #expect(proposals(later).isEmpty && desk.coordinator.pending.isEmpty)
     }
 
     @Test
@@ -75,7 +76,7 @@ struct RequestDeskTests {
         var none: [RequestDesk.Action] = []
         desk.takeOutcome(of: first.origin.id, .notLeader(nil), core: leader.core, now: leader.now, into: &none)
         var later: [RequestDesk.Action] = []
-        desk.advance(core: leader.core, now: leader.now + RequestDesk.retryInterval, into: &later)
+        desk.advance(core: leader.core, now: leader.now + RequestLimits.retryInterval, into: &later)
         let second = try #require(proposals(later).first)
         #expect(second.origin == first.origin)
         // Both tries are in the log.
@@ -165,7 +166,7 @@ struct RequestDeskTests {
         var desk = RequestDesk(id: NodeID(1))
         let (answer, actions) = take(.edit(Self.edit, expected: 5), &desk, leader)
         #expect(proposals(actions).isEmpty && answer.response.withLock { $0 } == nil)
-        #expect(desk.pending.count == 1)
+        #expect(desk.coordinator.pending.count == 1)
     }
 
     @Test(arguments: [AdminRequest.configuration, .status])
@@ -185,7 +186,7 @@ struct RequestDeskTests {
                 Issue.record("no answer: \(actions)")
                 return
             }
-            #expect(desk.pending.isEmpty)
+            #expect(desk.coordinator.pending.isEmpty)
         }
     }
 

@@ -229,7 +229,7 @@ extension AgentLoop {
     }
 
     func advanceLeaderRequests() {
-        guard !leaderRequests.pending.isEmpty else { return }
+        guard leaderRequests.nextDeadline != nil else { return }
         var actions: [RequestDesk.Action] = []
         leaderRequests.advance(core: core, now: Clock.monotonic(), into: &actions)
         execute(actions)

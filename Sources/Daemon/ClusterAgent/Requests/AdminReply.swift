@@ -12,6 +12,11 @@ typealias AdminReply = @Sendable (AdminResponse) -> Void
 extension AdminFailure {
     static let noRandomness: AdminFailure = AdminFailure(.failed, "cannot get random numbers from the kernel")
     static let busy: AdminFailure = AdminFailure(.refused, "too many requests are in progress; try again")
+    static let timedOut: AdminFailure = AdminFailure(
+        .timeout,
+        "the request did not complete in time",
+        remedy: "check its result with haven status"
+    )
     static let noLeader: AdminFailure = AdminFailure(
         .noQuorum,
         "there is no leader, so nothing can be decided",

@@ -5,6 +5,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 
 extension RequestDesk {
     /// Begins to carry a request out on the leader.
@@ -20,12 +21,10 @@ extension RequestDesk {
         if takeKnownAnswer(&request, id, core: core, into: &actions) { return }
         if case .edit(_, let expected?) = request.request, expected > core.state.version {
             // Versions only rise: somebody else leads, and this node does not know it yet.
-            request.stage = .waitsForLeader(nextTry: now + Self.retryInterval)
-            return
+            return retry(&request, id, at: now + RequestLimits.retryInterval)
         }
         if awaitsFollowers(&request, core: core, now: now) {
-            request.stage = .waitsForLeader(nextTry: now + core.consensus.timing.heartbeatInterval / 2)
-            return
+            return retry(&request, id, at: now + core.consensus.timing.heartbeatInterval / 2)
         }
         if case .skipDrain(let scope) = request.request, let target = Self.target(of: scope, core.state.configuration) {
             actions.append(.skipDrain(target))
@@ -34,7 +33,7 @@ extension RequestDesk {
         case .failure(let failure): respond(&request, id, .failed(failure.failure), &actions)
         case .success(.answer(let response)): respond(&request, id, response, &actions)
         case .success(.changes(let changes)):
-            request.mayBeUnderWay = true
+            coordinator.proposed(id)
             var waiting: Set<Random128> = []
             let source: NodeID = if case .peer(let peer) = request.origin { peer } else { self.id }
             for change in changes {

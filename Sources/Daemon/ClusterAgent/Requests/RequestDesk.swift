@@ -5,11 +5,9 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 
-/// Operators' requests from their arrival to their answer: carried out here while this node leads, sent to the leader
-/// otherwise, again and again until it answers or the time is over.
-///
-/// A request keeps its number wherever it is sent, so that the leader carries out a repeated one only once.
+/// Serves the requests that `RequestCoordinator` routes to this node, and follows their changes to the response.
 struct RequestDesk {
     /// Where an answer goes.
     enum Origin {
@@ -38,27 +36,19 @@ struct RequestDesk {
         var work: RequestHandler.LeaderWork
         var uid: UInt32
         var origin: Origin
-        var deadline: Instant
-        /// From when on a question is answered by a node that knows no leader.
-        var leaderlessFrom: Instant
-        var stage = Stage.waitsForLeader(nextTry: nil)
-        /// How long the leader has for an answer before it is asked again.
-        var patience = RequestDesk.retryInterval
+        /// Nil until its changes are proposed.
+        var stage: Stage?
         /// Which try at changing the configuration this is; each has a number of its own in the log.
         var attempt: UInt64 = 0
         /// The last try of which it is known what became: a later one that was cut short keeps its number, because it
         /// may still be carried out, and then must not be carried out, or refused, a second time.
         var settled: UInt64 = 0
-        /// Whether a leader may have taken it: then nobody can say any more that nothing was changed.
-        var mayBeUnderWay = false
         /// Until when a change of keys waits for nodes that are catching up.
         var catchUpDeadline: Instant?
         var notes: [String] = []
     }
 
     enum Stage {
-        /// Nobody has taken it, or the leader has not answered yet.
-        case waitsForLeader(nextTry: Instant?)
         /// These changes are on their way through the log.
         case proposed(Set<Random128>)
         /// The move was accepted and goes on.
@@ -67,29 +57,19 @@ struct RequestDesk {
         case fencing(NodeID, Incarnation)
     }
 
-    /// The most requests at once; more are refused.
-    static let mostPending = 256
-    /// The time between the first two tries to reach the leader; doubled with each one that it may have got, because a whole
-    /// configuration takes it a while to read, and all the longer the more often it comes.
-    static let retryInterval = Duration.milliseconds(300)
     /// How often a change is made anew when others change the configuration at the same time.
     static let mostAttempts: UInt64 = 8
-    /// Answers kept for peers that ask again.
-    static let answersKept = 128
 
     let id: NodeID
-    private(set) var pending: [Random128: Pending] = [:]
-    private var answered: [(id: Random128, response: AdminResponse)] = []
+    var coordinator: RequestCoordinator<Pending, AdminResponse>
 
-    init(id: NodeID) { self.id = id }
-
-    /// When `advance` should run at the latest.
-    var nextDeadline: Instant? {
-        pending.values.map { pending in
-            guard case .waitsForLeader(let nextTry?) = pending.stage else { return pending.deadline }
-            return min(nextTry, pending.deadline)
-        }.min()
+    init(id: NodeID) {
+        self.id = id
+        coordinator = RequestCoordinator(node: id)
     }
+
+    /// When `advance` should run at the latest; nil while nothing is pending.
+    var nextDeadline: Instant? { coordinator.nextDeadline }
 
     /// Takes in a request whose route is the leader.
     mutating func take(
@@ -101,35 +81,26 @@ struct RequestDesk {
         now: Instant,
         into actions: inout [Action]
     ) {
-        if case .peer(let peer) = origin {
-            if pending[id] != nil { return }
-            if let known = answered.first(where: { $0.id == id }) {
-                actions.append(.answer(id, known.response, to: peer))
-                return
-            }
-            // A peer that knows an older leader asks again when it knows better.
-            guard core.isLeading else { return }
-        }
         guard case .leader(let work) = request.handler else { preconditionFailure("not a request for the leader") }
-        var new = Pending(
-            request: request,
-            work: work,
-            uid: uid,
-            origin: origin,
+        var new: Pending = Pending(request: request, work: work, uid: uid, origin: origin)
+        let peer: NodeID? = if case .peer(let sender) = origin { sender } else { nil }
+        let terms: RequestTerms = RequestTerms(
+            isFromPeer: peer != nil,
             deadline: now + request.declaration.timeout(core.state.configuration.properties),
-            leaderlessFrom: now + core.consensus.timing.electionTimeout * 2
+            // A query waits for an election, because this node's own state may be old, above all just after its start.
+            localFallback: request.declaration.isChange ? nil : now + core.consensus.timing.electionTimeout * 2
         )
-        guard pending.count < Self.mostPending else {
-            respond(&new, id, .failed(.busy), &actions)
-            return
+        switch coordinator.admit(id, new, terms: terms, isLeading: core.isLeading) {
+        case .admitted: advance(core: core, now: now, into: &actions)
+        case .ignored: break
+        case .answered(let response): if let peer { actions.append(.answer(id, response, to: peer)) }
+        case .full: respond(&new, id, .failed(.busy), &actions)
         }
-        pending[id] = new
-        advance(core: core, now: now, into: &actions)
     }
 
     /// The leader's answer to a request that was sent on.
     mutating func takeAnswer(_ id: Random128, _ response: AdminResponse) {
-        guard let done = pending.removeValue(forKey: id), case .here(let reply) = done.origin else { return }
+        guard let done = coordinator.remove(id), case .here(let reply) = done.origin else { return }
         reply(response)
     }
 
@@ -141,8 +112,8 @@ struct RequestDesk {
         now: Instant,
         into actions: inout [Action]
     ) {
-        for (id, var request) in pending {
-            guard case .proposed(var waiting) = request.stage, waiting.remove(change) != nil else { continue }
+        for (id, var request) in coordinator.pending {
+            guard case .proposed(var waiting)? = request.stage, waiting.remove(change) != nil else { continue }
             request.stage = .proposed(waiting)
             switch outcome {
             case .applied(.applied(let version)):
@@ -152,9 +123,9 @@ struct RequestDesk {
                 respond(&request, id, .failed(AdminFailure(.refused, reason)), &actions)
             case .notLeader:
                 request.attempt = request.settled
-                request.stage = .waitsForLeader(nextTry: now + Self.retryInterval)
+                retry(&request, id, at: now + RequestLimits.retryInterval)
             }
-            if pending[id] != nil { pending[id] = request }
+            coordinator.update(id, request)
         }
         advance(core: core, now: now, into: &actions)
     }
@@ -190,7 +161,7 @@ struct RequestDesk {
         into actions: inout [Action]
     ) {
         if case .edit(_, nil) = request.request, request.attempt < Self.mostAttempts {
-            request.stage = .waitsForLeader(nextTry: nil)
+            retry(&request, id, at: nil)
             return
         }
         let failure = AdminFailure(
@@ -203,56 +174,40 @@ struct RequestDesk {
 
     /// Goes on with everything that can go on.
     mutating func advance(core: NodeCore, now: Instant, into actions: inout [Action]) {
-        for (id, var request) in pending.sorted(by: { $0.value.deadline < $1.value.deadline }) {
-            if now >= request.deadline {
-                respond(&request, id, .failed(timeout(of: request, core: core)), &actions)
-                continue
-            }
-            switch request.stage {
-            case .waitsForLeader(let nextTry):
-                if let nextTry, now < nextTry { continue }
-                if case .query(let query) = request.work, core.isLeading || isLeaderless(request, core, now: now) {
-                    pending[id] = nil
+        for (id, var request) in coordinator.pending {
+            switch coordinator.step(id, leader: core.consensus.leader, isLeading: core.isLeading, now: now) {
+            case .wait: continue
+            case .noLeader: respond(&request, id, .failed(.noLeader), &actions)
+            case .timedOut: respond(&request, id, .failed(.timedOut), &actions)
+            case .serve:
+                switch request.work {
+                case .query(let query):
+                    coordinator.remove(id)
                     actions.append(.read(query, request.origin, id))
-                } else if case .change(let planner) = request.work, core.isLeading {
-                    begin(&request, id, planner, core: core, now: now, into: &actions)
-                } else {
-                    request.stage = .waitsForLeader(nextTry: now + Self.retryInterval)
-                    if case .here = request.origin, let leader = core.consensus.leader, leader != self.id {
-                        if let failure = Self.objection(toForwarding: request.request, core) {
-                            respond(&request, id, .failed(failure), &actions)
-                            continue
-                        }
-                        request.mayBeUnderWay = true
-                        request.stage = .waitsForLeader(nextTry: now + request.patience)
-                        request.patience = request.patience * 2
-                        actions.append(.forward(id, request.request, uid: request.uid, to: leader))
-                    }
+                case .change(let planner): begin(&request, id, planner, core: core, now: now, into: &actions)
                 }
-            case .proposed: break
-            case .moving(let resource, let target): checkMove(&request, id, resource, target, core: core, &actions)
-            case .fencing(let node, let incarnation):
-                checkFence(&request, id, node, incarnation, core: core, &actions)
+            case .forward(let leader):
+                if let failure: AdminFailure = Self.objection(toForwarding: request.request, core) {
+                    respond(&request, id, .failed(failure), &actions)
+                } else {
+                    actions.append(.forward(id, request.request, uid: request.uid, to: leader))
+                }
+            case .follow:
+                switch request.stage {
+                case .proposed?, nil: break
+                case .moving(let resource, let target)?: checkMove(&request, id, resource, target, core: core, &actions)
+                case .fencing(let node, let incarnation)?:
+                    checkFence(&request, id, node, incarnation, core: core, &actions)
+                }
             }
-            if pending[id] != nil { pending[id] = request }
+            coordinator.update(id, request)
         }
     }
 
-    /// Whether a question has waited long enough for a leader to be elected: what a node knows by itself may be old, above
-    /// all just after its start.
-    private func isLeaderless(_ request: Pending, _ core: NodeCore, now: Instant) -> Bool {
-        core.consensus.leader == nil && now >= request.leaderlessFrom
-    }
-
-    private func timeout(of request: Pending, core: NodeCore) -> AdminFailure {
-        if case .waitsForLeader = request.stage, core.consensus.leader == nil, !request.mayBeUnderWay {
-            return .noLeader
-        }
-        return AdminFailure(
-            .timeout,
-            "the request did not complete in time",
-            remedy: "check its result with haven status"
-        )
+    /// Drops what was proposed for a request, and has it routed again.
+    mutating func retry(_ request: inout Pending, _ id: Random128, at time: Instant?) {
+        request.stage = nil
+        coordinator.retry(id, at: time)
     }
 
     private mutating func checkMove(
@@ -308,12 +263,11 @@ struct RequestDesk {
         _ response: AdminResponse,
         _ actions: inout [Action]
     ) {
-        pending[id] = nil
+        coordinator.remove(id)
         switch request.origin {
         case .here(let reply): reply(response)
         case .peer(let peer):
-            answered.append((id, response))
-            if answered.count > Self.answersKept { answered.removeFirst() }
+            coordinator.remember(response, for: id)
             actions.append(.answer(id, response, to: peer))
         }
     }

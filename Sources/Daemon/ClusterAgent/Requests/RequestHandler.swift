@@ -18,7 +18,7 @@ enum RequestHandler {
         let peer: NodeID
     }
 
-    /// What the leader does; `RequestDesk` forwards, retries and deduplicates the request.
+    /// What the leader does with a request.
     enum LeaderWork {
         case query(Query)
         case change(Planner)
