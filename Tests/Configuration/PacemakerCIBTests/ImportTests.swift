@@ -56,7 +56,15 @@ struct ImportTests {
         #expect(cluster.specific == [])
     }
 
-    @Test(arguments: ["soon", "", "0", "-5", "P", "PT5", "P1H", "99999999999999999999s"])
+    @Test(arguments: [("P1W", 604_800_000), ("p1w1dt1s", 691_201_000)])
+    func `A duration may count weeks, as in commands`(text: String, count: Int64) throws {
+        let resource = ImportText.dummy("a", ImportText.meta("failure-timeout", text))
+        let cluster = try ImportText.imported(ImportText.cib(resource))
+        #expect(cluster.configuration.resources.map(\.failureTimeout) == [Milliseconds(count)])
+        #expect(cluster.specific == [])
+    }
+
+    @Test(arguments: ["soon", "", "0", "-5", "P", "PT5", "P1H", "P1M", "99999999999999999999s"])
     func `What is no time is told, and the usual one taken`(text: String) throws {
         let operation = "<operations><op id=\"o\" name=\"stop\" timeout=\"\(text)\"/></operations>"
         let cluster = try ImportText.imported(ImportText.cib(ImportText.dummy("a", operation)))

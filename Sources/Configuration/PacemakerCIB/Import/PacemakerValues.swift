@@ -48,52 +48,15 @@ extension Int {
 }
 
 extension Milliseconds {
-    /// Reads a time as Pacemaker does: a number of seconds, one with a unit, or an ISO 8601 duration up to days.
+    /// Reads a time as Pacemaker does: a number of seconds, one with a unit, or an ISO 8601 duration up to weeks.
     package init?(pacemaker text: String) {
         let plain = text.filter { !$0.isWhitespace }.lowercased()
-        if plain.hasPrefix("p") {
-            guard let time = Self.duration(plain) else { return nil }
-            self = time
-            return
-        }
-        let units = ["msec": "ms", "hr": "h"]
-        var spelled = plain
-        for (unit, own) in units where plain.hasSuffix(unit) { spelled = plain.dropLast(unit.count) + own }
         // Below a millisecond nothing counts.
         for unit in ["usec", "us"] where plain.hasSuffix(unit) {
             guard let count = Int64(plain.dropLast(unit.count)), count >= 0 else { return nil }
             self.init(count / 1000)
             return
         }
-        self.init(spelled, bare: .seconds)
-    }
-
-    /// `pt1h30m`, `p1dt12h`.
-    private static func duration(_ text: String) -> Milliseconds? {
-        var (total, digits, isTime) = (Int64(0), "", false)
-        var isEmpty = true
-        for character in text.dropFirst() {
-            if character.isASCII, character.isNumber {
-                digits.append(character)
-                continue
-            }
-            if character == "t", digits.isEmpty, !isTime {
-                isTime = true
-                continue
-            }
-            let unit: Int64? =
-                switch (character, isTime) {
-                case ("d", false): 86_400_000
-                case ("h", true): 3_600_000
-                case ("m", true): 60_000
-                case ("s", true): 1000
-                default: nil
-                }
-            guard let unit, let count = Int64(digits), count <= longest.count / unit else { return nil }
-            total += count * unit
-            digits = ""
-            isEmpty = false
-        }
-        return isEmpty || !digits.isEmpty || total > longest.count ? nil : Milliseconds(total)
+        self.init(plain, bare: .seconds)
     }
 }
