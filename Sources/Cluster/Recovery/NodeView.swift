@@ -96,6 +96,11 @@ struct NodeView {
     /// What the newest report says of a resource.
     func report(of resource: ResourceName) -> ResourceReport? { reported[resource] }
 
+    /// The report of a resource that the node has neither started nor found, and can neither probe nor stop.
+    func failedProbe(of resource: ResourceName) -> ResourceReport? {
+        reported[resource].flatMap { $0.state == .unknown && $0.epoch == 0 && $0.found != true ? $0 : nil }
+    }
+
     /// When the wait for its probes ends: a node with neither a lease nor reports cannot hear the leader.
     var probeDeadline: Instant? { leaselessSince.map { (reportedAt ?? $0) + RecoveryLimits.returnTime } }
 

@@ -7,9 +7,7 @@ extension RecoveryCore {
     /// Why a resource counts as possibly active on its assigned node; nil when it certainly is not (RULE 4.3-d).
     func activity(of resource: ResourceName, _ assignment: Assignment, _ round: inout Round) -> BlockReason? {
         let node = assignment.node
-        if round.state.isProvenDead(node, assignment.incarnation) || isVerifiedOff(node, assignment.incarnation) {
-            return nil
-        }
+        if fencer.isDead(node, assignment.incarnation, round.state) { return nil }
         guard let index = nodes.index(of: node), let liveness = nodes.values[index].liveness else {
             return .waitsForLease(node)
         }
@@ -32,10 +30,7 @@ extension RecoveryCore {
 
     /// Nil unless a node has neither started nor found a resource, and can neither probe nor stop it.
     func failedProbe(of resource: ResourceName, on node: NodeID) -> BlockReason? {
-        guard let known: ResourceReport = report(of: resource, on: node), known.state == .unknown, known.epoch == 0,
-            known.found != true
-        else { return nil }
-        return .probeFailed(node, reason: known.reason)
+        nodes[node]?.failedProbe(of: resource).map { .probeFailed(node, reason: $0.reason) }
     }
 
     /// Whether a node's own word proves the resource stopped.
@@ -110,7 +105,7 @@ extension RecoveryCore {
     /// What is waited for where only a power-off proves that something has ended; nil once it is proven.
     private func untilProvenOff(_ node: NodeID, _ incarnation: Incarnation, _ round: inout Round) -> BlockReason? {
         // Whatever became of the node since, its watchdog has ended what ran then.
-        if watchdogHasReset(node, incarnation, &round) { return nil }
+        if fenceTarget(node, round.state)?.watchdogHasReset(incarnation, &round) == true { return nil }
         guard round.state.configuration.properties.stonithEnabled else { return .needsConfirmation(node) }
         return round.state.lacksFencing(node) ? .needsFenceDevice(node) : .waitsForFence(node)
     }

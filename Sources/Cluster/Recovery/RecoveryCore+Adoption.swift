@@ -44,7 +44,7 @@ extension RecoveryCore {
     private func isAdoptable(_ unit: ResourceName, _ assignment: Assignment, _ state: ClusterState) -> Bool {
         guard assignment.redefined != true, assignment.restart != true, withdrawals[unit]?.epoch != assignment.epoch,
             !mustStop(unit, assignment, state), isHeard(assignment.node, state), !isBeingFenced(assignment.node, state),
-            !isVerifiedOff(assignment.node, assignment.incarnation), state.configuration.isUnit(unit),
+            !fencer.isVerifiedOff(assignment.node, assignment.incarnation), state.configuration.isUnit(unit),
             state.probesDecide || state.configuration.resource(named: unit)?.isAdoptableAtLevel3 == true,
             state.failures[unit]?[assignment.node]?.stopFailed != true
         else { return false }

@@ -30,7 +30,7 @@ extension RecoveryCore {
             if staysWithLostNode(resource, assignment, round.state) { continue }
             let target = plan.node(of: resource)
             if let blocked = blockedReport(of: resource, assignment, round.state) {
-                guard isForgotten(blocked, on: assignment.node, round.state) else {
+                guard round.state.hasForgotten(blocked, on: assignment.node) else {
                     round.conditions.append(.blocked(resource, .leftAfterFailure(assignment.node)))
                     continue
                 }
@@ -156,7 +156,7 @@ extension RecoveryCore {
         _ round: inout Round
     ) {
         // The end of a fence or a leave releases by itself.
-        if isVerifiedOff(assignment.node, assignment.incarnation) { return }
+        if fencer.isVerifiedOff(assignment.node, assignment.incarnation) { return }
         // Once that is proposed it may be applied at any moment: should the node be back before, it must not be ordered to
         // run what others may start.
         withdraw(resource, assignment, target: target)

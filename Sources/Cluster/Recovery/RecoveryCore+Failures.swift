@@ -36,16 +36,6 @@ extension RecoveryCore {
         }
     }
 
-    /// Whether what a node said of failures was written down and has been cleaned up since, or has expired.
-    func isForgotten(_ report: ResourceReport, on node: NodeID, _ state: ClusterState) -> Bool {
-        isCounted(report, state) && state.failures[report.resource]?[node] == nil
-    }
-
-    private func isCounted(_ report: ResourceReport, _ state: ClusterState) -> Bool {
-        guard let counted = state.countedFailures[report.resource] else { return false }
-        return counted.epoch == report.epoch ? counted.number >= report.failures : counted.epoch > report.epoch
-    }
-
     /// What a node says of a resource that it leaves as it is after a failure (on-fail=block); nil for any other, and for
     /// what was deleted.
     func blockedReport(
@@ -92,7 +82,7 @@ extension RecoveryCore {
     mutating func mustPause(_ resource: ResourceName, _ assignment: Assignment, _ round: inout Round) -> Bool {
         guard let known = report(of: resource, on: assignment.node), known.state == .failed else { return false }
         // What it led to decides whether there is a next start.
-        if known.response != nil, known.epoch == assignment.epoch, !isCounted(known, round.state) { return true }
+        if known.response != nil, known.epoch == assignment.epoch, !round.state.hasCounted(known) { return true }
         let record = round.state.failures[resource]?[assignment.node]
         // Counted and gone again: an operator cleaned up and wants it tried now.
         if record == nil, round.state.countedFailures[resource]?.epoch == assignment.epoch { return false }
@@ -108,5 +98,17 @@ extension RecoveryCore {
         guard let until = startPauses[resource]?.until, round.now < until else { return false }
         round.wake(at: until)
         return true
+    }
+}
+
+extension ClusterState {
+    /// Whether what a node said of failures was written down and has been cleaned up since, or has expired.
+    func hasForgotten(_ report: ResourceReport, on node: NodeID) -> Bool {
+        hasCounted(report) && failures[report.resource]?[node] == nil
+    }
+
+    fileprivate func hasCounted(_ report: ResourceReport) -> Bool {
+        guard let counted = countedFailures[report.resource] else { return false }
+        return counted.epoch == report.epoch ? counted.number >= report.failures : counted.epoch > report.epoch
     }
 }

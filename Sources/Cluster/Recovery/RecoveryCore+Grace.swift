@@ -5,48 +5,6 @@ import ReplicatedState
 
 /// Waiting for a disturbed node, and leaving the rest of the cluster undisturbed meanwhile.
 extension RecoveryCore {
-    /// Whether the fence of a lost node still waits for its return.
-    mutating func awaitsReturn(of node: NodeID, _ incarnation: Incarnation, _ round: inout Round) -> Bool {
-        guard round.state.supportsGrace, !faults.skipFenceGrace, !watchdogHasReset(node, incarnation, &round) else {
-            return false
-        }
-        // A retry after an earlier leader's grace. If this leader has heard the node, its own wait decides: the node may
-        // have returned and been lost again before the record was closed.
-        if let record: FenceRecord = round.state.fences[node], record.incarnation == incarnation, record.isForLoss,
-            nodes[node]?.wasPresent != true
-        {
-            return false
-        }
-        let plan: FencingPlan = round.state.fencingPlan(for: node, at: 0)
-        let (grace, startup): (Duration, Instant) = (
-            round.state.graceTimes.fence, absences.graceEnd(of: node, in: round.state)
-        )
-        let verdict: FenceGrace.Verdict = fenceGrace.review(node, plan: plan, now: round.now) { since, delay in
-            max(since + max(grace, delay), startup)
-        }
-        guard case .wait(let until, let query) = verdict else { return false }
-        if let query { round.effects.append(.readPower(query, plan)) }
-        round.wake(at: until)
-        round.conditions.append(.fenceAwaitsReturn(node))
-        return true
-    }
-
-    /// Gives a new grace to the nodes that have returned.
-    ///
-    /// Being heard for a moment is not enough, or an agent that crashes at every start would block recovery for ever.
-    mutating func resetGraces(_ round: inout Round) {
-        for node in fenceGrace.nodes {
-            var isOver: Bool =
-                nodes[node]?.holdsLease == true || round.state.configuration.isInMaintenance(node)
-                || round.state.isProvenDead(node, newestIncarnation(of: node, round.state))
-            if !isOver, let since: Instant = nodes[node]?.presentSince {
-                round.wake(at: since + RecoveryLimits.returnTime)
-                isOver = round.now >= since + RecoveryLimits.returnTime
-            }
-            if isOver { fenceGrace.reset(node) }
-        }
-    }
-
     /// Whether a node with resources is missing just after quorum was regained: links never return at the same moment.
     func awaitsAbsentNodes(_ round: inout Round) -> Bool {
         guard round.state.graceTimes.fence > .zero else { return false }
@@ -136,12 +94,4 @@ extension RecoveryCore {
         else { return }
         want(.policyAcknowledged(version), .policyAcknowledged(version), &round)
     }
-}
-
-extension FenceRecord {
-    /// The `reason` of a fence for silence.
-    static let lossReason: String = "the node is lost"
-
-    /// Whether only the node's silence asks for this fence.
-    var isForLoss: Bool { request == nil && reason == Self.lossReason }
 }

@@ -51,7 +51,7 @@ extension RecoveryCore {
     /// Whether a node is heard, and is not just an echo of an incarnation that was verified off.
     func isHeard(_ node: NodeID, _ state: ClusterState) -> Bool {
         guard let incarnation = present(node)?.incarnation else { return false }
-        return !state.isProvenDead(node, incarnation) && !isVerifiedOff(node, incarnation)
+        return !fencer.isDead(node, incarnation, state)
     }
 
     /// What a node can be given.

@@ -37,9 +37,7 @@ extension RecoveryCore {
         for unit in state.configuration.unitNames(of: resource) {
             guard let assignment = state.assignments[unit] else { continue }
             let (node, epoch) = (assignment.node, assignment.epoch)
-            if isVerifiedOff(node, assignment.incarnation) || state.isProvenDead(node, assignment.incarnation) {
-                continue
-            }
+            if fencer.isDead(node, assignment.incarnation, state) { continue }
             let last = before[unit].flatMap { $0.epoch == epoch ? $0 : nil }
             let known = isHeard(node, state) ? report(of: unit, on: node) : nil
             if assignment.adopted == true, last == nil, let known, known.isFoundRunning, known.epoch < epoch {

@@ -64,16 +64,12 @@ public struct RecoveryCore: Sendable {
     /// Where resources go by assignments that were proposed and not applied yet.
     var underWay: [ResourceName: NodeID] = [:]
     var startPauses: [ResourceName: StartPause] = [:]
-    var attempts = NodeMap<FenceAttempt>()
-    var fenceGrace: FenceGrace = FenceGrace()
+    var fencer: FenceCoordinator
     var flaps: FlapDamper = FlapDamper()
     var denied: Set<NodeID>
     /// Lost nodes that a voter with a lease hears.
     var heardElsewhere: Set<NodeID> = []
     var isQuorate = true
-    /// What is known to be off, fenced for quorum or by an earlier leader, whether the state says so or not.
-    var provenOff = NodeMap<Incarnation>()
-    var steppedDownAt: Instant?
     /// What copies of clones with notify=true know of each other.
     var talks: [ResourceName: CloneTalk] = [:]
     /// How many notifications this leader has made.
@@ -103,6 +99,7 @@ public struct RecoveryCore: Sendable {
         self.recoverByLeaseAt = recoverByLeaseAt
         self.grace = grace
         self.denied = denied
+        fencer = FenceCoordinator(leader: leader)
         startedAt = now
     }
 
@@ -138,15 +135,15 @@ public struct RecoveryCore: Sendable {
             guard nodes[report.node]?.take(report, now: now) == true else { return }
             observeHealth(of: report.node, now: now)
         case .fenceResult(let node, let incarnation, let failure):
-            takeFenceResult(node, incarnation, failure: failure, now: now)
+            fencer.takeResult(node, incarnation, failure: faults.trustFailedFence ? nil : failure, now: now)
         case .powerRead(let query, let isOff):
-            fenceGrace.answered(query, isOff: isOff, now: now)
+            fencer.takePowerReading(query, isOff: isOff, now: now)
         case .quorate(let holds):
             isQuorate = holds
             // Without quorum this node cannot tell whether the others were back in the meantime.
-            if !holds { fenceGrace = FenceGrace() }
+            if !holds { fencer.resetGraces() }
         case .provenOff(let node, let incarnation):
-            provenOff[node] = max(provenOff[node] ?? 0, incarnation)
+            fencer.noteProvenOff(node, incarnation)
         case .skipDrain(let target):
             drains.skip(target, now: now)
         case .tick:
