@@ -11,10 +11,10 @@ extension RecoveryCore {
         guard let index = nodes.index(of: node), let liveness = nodes.values[index].liveness else {
             return .waitsForLease(node)
         }
-        if faults.trustWithdrawal, withdrawals[resource]?.epoch == assignment.epoch { return nil }
+        if faults.trustWithdrawal, withdrawals.contains(resource, assignment) { return nil }
         let known = nodes.values[index].report(of: resource)
         if let report = nodes.values[index].report {
-            let sheet = withdrawals[resource].flatMap { $0.epoch == assignment.epoch ? $0.sequence : nil }
+            let sheet: UInt64? = withdrawals.firstSheet(without: resource, assignment)
             let isStopped = isStopped(resource, known, assignment, accordingTo: report, withdrawnBy: sheet, round.state)
             if isStopped, !wasFoundAsCopy(resource, assignment, report) { return nil }
         }

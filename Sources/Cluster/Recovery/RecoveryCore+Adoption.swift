@@ -42,7 +42,7 @@ extension RecoveryCore {
     }
 
     private func isAdoptable(_ unit: ResourceName, _ assignment: Assignment, _ state: ClusterState) -> Bool {
-        guard assignment.redefined != true, assignment.restart != true, withdrawals[unit]?.epoch != assignment.epoch,
+        guard assignment.redefined != true, assignment.restart != true, !withdrawals.contains(unit, assignment),
             !mustStop(unit, assignment, state), isHeard(assignment.node, state), !isBeingFenced(assignment.node, state),
             !fencer.isVerifiedOff(assignment.node, assignment.incarnation), state.configuration.isUnit(unit),
             state.probesDecide || state.configuration.resource(named: unit)?.isAdoptableAtLevel3 == true,

@@ -54,7 +54,7 @@ extension RecoveryCore {
                 round.conditions.append(.blocked(resource, obstacle))
                 continue
             }
-            if !mustStop, draining.contains(resource), withdrawals[resource]?.epoch != assignment.epoch {
+            if !mustStop, draining.contains(resource), !withdrawals.contains(resource, assignment) {
                 round.standing?.heldBack.insert(resource)
                 round.conditions.append(.blocked(resource, .waitsForDrain(assignment.node)))
                 continue
@@ -119,9 +119,7 @@ extension RecoveryCore {
 
     /// Drops notes on assignments that are over.
     private mutating func forgetEndedAssignments(_ state: ClusterState) {
-        if !withdrawals.isEmpty {
-            withdrawals = withdrawals.filter { state.assignments[$0.key]?.epoch == $0.value.epoch }
-        }
+        withdrawals.forgetEnded(state)
         if !startPauses.isEmpty {
             startPauses = startPauses.filter { state.assignments[$0.key]?.epoch == $0.value.epoch }
         }
@@ -180,12 +178,8 @@ extension RecoveryCore {
     private mutating func withdraw(_ resource: ResourceName, _ assignment: Assignment, target: NodeID?) {
         let isForGood =
             target != assignment.node && present(assignment.node)?.incarnation == assignment.incarnation
-        if withdrawals[resource]?.epoch == assignment.epoch {
-            if isForGood { withdrawals[resource]?.isForGood = true }
-            return
-        }
-        withdrawals[resource] = Withdrawal(epoch: assignment.epoch, sequence: nil, isForGood: isForGood)
-        withdrawals[resource]?.isUrgent = plan?.leavingUnready.contains(resource) == true
+        let isUrgent: Bool = plan?.leavingUnready.contains(resource) == true
+        withdrawals.insert(resource, assignment, isForGood: isForGood, isUrgent: isUrgent)
     }
 
     /// Whether a start at the target could not follow the stop: what the resource must run with is held elsewhere by a

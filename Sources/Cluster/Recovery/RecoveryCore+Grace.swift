@@ -27,7 +27,7 @@ extension RecoveryCore {
             for unit in graph.namesInOrder {
                 guard let assignment: Assignment = state.assignments[unit], assignment.node == node else { continue }
                 let stays: Bool =
-                    withdrawals[unit]?.epoch != assignment.epoch && outlastsLease(unit, graph, state)
+                    !withdrawals.contains(unit, assignment) && outlastsLease(unit, graph, state)
                     && graph.mandatoryPrimaries(of: unit, on: node, in: state).allSatisfy(kept.contains)
                 if stays { kept.insert(unit) }
                 input.current[unit] = stays ? CurrentPlace(node: node, active: true) : nil

@@ -163,9 +163,7 @@ extension RecoveryCore {
         var places = [ResourceName: CurrentPlace](minimumCapacity: state.assignments.count)
         for (resource, assignment) in state.assignments {
             // What leaves must not be drawn back by where it was: the reason why it leaves may be what left with it.
-            if let withdrawal = withdrawals[resource], withdrawal.epoch == assignment.epoch, withdrawal.isForGood {
-                continue
-            }
+            if withdrawals.isForGood(resource, assignment) { continue }
             if leftBehind[resource] == assignment.epoch, !isHandsOff(resource, assignment.node, state) { continue }
             guard let present = present(assignment.node), present.incarnation >= assignment.incarnation else {
                 continue

@@ -140,7 +140,7 @@ extension RecoveryCore {
         _ state: ClusterState,
         now: Instant
     ) -> Bool {
-        guard withdrawals[unit]?.epoch != assignment.epoch, isHeard(assignment.node, state),
+        guard !withdrawals.contains(unit, assignment), isHeard(assignment.node, state),
             let resource = UnitName.resource(ofCopy: unit), talks[resource]?.runs[unit]?.epoch == assignment.epoch
         else { return true }
         let operation: CloneOperation = UnitName.isPromotion(unit) ? .demote : .stop

@@ -7,7 +7,7 @@ extension RecoveryCore {
     mutating func decideOrders(_ round: inout Round) {
         var orders: [NodeID: [RunOrder]] = [:]
         for (resource, assignment) in round.state.assignments {
-            guard withdrawals[resource]?.epoch != assignment.epoch,
+            guard !withdrawals.contains(resource, assignment),
                 present(assignment.node)?.incarnation == assignment.incarnation
             else { continue }
             orders[assignment.node, default: []].append(RunOrder(resource: resource, epoch: assignment.epoch))
@@ -16,15 +16,7 @@ extension RecoveryCore {
             let run = orders[node]?.sorted { $0.resource < $1.resource } ?? []
             send(run, to: node, &round)
         }
-        for (resource, withdrawal) in withdrawals where withdrawal.sequence == nil {
-            // To a node that is not heard nothing was sent, so the newest sheet may still hold the order.
-            guard let node = round.state.assignments[resource]?.node, let sent = nodes[node]?.sent,
-                !sent.sheet.run.contains(where: { $0.resource == resource })
-            else { continue }
-            withdrawals[resource]?.sequence = sent.sheet.sequence
-            // Withdrawn before it was ever sent: no answer will come that tells what is known already.
-            if sent.answered { round.wake(at: round.now + .nanoseconds(1)) }
-        }
+        withdrawals.noteSheets(of: nodes, &round)
     }
 
     private mutating func send(_ run: [RunOrder], to node: NodeID, _ round: inout Round) {
@@ -35,11 +27,7 @@ extension RecoveryCore {
         let found = left(on: node, round.state) + round.adoptable.filter { assignments[$0]?.node == node }.sorted()
         let leave = found.isEmpty ? nil : found
         let adopt = run.map(\.resource).filter { assignments[$0]?.adopted == true }
-        let undrained = withdrawals.keys.filter { resource in
-            assignments[resource].map {
-                $0.node == node && (withdrawals[resource]?.isUrgent == true || drains.isSkipped(resource, $0))
-            } ?? false
-        }.sorted()
+        let undrained: [ResourceName] = withdrawals.undrained(on: node, round.state, drains)
         let notify = notifications(for: node)
         let probes: ProbeDecisions? = probeDecisions(for: node, run, round)
         let seen = nodes.values[index].report?.sequence ?? 0

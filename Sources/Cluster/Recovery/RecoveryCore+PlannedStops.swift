@@ -32,7 +32,7 @@ extension RecoveryCore {
         for (clone, units) in byClone {
             let begun: [NodeID] = units.compactMap { unit, assignment in
                 let isUntouched: Bool =
-                    assignment.drain == nil && withdrawals[unit]?.epoch != assignment.epoch
+                    assignment.drain == nil && !withdrawals.contains(unit, assignment)
                     && runState(of: unit, assignment) == .running
                 return isUntouched ? nil : assignment.node
             }
@@ -112,7 +112,7 @@ extension RecoveryCore {
         _ round: inout Round
     ) -> Bool {
         let timeout: Duration = round.state.configuration.properties.effectiveDrainTimeout.duration
-        guard timeout > .zero, withdrawals[unit]?.epoch != assignment.epoch, isPlanned(unit, assignment, graph, round),
+        guard timeout > .zero, !withdrawals.contains(unit, assignment), isPlanned(unit, assignment, graph, round),
             let scope = drainScope(of: unit, on: assignment.node, round.state)
         else { return false }
         guard let drain = assignment.drain, drain.scope == scope else {

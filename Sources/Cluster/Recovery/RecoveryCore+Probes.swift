@@ -86,7 +86,7 @@ extension RecoveryCore {
         if let given: Assignment = state.assignments[unit] {
             if given.node == node {
                 // `adoptionCandidates` has refused what an earlier incarnation started, or placement has withdrawn it.
-                if !isAtHome(given, node) || withdrawals[unit]?.epoch == given.epoch { return .stop }
+                if !isAtHome(given, node) || withdrawals.contains(unit, given) { return .stop }
             } else if activity(of: unit, given, &round) != nil {
                 // An address that was removed by hand is still stopped on its former node.
                 let isReleasing: Bool = resource.isAddress && report(of: unit, on: given.node)?.state == .stopping
@@ -134,7 +134,7 @@ extension RecoveryCore {
     private func isTakenOver(_ unit: ResourceName, on node: NodeID, _ round: Round) -> Bool {
         guard let given: Assignment = round.state.assignments[unit], given.node == node else { return false }
         return round.adoptable.contains(unit)
-            || given.adopted == true && isAtHome(given, node) && withdrawals[unit]?.epoch != given.epoch
+            || given.adopted == true && isAtHome(given, node) && !withdrawals.contains(unit, given)
                 && report(of: unit, on: node).map { $0.epoch < given.epoch || $0.found != true && !$0.state.isDown }
                     == true
     }
@@ -170,7 +170,7 @@ extension RecoveryCore {
         var result: Set<ResourceName> = []
         for unit in startOrder {
             guard let given: Assignment = state.assignments[unit], isAtHome(given, given.node),
-                runState(of: unit, given) == .running, withdrawals[unit]?.epoch != given.epoch,
+                runState(of: unit, given) == .running, !withdrawals.contains(unit, given),
                 plan?.input.nodes[given.node] == .available, report(of: given.node)?.obstacles?[unit] == nil
             else { continue }
             let needs: [ResourceName] =

@@ -139,7 +139,7 @@ extension RecoveryCore {
         _ round: Round
     ) -> Bool {
         let state = round.state
-        if withdrawals[resource]?.epoch == assignment.epoch || mustStop(resource, assignment, state) { return true }
+        if withdrawals.contains(resource, assignment) || mustStop(resource, assignment, state) { return true }
         if round.restarts.contains(resource) { return true }
         let target = plan.node(of: resource)
         if isAtHome(assignment, target) { return false }
@@ -161,12 +161,12 @@ extension RecoveryCore {
         _ round: inout Round
     ) -> BlockReason? {
         if let reason = round.standing?.kept[resource] { return reason }
-        if withdrawals[resource]?.epoch != assignment.epoch,
+        if !withdrawals.contains(resource, assignment),
             let other: ResourceName = siblingInMotion(ofOrphan: resource, on: assignment.node, round)
         {
             return .waitsForResource(other)
         }
-        guard let sequence, let standing = round.standing, withdrawals[resource]?.epoch != assignment.epoch,
+        guard let sequence, let standing = round.standing, !withdrawals.contains(resource, assignment),
             standing.paused.contains(resource) || standing.leaving.contains(resource),
             mayHaveBegun(resource, assignment)
         else { return nil }
@@ -182,7 +182,7 @@ extension RecoveryCore {
             let isHeldBack = standing.heldBack.contains(order.then)
             let isElsewhere = other.node != assignment.node
             // An optional order is about two that stop at the same time.
-            let isStopping = order.kind == .mandatory || withdrawals[order.then]?.epoch == other.epoch
+            let isStopping = order.kind == .mandatory || withdrawals.contains(order.then, other)
             if isHeldBack || isElsewhere && isStopping { reason = .waitsForOrder(order.then, order: order.id) }
         }
         for follower in graph.earlierStops(than: resource, on: assignment.node, sequence)
@@ -269,7 +269,7 @@ extension RecoveryCore {
             guard standing.active.contains(next), let assignment = round.state.assignments[next] else { continue }
             let known = report(of: next, on: assignment.node)
             if known?.state == .unknown { continue }
-            if withdrawals[next]?.epoch == assignment.epoch { return true }
+            if withdrawals.contains(next, assignment) { return true }
             if let known, known.epoch >= assignment.epoch {
                 if known.state == .stopping || known.state == .starting && known.failures == 0 { return true }
                 continue

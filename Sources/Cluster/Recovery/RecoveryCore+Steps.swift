@@ -80,7 +80,7 @@ extension RecoveryCore {
         func canGoOn(_ unit: ResourceName) -> Bool {
             guard let assignment = round.state.assignments[unit], assignment.node == node else { return false }
             return runState(of: unit, assignment) == .running && !standing.paused.contains(unit)
-                && withdrawals[unit]?.epoch != assignment.epoch && !mustStop(unit, assignment, round.state)
+                && !withdrawals.contains(unit, assignment) && !mustStop(unit, assignment, round.state)
         }
         func needs(_ unit: ResourceName) -> Set<ResourceName> {
             Precedence.reached(from: [unit]) { graph.mandatoryPrimaries(of: $0, on: node, in: round.state) }

@@ -60,7 +60,7 @@ public struct RecoveryCore: Sendable {
     var nodes = NodeMap<NodeView>()
     var proposals = Proposals()
     var survey: ProbeSurvey = ProbeSurvey()
-    var withdrawals: [ResourceName: Withdrawal] = [:]
+    var withdrawals: Withdrawals = Withdrawals()
     /// Where resources go by assignments that were proposed and not applied yet.
     var underWay: [ResourceName: NodeID] = [:]
     var startPauses: [ResourceName: StartPause] = [:]
@@ -272,17 +272,6 @@ struct Round {
 struct FailurePlace: Hashable {
     var resource: ResourceName
     var node: NodeID
-}
-
-/// An assignment that is not in its node's orders any more and never comes back to them.
-struct Withdrawal {
-    var epoch: Epoch
-    /// The first sheet of this term without it; nil until it was made.
-    var sequence: UInt64?
-    /// Whether the resource was wanted on another node or nowhere, rather than there again later.
-    var isForGood: Bool
-    /// Whether its node fails clients, so that no drain delays the stop.
-    var isUrgent: Bool = false
 }
 
 /// When a resource whose start failed is started again on the same node.

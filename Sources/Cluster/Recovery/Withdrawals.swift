@@ -1,0 +1,67 @@
+import Primitives
+import ReplicatedState
+
+/// The assignments that were taken out of their nodes' sheets.
+///
+/// A withdrawal cannot be undone: it ends only with its epoch.
+struct Withdrawals: Sendable {
+    private struct Entry {
+        let epoch: Epoch
+        /// Whether its node fails clients, so that no drain delays the stop.
+        let isUrgent: Bool
+        /// Whether the resource was wanted on another node or nowhere, rather than there again later.
+        var isForGood: Bool
+        /// The first sheet of this term without it; nil until it was made.
+        var sheet: UInt64?
+    }
+
+    private var entries: [ResourceName: Entry] = [:]
+
+    func contains(_ unit: ResourceName, _ assignment: Assignment) -> Bool { entry(unit, assignment) != nil }
+
+    /// Whether it was withdrawn to run on another node or nowhere.
+    func isForGood(_ unit: ResourceName, _ assignment: Assignment) -> Bool {
+        entry(unit, assignment)?.isForGood == true
+    }
+
+    /// The number of the first sheet without it; nil until that was made.
+    func firstSheet(without unit: ResourceName, _ assignment: Assignment) -> UInt64? { entry(unit, assignment)?.sheet }
+
+    /// The units that a node stops without a drain, sorted.
+    func undrained(on node: NodeID, _ state: ClusterState, _ drains: DrainLedger) -> [ResourceName] {
+        entries.filter { unit, entry in
+            state.assignments[unit].map { $0.node == node && (entry.isUrgent || drains.isSkipped(unit, $0)) } ?? false
+        }.keys.sorted()
+    }
+
+    /// Withdraws an assignment; a repetition can only set `isForGood`.
+    mutating func insert(_ unit: ResourceName, _ assignment: Assignment, isForGood: Bool, isUrgent: Bool) {
+        if !contains(unit, assignment) {
+            entries[unit] = Entry(epoch: assignment.epoch, isUrgent: isUrgent, isForGood: isForGood)
+        } else if isForGood {
+            entries[unit]?.isForGood = true
+        }
+    }
+
+    /// Records which of the newest sheets are the first without a withdrawn assignment.
+    mutating func noteSheets(of nodes: NodeMap<NodeView>, _ round: inout Round) {
+        for (unit, entry) in entries where entry.sheet == nil {
+            // To a node that is not heard nothing was sent, so the newest sheet may still hold the order.
+            guard let node: NodeID = round.state.assignments[unit]?.node, let sent: SentSheet = nodes[node]?.sent,
+                !sent.sheet.run.contains(where: { $0.resource == unit })
+            else { continue }
+            entries[unit]?.sheet = sent.sheet.sequence
+            // Withdrawn before it was ever sent: no answer will come that tells what is known already.
+            if sent.answered { round.wake(at: round.now + .nanoseconds(1)) }
+        }
+    }
+
+    /// Drops the withdrawals of assignments that are over.
+    mutating func forgetEnded(_ state: ClusterState) {
+        if !entries.isEmpty { entries = entries.filter { state.assignments[$0.key]?.epoch == $0.value.epoch } }
+    }
+
+    private func entry(_ unit: ResourceName, _ assignment: Assignment) -> Entry? {
+        entries[unit].flatMap { $0.epoch == assignment.epoch ? $0 : nil }
+    }
+}
