@@ -10,7 +10,8 @@ extension RecoveryCore {
     /// Release and assignment of a recovery are proposed together, which saves a round trip.
     mutating func decideAssignments(_ round: inout Round) {
         guard let graph, let plan else { return }
-        forgetEndedAssignments(round.state)
+        withdrawals.forgetEnded(round.state)
+        failureTimers.forgetEndedPauses(round.state)
         round.restarts = dueRestarts(plan, round.state)
         round.undecided = awaitingAdoptions(graph, round)
         weighOrders(graph, plan, &round)
@@ -115,14 +116,6 @@ extension RecoveryCore {
     func isHandsOff(_ resource: ResourceName, _ node: NodeID, _ state: ClusterState) -> Bool {
         (!state.configuration.isManaged(resource, on: node) || survey.isManagedElsewhere(resource))
             && report(of: node)?.leaving != true
-    }
-
-    /// Drops notes on assignments that are over.
-    private mutating func forgetEndedAssignments(_ state: ClusterState) {
-        withdrawals.forgetEnded(state)
-        if !startPauses.isEmpty {
-            startPauses = startPauses.filter { state.assignments[$0.key]?.epoch == $0.value.epoch }
-        }
     }
 
     /// Deals with an assigned resource that certainly is not active: it is given to the same node anew, or released.

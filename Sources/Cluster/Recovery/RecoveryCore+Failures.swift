@@ -53,29 +53,10 @@ extension RecoveryCore {
     }
 
     /// Forgets failures whose time is over.
-    ///
-    /// By this leader's own clock from the moment on when it learned of them, since a wall clock may be set; so a change of
-    /// leader prolongs them. A failed stop is not forgotten with time: what runs is not known. Nor is what an operator is to
-    /// look at.
     mutating func expireFailures(_ round: inout Round) {
-        var times: [FailurePlace: (record: FailureRecord, since: Instant)] = [:]
-        for (resource, records) in round.state.failures.sorted(by: { $0.key < $1.key }) {
-            guard let timeout = round.state.configuration.failureTimeout(of: resource) else { continue }
-            for (node, record) in records.sorted(by: { $0.key < $1.key })
-            where !record.stopFailed && record.response?.lasts != true {
-                let place = FailurePlace(resource: resource, node: node)
-                let known = failureTimes[place].flatMap { $0.record == record ? $0.since : nil }
-                let since = known ?? round.now
-                times[place] = (record, since)
-                let end = since + timeout
-                if round.now >= end {
-                    want(.cleanup(resource, node), .cleanup(resource: resource, node: node), &round)
-                } else {
-                    round.wake(at: end)
-                }
-            }
+        for place in failureTimers.expired(&round) {
+            want(.cleanup(place.resource, place.node), .cleanup(resource: place.resource, node: place.node), &round)
         }
-        failureTimes = times
     }
 
     /// Whether a resource that failed to start must wait before it is started on the same node again.
@@ -86,18 +67,7 @@ extension RecoveryCore {
         let record = round.state.failures[resource]?[assignment.node]
         // Counted and gone again: an operator cleaned up and wants it tried now.
         if record == nil, round.state.countedFailures[resource]?.epoch == assignment.epoch { return false }
-        if startPauses[resource]?.epoch != assignment.epoch {
-            let count = record?.count ?? 0
-            let pause = RecoveryLimits.pause(
-                RecoveryLimits.startPause,
-                longest: RecoveryLimits.longestStartPause,
-                repetition: count - 1
-            )
-            startPauses[resource] = StartPause(epoch: assignment.epoch, until: round.now + pause)
-        }
-        guard let until = startPauses[resource]?.until, round.now < until else { return false }
-        round.wake(at: until)
-        return true
+        return failureTimers.pausesStart(of: resource, assignment, failures: record?.count ?? 0, &round)
     }
 }
 

@@ -63,7 +63,7 @@ public struct RecoveryCore: Sendable {
     var withdrawals: Withdrawals = Withdrawals()
     /// Where resources go by assignments that were proposed and not applied yet.
     var underWay: [ResourceName: NodeID] = [:]
-    var startPauses: [ResourceName: StartPause] = [:]
+    var failureTimers: FailureTimers = FailureTimers()
     var fencer: FenceCoordinator
     var flaps: FlapDamper = FlapDamper()
     var denied: Set<NodeID>
@@ -74,8 +74,6 @@ public struct RecoveryCore: Sendable {
     var talks: [ResourceName: CloneTalk] = [:]
     /// How many notifications this leader has made.
     var lastNotification: UInt64 = 0
-    /// Since when this leader knows the newest failure of each resource on each node.
-    var failureTimes: [FailurePlace: (record: FailureRecord, since: Instant)] = [:]
 
     /// Begins to lead.
     ///
@@ -266,16 +264,4 @@ struct Round {
         guard time > now else { return }
         deadline = min(deadline ?? time, time)
     }
-}
-
-/// A resource on a node where it failed.
-struct FailurePlace: Hashable {
-    var resource: ResourceName
-    var node: NodeID
-}
-
-/// When a resource whose start failed is started again on the same node.
-struct StartPause {
-    var epoch: Epoch
-    var until: Instant
 }
