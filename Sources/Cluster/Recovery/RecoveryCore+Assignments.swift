@@ -213,7 +213,7 @@ extension RecoveryCore {
             former = known
             let rest = known[UnitName.resource(ofCopy: resource) ?? resource].map(BlockReason.waitsForResource)
             let obstacle = rest ?? hindrance(to: resource, at: target, places, graph, plan, round)
-            if let obstacle = obstacle ?? silence(before: resource, at: target, round.state, now: round.now) {
+            if let obstacle = obstacle ?? notifier.silence(before: resource, at: target, round.state, now: round.now) {
                 round.conditions.append(.blocked(resource, obstacle))
                 // It may wait for long, and is in the way of others where it was.
                 if round.standing != nil, let idle = round.state.assignments[resource] {

@@ -28,7 +28,7 @@ extension RecoveryCore {
         let leave = found.isEmpty ? nil : found
         let adopt = run.map(\.resource).filter { assignments[$0]?.adopted == true }
         let undrained: [ResourceName] = withdrawals.undrained(on: node, round.state, drains)
-        let notify = notifications(for: node)
+        let notify = notifier.notifications(for: node)
         let probes: ProbeDecisions? = probeDecisions(for: node, run, round)
         let seen = nodes.values[index].report?.sequence ?? 0
         let last = nodes.values[index].sent

@@ -65,15 +65,12 @@ public struct RecoveryCore: Sendable {
     var underWay: [ResourceName: NodeID] = [:]
     var failureTimers: FailureTimers = FailureTimers()
     var fencer: FenceCoordinator
+    var notifier: CloneNotifier
     var flaps: FlapDamper = FlapDamper()
     var denied: Set<NodeID>
     /// Lost nodes that a voter with a lease hears.
     var heardElsewhere: Set<NodeID> = []
     var isQuorate = true
-    /// What copies of clones with notify=true know of each other.
-    var talks: [ResourceName: CloneTalk] = [:]
-    /// How many notifications this leader has made.
-    var lastNotification: UInt64 = 0
 
     /// Begins to lead.
     ///
@@ -98,6 +95,7 @@ public struct RecoveryCore: Sendable {
         self.grace = grace
         self.denied = denied
         fencer = FenceCoordinator(leader: leader)
+        notifier = CloneNotifier(term: term)
         startedAt = now
     }
 
@@ -177,7 +175,7 @@ public struct RecoveryCore: Sendable {
             noteStrays(&round)
             hearCopies(&round)
             decideAssignments(&round)
-            tellCopies(&round)
+            notifier.tell(nodes, &round)
             endMoves(&round)
             endLeaves(&round)
         }
