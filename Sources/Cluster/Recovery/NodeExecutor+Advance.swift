@@ -31,7 +31,7 @@ extension NodeExecutor {
             probed = true
             probedVersion = version
         }
-        if retainedUntil != nil, lease != nil, !cells.values.contains(where: \.isSuspended) { retainedUntil = nil }
+        if lease.isRetaining, lease.isHeld, !cells.values.contains(where: \.isSuspended) { lease.endRetention() }
         forgetWhatIsGone()
         cellDeadline = pass.deadline
     }
@@ -286,7 +286,7 @@ extension NodeExecutor {
     /// Never on a node that leaves: it has said that it has nothing, and its departure may be on its way into the log behind
     /// an assignment that was decided before.
     private func mayStart(_ name: ResourceName) -> Bool {
-        guard lease != nil, probed, !leaving, let sheet, version >= sheet.version, let graph else { return false }
+        guard lease.isHeld, probed, !leaving, let sheet, version >= sheet.version, let graph else { return false }
         return !isObstructed(name) && !isHeld(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)
     }
 

@@ -15,24 +15,17 @@ extension NodeExecutor {
         into effects: inout [ExecutorEffect]
     ) -> Bool {
         guard let until, until > now else {
-            guard lease != nil else { return false }
+            guard lease.isHeld else { return false }
             endLease(now: now, into: &effects)
             return true
         }
-        let before = lease
-        lease = Lease(until: until, term: term)
-        leaselessSince = nil
-        isPatienceOver = false
-        leasedStop = .deferred
-        if before?.term == term { return false }
-        if before == nil {
+        switch lease.renew(until: until, term: term, now: now) {
+        case .extended: return false
+        case .newTerm: outbox.isDue = true
+        case .begun:
             // Sheets that were on their way before this lease may have been overtaken by a recovery elsewhere.
             tenure = outbox.beginTenure()
-            // The sheet that reactivates suspended addresses is a round trip away.
-            retainedUntil = retainedUntil.map { max($0, now + retention) }
             seen = nil
-        } else {
-            outbox.isDue = true
         }
         if let held { return take(held) }
         return faults.resumeWithoutSheet
@@ -42,23 +35,21 @@ extension NodeExecutor {
     ///
     /// A lease that is renewed later does not cancel these stops.
     mutating func endLease(now: Instant, into effects: inout [ExecutorEffect]) {
-        let end = min(now, lease?.until ?? now)
-        (lease, isReturning) = (nil, false)
+        isReturning = false
         sheet = nil
         held = nil
         seen = nil
-        if faults.ignoreLeaseEnd { return }
-        suspendAddresses(leaseEnd: end, now: now, into: &effects)
-        leaselessSince = end
-        for name in names where cells[name]?.phase == .found { cells[name]?.adoptableUntil = end + retention }
+        if faults.ignoreLeaseEnd { return lease.forget() }
+        let end: Instant = lease.end(now: now, mayRetain: !leaving)
+        suspendAddresses(into: &effects)
+        for name in names where cells[name]?.phase == .found { cells[name]?.adoptableUntil = end + lease.retention }
         voidUnlessKept(into: &effects)
     }
 
     /// Stops what ran on without a lease.
     mutating func endPatience(into effects: inout [ExecutorEffect]) {
-        if retainedUntil != nil { endRetention(into: &effects) }
-        leaselessSince = nil
-        isPatienceOver = true
+        if lease.isRetaining { endRetention(into: &effects) }
+        lease.endQuorumTimeout()
         voidUnlessKept(into: &effects)
     }
 
@@ -66,7 +57,7 @@ extension NodeExecutor {
     mutating func voidUnlessKept(into effects: inout [ExecutorEffect]) {
         if isReturning, !leaving { return }
         let kept = keptWithoutLease()
-        let stopsAll = isPatienceOver && configuration?.properties.withoutQuorum == .stop
+        let stopsAll = lease.isQuorumTimeoutOver && configuration?.properties.withoutQuorum == .stop
         for name in names where !kept.contains(name) {
             // A node that leaves gives up what needs no lease, too, and so does one without a quorum where that is wanted; but
             // that protects nothing, so what is left to the operator stays.
@@ -97,7 +88,7 @@ extension NodeExecutor {
             let own = configuration.node(node)
         else { return [] }
         let awaitsQuorum: Bool =
-            retainedUntil != nil || leaselessSince != nil && !configuration.fencingPlan(for: own.name).isEmpty
+            lease.isRetaining || lease.endedAt != nil && !configuration.fencingPlan(for: own.name).isEmpty
         var kept: Set<ResourceName> = []
         for name in graph.namesInOrder {
             guard let cell = cells[name] else { continue }
@@ -105,9 +96,9 @@ extension NodeExecutor {
                 switch configuration.requirement(of: name, in: graph) {
                 // An address that has not been probed yet may turn out to be suspended.
                 case _ where cell.resource.isAddress:
-                    (retainedUntil != nil || isFrozen(name)) && (cell.isSuspended || cell.phase == .unprobed)
+                    (lease.isRetaining || isFrozen(name)) && (cell.isSuspended || cell.phase == .unprobed)
                 case .fencing: awaitsQuorum || isFrozen(name)
-                case .lease: times.stopDelay > .zero && leasedStop == .deferred
+                case .lease: lease.defersStops
                 case .nothing: false
                 }
             guard mayStay else { continue }
@@ -128,8 +119,7 @@ extension NodeExecutor {
         guard cell.isVoid else { return false }
         if cell.resource.isAddress { return !cell.isSuspended }
         guard let configuration, let graph else { return true }
-        return configuration.requirement(of: cell.resource.name, in: graph) == .lease
-            && (times.killDelay == .zero || leasedStop == .immediate)
+        return configuration.requirement(of: cell.resource.name, in: graph) == .lease && lease.areStopsUrgent
     }
 
     /// Whether a resource may run here only under a lease.

@@ -10,7 +10,7 @@ extension NodeExecutor {
         guard let cell: ResourceCell = cells[name], !isHandsOff(name, cell) else { return nil }
         switch cell.phase {
         case .running where cell.isSuspended:
-            return leaselessSince.flatMap { now >= $0 + Self.toleratedSuspension ? .fault : nil }
+            return lease.endedAt.flatMap { now >= $0 + Self.toleratedSuspension ? .fault : nil }
         case .running: return cell.isRunning ? .master : .fault
         case .stopped: return circumstances.obstacles[name] == nil ? .backup : .fault
         case .failed, .pausing, .unknown: return .fault

@@ -12,20 +12,17 @@ extension NodeExecutor {
     ///
     /// Called before the first configuration, it also retains the addresses that an earlier agent left.
     public mutating func prepare(_ times: GraceTimes, retainsAddresses: Bool, now: Instant) {
-        self.times = times
-        retention = retainsAddresses ? times.noQuorumTimeout : .zero
-        if configuration == nil, retention > .zero { retainedUntil = now + retention }
+        lease.configure(times, retainsAddresses: retainsAddresses)
+        if configuration == nil { lease.retainAddresses(now: now) }
     }
 
     /// Whether the lease has ended without this executor having been told.
-    public func hasLapsed(at now: Instant) -> Bool { lease.map { now >= $0.until } ?? false }
+    public func hasLapsed(at now: Instant) -> Bool { lease.hasLapsed(at: now) }
 
     /// Silences the addresses at the end of a lease, or drops them where they cannot be retained.
-    mutating func suspendAddresses(leaseEnd: Instant, now: Instant, into effects: inout [ExecutorEffect]) {
-        let retains: Bool = now < leaseEnd + retention && !leaving
-        retainedUntil = retains ? leaseEnd + retention : nil
-        effects.append(retains ? .suspendVirtualIPs : .dropAllVirtualIPs)
-        for name in names where retains || isFrozen(name) {
+    mutating func suspendAddresses(into effects: inout [ExecutorEffect]) {
+        effects.append(lease.isRetaining ? .suspendVirtualIPs : .dropAllVirtualIPs)
+        for name in names where lease.isRetaining || isFrozen(name) {
             guard var cell = cells[name], cell.resource.isAddress, cell.phase == .running else { continue }
             cell.isSuspended = true
             cell.nextMonitorAt = nil
@@ -39,37 +36,37 @@ extension NodeExecutor {
     ///
     /// An unmanaged address is removed too, but stays suspended, so that its resumption adds it again.
     mutating func endRetention(into effects: inout [ExecutorEffect]) {
-        retainedUntil = nil
+        lease.endRetention()
         if isReturning, !leaving { return }
-        if lease == nil { effects.append(.dropAllVirtualIPs) }
+        if !lease.isHeld { effects.append(.dropAllVirtualIPs) }
         let suspended: [ResourceName] = names.filter { cells[$0]?.isSuspended == true && !isFrozen($0) }
         let ended: Set<ResourceName> = Precedence.reached(from: suspended) {
             graph?.mandatoryFollowers(of: $0, on: node) ?? []
         }
         for name in names where ended.contains(name) && needsLease(name) { void(name, into: &effects) }
-        if leaselessSince != nil { voidUnlessKept(into: &effects) }
+        if lease.endedAt != nil { voidUnlessKept(into: &effects) }
     }
 
     /// Notes that a probe found a resource running.
     mutating func markFound(_ cell: inout ResourceCell, by probe: UInt64, now: Instant) {
         (cell.wasFound, cell.isNew) = (true, false)
-        let survives: Bool = retention > .zero && (cell.resource.isAddress || !isGuarded(cell.resource.name))
-        guard survives || isReturning || probesDecide && lease != nil else {
+        let survives: Bool = lease.retention > .zero && (cell.resource.isAddress || !isGuarded(cell.resource.name))
+        guard survives || isReturning || probesDecide && lease.isHeld else {
             cell.phase = cell.resource.multipleActive == .block ? .found : .stopping(.rest)
             return
         }
         cell.phase = .found
         cell.startedBy = probe
-        cell.adoptableUntil = now + retention
+        cell.adoptableUntil = now + lease.retention
         guard cell.resource.isAddress else { return }
         cell.isSuspended = true
-        if retention > .zero { retainedUntil = max(retainedUntil ?? now, now + retention) }
+        lease.retainAddresses(now: now)
     }
 
     /// Whether the guard kills a resource's processes when the lease ends.
     func isGuarded(_ name: ResourceName) -> Bool {
         guard let configuration, let graph else { return true }
-        return configuration.requirement(of: name, in: graph) == .lease && times.killDelay == .zero
+        return configuration.requirement(of: name, in: graph) == .lease && lease.killsAtOnce
     }
 
     /// Whether a resource that was found running waits for the leader's decision.
@@ -79,7 +76,7 @@ extension NodeExecutor {
         let needsQuorum: Bool = needsLease(cell.resource.name) || configuration?.properties.withoutQuorum == .stop
         if probesDecide, !needsQuorum { return cell.adoptableUntil != nil }
         // There is no lease, and so no sheet, before the last probe has ended.
-        if !probed { cell.adoptableUntil = pass.now + retention }
+        if !probed { cell.adoptableUntil = pass.now + lease.retention }
         return cell.adoptableUntil.map { !pass.isDue($0) } ?? false
     }
 
@@ -112,7 +109,7 @@ extension NodeExecutor {
 
     /// Reactivates a suspended address once a sheet of the present lease names it.
     mutating func resume(_ cell: inout ResourceCell, _ pass: inout Pass, into effects: inout [ExecutorEffect]) {
-        guard lease != nil, sheet != nil || faults.resumeWithoutSheet else { return }
+        guard lease.isHeld, sheet != nil || faults.resumeWithoutSheet else { return }
         if let retry = cell.nextMonitorAt, !pass.isDue(retry) { return }
         run(.start, &cell, pass.now, into: &effects)
     }
@@ -126,8 +123,8 @@ extension NodeExecutor {
             cell.nextMonitorAt = now + ExecutorLimits.resumeTimeout
         } else {
             cell.nextMonitorAt = now + ExecutorLimits.resumeInterval
-            guard lease != nil, !isCancelled else { return }
-            retainedUntil = .earlier(retainedUntil, now + ExecutorLimits.resumeTimeout)
+            guard lease.isHeld, !isCancelled else { return }
+            lease.limitRetention(to: now + ExecutorLimits.resumeTimeout)
         }
     }
 }

@@ -19,18 +19,18 @@ extension NodeExecutor {
         // The leader repeats what it believes unheard, so the answer, whatever it is, is due.
         outbox.isDue = true
         firstLeaderVersion = firstLeaderVersion ?? new.version
-        guard let lease else {
+        guard let term: Term = lease.term else {
             // Nothing is started without a lease, but nothing older is obeyed from now on either: the leader can count
             // on that, and take back what it ordered and never got here.
             newest = new.number
             seen = new.number
             return takeBack(new)
         }
-        guard lease.term >= new.term || faults.ignoreEpoch else {
+        guard term >= new.term || faults.ignoreEpoch else {
             if held.map({ $0.number < new.number }) ?? true { held = new }
             return false
         }
-        guard lease.term == new.term && new.answers >= tenure || faults.ignoreEpoch else {
+        guard term == new.term && new.answers >= tenure || faults.ignoreEpoch else {
             refusedSheets += 1
             return false
         }

@@ -44,17 +44,7 @@ public struct NodeExecutor: Sendable {
     var cells: [ResourceName: ResourceCell] = [:]
     /// The names of `cells` in order, so that effects are.
     var names: [ResourceName] = []
-    var lease: Lease?
-    /// When the last lease ended, while something runs on without one.
-    var leaselessSince: Instant?
-    /// Whether the node has been without a lease for longer than anything runs on that shall not.
-    var isPatienceOver = false
-    var times: GraceTimes = .immediate
-    var leasedStop: LeasedStop = .deferred
-    /// See `prepare(_:retainsAddresses:now:)`; zero drops addresses with the lease, and stops what is found running.
-    var retention: Duration = .zero
-    /// When suspended addresses are removed; nil while none can be suspended.
-    var retainedUntil: Instant?
+    var lease: NodeLease = NodeLease()
     @Indirect var circumstances: NodeCircumstances = NodeCircumstances()
     /// The sheet that is followed; nil since the last lease ended.
     var sheet: OrderSheet?
@@ -107,20 +97,19 @@ public struct NodeExecutor: Sendable {
     public mutating func receive(_ input: ExecutorInput, now: Instant, into effects: inout [ExecutorEffect]) {
         var changed = false
         // Whatever comes in, it comes in after the lease ended: the order in which the shell noticed must not matter.
-        if let lease, now >= lease.until {
+        if lease.hasLapsed(at: now) {
             endLease(now: now, into: &effects)
             changed = true
         }
-        if let retainedUntil, now >= retainedUntil {
+        if lease.isRetentionDue(at: now) {
             endRetention(into: &effects)
             changed = true
         }
-        while let leasedStopDeadline, now >= leasedStopDeadline {
-            leasedStop = leasedStop == .deferred ? .orderly : .immediate
+        while lease.advanceStopStage(now: now) {
             voidUnlessKept(into: &effects)
             changed = true
         }
-        if let patienceEnd, now >= patienceEnd {
+        if lease.isQuorumTimeoutDue(at: now), !freezesWithoutQuorum {
             endPatience(into: &effects)
             changed = true
         }
@@ -129,9 +118,9 @@ public struct NodeExecutor: Sendable {
         case .lease(let until, let term): changed = takeLease(until, term: term, now: now, into: &effects) || changed
         case .configuration(let configuration, let version):
             changed = take(configuration, version, now: now) || changed
-            if lease == nil {
+            if !lease.isHeld {
                 // Unless the kernel silences what an earlier agent left, it must be gone before a lease lets it be reached.
-                if retainedUntil == nil, !isReturning { effects.append(.dropAllVirtualIPs) }
+                if !lease.isRetaining, !isReturning { effects.append(.dropAllVirtualIPs) }
                 voidUnlessKept(into: &effects)
             }
         case .probeRequests(let requests):
@@ -150,7 +139,7 @@ public struct NodeExecutor: Sendable {
             changed = changed || !leaving
             leaving = true
             // Nobody may be there to take what runs here, and this node will not wait for somebody.
-            if lease == nil { endPatience(into: &effects) }
+            if !lease.isHeld { endPatience(into: &effects) }
         case .devices(let checks):
             changed = changed || devices != checks
             devices = checks
@@ -165,21 +154,10 @@ public struct NodeExecutor: Sendable {
         }
         if changed { advance(now: now, into: &effects) }
         if changed || outbox.wantsOffer(now: now) { sendReport(now: now, into: &effects) }
-        nextDeadline = .earliest(lease?.until, patienceEnd, cellDeadline, outbox.deadline)
-        nextDeadline = .earlier(nextDeadline, .earlier(retainedUntil, leasedStopDeadline))
+        nextDeadline = .earlier(lease.deadline(freezes: freezesWithoutQuorum), .earlier(cellDeadline, outbox.deadline))
     }
 
-    /// When what runs on without a lease is stopped; nil for never.
-    private var patienceEnd: Instant? {
-        guard let leaselessSince, configuration?.properties.withoutQuorum != .freeze else { return nil }
-        return leaselessSince + times.noQuorumTimeout
-    }
-
-    /// When `leasedStop` advances.
-    private var leasedStopDeadline: Instant? {
-        guard let leaselessSince, leasedStop != .immediate else { return nil }
-        return leaselessSince + (leasedStop == .deferred ? times.stopDelay : times.killDelay)
-    }
+    private var freezesWithoutQuorum: Bool { configuration?.properties.withoutQuorum == .freeze }
 
     /// Whether the node has probed all that its first lease would revive; below protocol level 4, everything.
     ///
@@ -192,19 +170,6 @@ public struct NodeExecutor: Sendable {
                 || hasFormerSelf(name, cell) { $0.phase != .unprobed }
         }
     }
-}
-
-/// How resources with `requires=lease` are treated as the time without a lease grows; see `GraceTimes`.
-enum LeasedStop: Sendable {
-    case deferred
-    case orderly
-    case immediate
-}
-
-/// The node's permission to run resources.
-struct Lease: Hashable, Sendable {
-    var until: Instant
-    var term: Term
 }
 
 /// Which of two sheets is newer.
