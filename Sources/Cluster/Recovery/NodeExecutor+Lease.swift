@@ -22,12 +22,9 @@ extension NodeExecutor {
         switch lease.renew(until: until, term: term, now: now) {
         case .extended: return false
         case .newTerm: outbox.isDue = true
-        case .begun:
-            // Sheets that were on their way before this lease may have been overtaken by a recovery elsewhere.
-            tenure = outbox.beginTenure()
-            seen = nil
+        case .begun: sheets.leaseBegan(firstReport: outbox.beginTenure())
         }
-        if let held { return take(held) }
+        if let held: OrderSheet = sheets.held { return take(held) }
         return faults.resumeWithoutSheet
     }
 
@@ -36,9 +33,7 @@ extension NodeExecutor {
     /// A lease that is renewed later does not cancel these stops.
     mutating func endLease(now: Instant, into effects: inout [ExecutorEffect]) {
         isReturning = false
-        sheet = nil
-        held = nil
-        seen = nil
+        sheets.leaseEnded()
         if faults.ignoreLeaseEnd { return lease.forget() }
         let end: Instant = lease.end(now: now, mayRetain: !leaving)
         suspendAddresses(into: &effects)

@@ -45,7 +45,7 @@ struct ReportOutbox: Sendable {
 extension NodeExecutor {
     /// Sends the leader the whole of what runs here: when it changes, when an answer is due, and every now and then.
     mutating func sendReport(now: Instant, into effects: inout [ExecutorEffect]) {
-        let answered = sheet?.number ?? seen
+        let answered: SheetNumber? = sheets.answered
         var report = NodeReport(
             node: node,
             incarnation: incarnation,

@@ -5,39 +5,19 @@ import ReplicatedState
 
 /// Orders and configurations.
 extension NodeExecutor {
-    /// Follows a sheet if it is for this session, not older than one followed before, of the term of the present lease,
-    /// and made by a leader who knew that this lease had begun.
+    /// Acts on a sheet as far as `SheetGate` admits it.
     ///
     /// - Returns: Whether anything changed.
     mutating func take(_ new: OrderSheet) -> Bool {
-        guard new.session == session, new.number >= newest || faults.ignoreEpoch,
-            new.run.count <= RecoveryLimits.mostResources
-        else {
-            refusedSheets += 1
-            return false
-        }
+        let admission: SheetGate.Admission = sheets.admit(new, leaseTerm: lease.term, faults)
         // The leader repeats what it believes unheard, so the answer, whatever it is, is due.
-        outbox.isDue = true
-        firstLeaderVersion = firstLeaderVersion ?? new.version
-        guard let term: Term = lease.term else {
-            // Nothing is started without a lease, but nothing older is obeyed from now on either: the leader can count
-            // on that, and take back what it ordered and never got here.
-            newest = new.number
-            seen = new.number
-            return takeBack(new)
+        if admission != .invalid { outbox.isDue = true }
+        switch admission {
+        case .invalid, .unchanged: return false
+        case .seen: return takeBack(new)
+        case .followed: break
         }
-        guard term >= new.term || faults.ignoreEpoch else {
-            if held.map({ $0.number < new.number }) ?? true { held = new }
-            return false
-        }
-        guard term == new.term && new.answers >= tenure || faults.ignoreEpoch else {
-            refusedSheets += 1
-            return false
-        }
-        held = nil
-        if sheet?.number == new.number { return false }
-        newest = new.number
-        (sheet, isReturning) = (new, false)
+        isReturning = false
         left = Set((new.leave ?? []) + (new.adopt ?? []))
         let orders = Dictionary(new.run.map { ($0.resource, $0.epoch) }, uniquingKeysWith: max)
         for name in names { cells[name]?.wanted = orders[name] }
@@ -79,7 +59,7 @@ extension NodeExecutor {
         guard configuration == nil || newVersion > version else { return false }
         let former = configuration
         // While the log is replayed, a resource that an earlier agent started appears to be new.
-        let wasCurrent: Bool = firstLeaderVersion.map { version >= $0 } ?? false
+        let wasCurrent: Bool = sheets.firstVersion.map { version >= $0 } ?? false
         configuration = new
         version = newVersion
         graph = ColocationGraph(new)

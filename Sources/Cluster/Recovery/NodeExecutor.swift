@@ -19,7 +19,7 @@ public struct NodeExecutor: Sendable {
     /// When the next `tick` is due.
     public internal(set) var nextDeadline: Instant?
     /// How many sheets were refused, for the operator.
-    public internal(set) var refusedSheets = 0
+    public var refusedSheets: Int { sheets.refused }
 
     /// Mistakes for the simulation to find.
     package var faults = RecoveryFaults()
@@ -46,18 +46,7 @@ public struct NodeExecutor: Sendable {
     var names: [ResourceName] = []
     var lease: NodeLease = NodeLease()
     @Indirect var circumstances: NodeCircumstances = NodeCircumstances()
-    /// The sheet that is followed; nil since the last lease ended.
-    var sheet: OrderSheet?
-    /// The configuration version of the first sheet for this session.
-    var firstLeaderVersion: ConfigurationVersion?
-    /// A sheet of a newer term than the present lease, to be followed when the lease is renewed in that term.
-    var held: OrderSheet?
-    /// The newest sheet that came while there was no lease: not followed, but nothing older will be.
-    var seen: SheetNumber?
-    /// The newest sheet ever followed or seen: an older one is refused.
-    var newest = SheetNumber(term: 0, sequence: 0)
-    /// The report that was made when the present lease began; see `OrderSheet.answers`.
-    var tenure: UInt64 = 0
+    var sheets: SheetGate
     /// Whether the former agent left its resources running, and no leader has taken charge since.
     ///
     /// No other node starts them meanwhile, so they need no lease.
@@ -85,6 +74,7 @@ public struct NodeExecutor: Sendable {
         self.node = node
         self.incarnation = incarnation
         self.session = session
+        sheets = SheetGate(session: session)
         outbox = ReportOutbox()
     }
 
@@ -157,6 +147,9 @@ public struct NodeExecutor: Sendable {
         nextDeadline = .earlier(lease.deadline(freezes: freezesWithoutQuorum), .earlier(cellDeadline, outbox.deadline))
     }
 
+    /// The sheet that is followed; nil since the last lease ended.
+    var sheet: OrderSheet? { sheets.current }
+
     private var freezesWithoutQuorum: Bool { configuration?.properties.withoutQuorum == .freeze }
 
     /// Whether the node has probed all that its first lease would revive; below protocol level 4, everything.
@@ -170,18 +163,4 @@ public struct NodeExecutor: Sendable {
                 || hasFormerSelf(name, cell) { $0.phase != .unprobed }
         }
     }
-}
-
-/// Which of two sheets is newer.
-struct SheetNumber: Hashable, Comparable, Sendable {
-    var term: Term
-    var sequence: UInt64
-
-    static func < (left: SheetNumber, right: SheetNumber) -> Bool {
-        (left.term, left.sequence) < (right.term, right.sequence)
-    }
-}
-
-extension OrderSheet {
-    var number: SheetNumber { SheetNumber(term: term, sequence: sequence) }
 }
