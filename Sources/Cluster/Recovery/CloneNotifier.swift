@@ -50,7 +50,13 @@ struct CloneNotifier: Sendable {
     /// What is not known to have changed is as it was: also on a node that is lost, until it is verified off.
     ///
     /// A new leader takes what is given to a node that it has not heard of for running there.
-    private func look(at resource: ResourceName, _ talk: inout CloneTalk, isNew: Bool, _ facts: Facts, _ state: ClusterState) {
+    private func look(
+        at resource: ResourceName,
+        _ talk: inout CloneTalk,
+        isNew: Bool,
+        _ facts: Facts,
+        _ state: ClusterState
+    ) {
         let before = talk.runs
         (talk.runs, talk.listeners) = ([:], [])
         for unit in state.configuration.unitNames(of: resource) {
@@ -77,7 +83,8 @@ struct CloneNotifier: Sendable {
             talk.runs[unit] = CloneTalk.Run(node: node, epoch: epoch, startedBy: copy.startedBy)
             if last?.startedBy == 0 { talk.known[unit]?.startedBy = copy.startedBy }
             // What is left to the operator is told nothing, and a node without a lease takes no orders.
-            let isDeaf = known.response == .blocked || facts.unmanaged.contains(unit) || facts.nodes[node]?.holdsLease != true
+            let isDeaf =
+                known.response == .blocked || facts.unmanaged.contains(unit) || facts.nodes[node]?.holdsLease != true
             if !UnitName.isPromotion(unit), !isDeaf { talk.listeners.insert(node) }
         }
     }
@@ -109,7 +116,8 @@ struct CloneNotifier: Sendable {
         guard var telling = talk.telling else { return }
         let number = telling.notification.number
         telling.open = telling.open.filter { node in
-            talk.listeners.contains(node) && facts.nodes.copyReport(of: resource, on: node, round.state)?.heard ?? 0 < number
+            talk.listeners.contains(node)
+                && facts.nodes.copyReport(of: resource, on: node, round.state)?.heard ?? 0 < number
         }
         talk.telling = telling
         guard telling.open.isEmpty || round.now >= telling.until else { return round.wake(at: telling.until) }
@@ -179,6 +187,10 @@ struct CloneNotifier: Sendable {
             guard var talk = talks[resource] else { continue }
             talk.announced.formIntersection(talk.wishes)
             while talk.telling == nil, let news = talk.news { begin(news, of: resource, &talk, &round) }
+            assert(
+                talk.telling.map { !$0.open.isEmpty && $0.open.isSubset(of: $0.listeners) } ?? true,
+                "a notification waits for an answer that cannot come"
+            )
             talk.wishes = []
             talks[resource] = talk
             for node in talk.listeners.sorted() {

@@ -78,6 +78,7 @@ struct FenceCoordinator: Sendable {
             attempt.result = .verifiedOff
         }
         attempts[node] = attempt
+        assertInvariants(of: node)
     }
 
     mutating func takePowerReading(_ query: PowerQuery, isOff: Bool?, now: Instant) {
@@ -93,6 +94,7 @@ struct FenceCoordinator: Sendable {
 
     /// Takes the next step for one node.
     mutating func review(_ target: FenceTarget, _ faults: RecoveryFaults, _ round: inout Round) -> Proposal? {
+        defer { assertInvariants(of: target.node) }
         resetGraceIfReturned(target, &round)
         guard round.state.configuration.node(target.node) != nil else { return nil }
         if let record: FenceRecord = round.state.fences[target.node], record.outcome == .ordered {
@@ -100,6 +102,15 @@ struct FenceCoordinator: Sendable {
         }
         closeAttempt(of: target.node, round.state)
         return closeFailedFence(target, round.state) ?? orderIfNeeded(target, faults, &round)
+    }
+
+    private func assertInvariants(of node: NodeID) {
+        assert(runningFence(of: leader) == nil, "the leader fences itself")
+        assert(runningFence(of: node) == nil || attempts[node]?.result == nil, "a running fence has a result")
+        assert(
+            attempts[node].map { !$0.isWithdrawn || $0.isRunning || $0.result != nil } ?? true,
+            "the withdrawal of a closed attempt would cancel the next one"
+        )
     }
 
     /// Carries out a fence that is ordered, by this leader or by one before it.
@@ -175,7 +186,8 @@ struct FenceCoordinator: Sendable {
     ///
     /// An order of an earlier leader may have been begun, so it is carried through unless the node has started anew
     /// since.
-    private func isBack(_ target: FenceTarget, _ record: FenceRecord, _ attempt: Attempt, _ state: ClusterState) -> Bool {
+    private func isBack(_ target: FenceTarget, _ record: FenceRecord, _ attempt: Attempt, _ state: ClusterState) -> Bool
+    {
         guard let heard: Incarnation = target.view.present?.incarnation else { return false }
         if heard > record.incarnation { return target.view.report?.probed == true }
         // Where only the watchdog can end it, nothing was done to it yet but that it gets no lease.

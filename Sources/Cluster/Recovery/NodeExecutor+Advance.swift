@@ -34,6 +34,12 @@ extension NodeExecutor {
         if lease.isRetaining, lease.isHeld, !cells.values.contains(where: \.isSuspended) { lease.endRetention() }
         forgetWhatIsGone()
         cellDeadline = pass.deadline
+        assert(names.count == cells.count, "a resource is missing from passes and reports")
+        assert(!cells.values.contains(where: \.runsClosedEpoch) || faults.ignoreEpoch, "a stopped epoch runs again")
+        assert(
+            lease.isHeld || !cells.values.contains(where: \.claimsAddress) || faults.ignoreLeaseEnd,
+            "an address is neither suspended nor being stopped without a lease"
+        )
     }
 
     /// An operation whose end got lost must not hold its resource for ever; a result that comes after all is a late echo.
@@ -335,6 +341,9 @@ extension NodeExecutor {
         isRequested: Bool = false,
         into effects: inout [ExecutorEffect]
     ) {
+        assert(cell.operation == nil, "two operations run on one resource")
+        assert(kind != .start || lease.isHeld, "a resource starts without a lease")
+        assert(kind != .start || sheet != nil || faults.resumeWithoutSheet, "a resource starts without a sheet")
         let resource = kind == .monitor ? monitored(cell) : cell.resource
         let settings = resource.operations
         let timeout =
@@ -367,5 +376,20 @@ extension NodeExecutor {
         cell.operation?.isRequestedProbe = isRequestedProbe
         if kind == .stop { cell.operation?.slotEnd = now + ExecutorLimits.stopSlotTime }
         effects.append(.run(operation))
+    }
+}
+
+extension ResourceCell {
+    /// Whether it runs, or is about to, under an epoch that was stopped here.
+    fileprivate var runsClosedEpoch: Bool {
+        switch phase {
+        case .starting, .running, .pausing: epoch <= floor
+        case .unprobed, .found, .stopped, .failed, .stopping, .killing, .unknown: false
+        }
+    }
+
+    /// Whether it is an address that this node means to answer for.
+    fileprivate var claimsAddress: Bool {
+        (phase == .starting || phase == .running) && !isSuspended && !isVoid && resource.isAddress
     }
 }

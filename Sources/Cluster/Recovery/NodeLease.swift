@@ -77,6 +77,7 @@ struct NodeLease: Sendable {
     ///
     /// - Returns: When the lease ended, which may have been before `now`.
     mutating func end(now: Instant, mayRetain: Bool) -> Instant {
+        assert(isHeld && endedAt == nil && stage == .deferred, "a lease ends twice, or its timers ran early")
         let end: Instant = min(now, grant?.until ?? now)
         (grant, endedAt) = (nil, end)
         retainedUntil = mayRetain && now < end + retention ? end + retention : nil
@@ -93,7 +94,10 @@ struct NodeLease: Sendable {
         return true
     }
 
-    mutating func endQuorumTimeout() { (endedAt, isQuorumTimeoutOver) = (nil, true) }
+    mutating func endQuorumTimeout() {
+        assert(!isHeld, "no-quorum-policy applies under a lease")
+        (endedAt, isQuorumTimeoutOver) = (nil, true)
+    }
 
     /// Retains addresses for a whole retention from now on, if there is one.
     mutating func retainAddresses(now: Instant) {

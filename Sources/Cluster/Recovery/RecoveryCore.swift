@@ -8,7 +8,7 @@ import ReplicatedState
 /// It is created when a node becomes leader and dropped when it ceases to be. What must outlive it is in the replicated
 /// state; what it is told again by nodes (liveness, reports) it never writes down. Three rules carry its safety:
 /// * a node is ordered to start a resource only after (resource, epoch, node) has been applied from the log;
-/// * a resource counts as possibly active on its assigned node until `isPossiblyActive` says otherwise, and is assigned
+/// * a resource counts as possibly active on its assigned node until `activity` says otherwise, and is assigned
 ///   to another only then;
 /// * an assignment that was withdrawn from a node's orders is never put back under the same epoch.
 public struct RecoveryCore: Sendable {
@@ -40,7 +40,7 @@ public struct RecoveryCore: Sendable {
     private(set) var recoverByLeaseAt: Instant
     private(set) var grace: Duration
     let startedAt: Instant
-    @Indirect var state: ClusterState?
+    @Indirect private(set) var state: ClusterState?
     /// The highest epoch that was given out before this leader's first decision.
     var inheritedEpoch: Epoch = 0
     @Indirect var graph: ColocationGraph?
@@ -156,6 +156,7 @@ public struct RecoveryCore: Sendable {
             return
         }
         var round = Round(state: state, now: now)
+        let withdrawn: Withdrawals = withdrawals
         proposals.beginRound(now: now, log: log)
         refreshGraph(state)
         announce(&round)
@@ -184,6 +185,9 @@ public struct RecoveryCore: Sendable {
         tell(&round)
         proposals.endRound()
         if let deadline = proposals.deadline { round.wake(at: deadline) }
+        assert(ordersOnlyAppliedAssignments(round), "a sheet orders what the log has not assigned")
+        assert(movesOnlyInactiveResources(round), "a resource that may be active is assigned elsewhere")
+        assert(keepsWithdrawals(withdrawn, round), "a withdrawn assignment is ordered again")
         if faults.startBeforeCommit { takeForCommitted(&round) }
         nextDeadline = round.deadline
         effects += round.effects

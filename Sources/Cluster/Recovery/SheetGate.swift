@@ -40,6 +40,8 @@ struct SheetGate: Sendable {
 
     /// Takes a sheet; `leaseTerm` is nil without a lease.
     mutating func admit(_ new: OrderSheet, leaseTerm: Term?, _ faults: RecoveryFaults) -> Admission {
+        assert(leaseTerm != nil || current == nil && held == nil, "a sheet has outlived its lease")
+        defer { assert(answered ?? newest == newest, "reports answer another sheet than the newest") }
         guard new.session == session, new.number >= newest || faults.ignoreEpoch,
             new.run.count <= RecoveryLimits.mostResources
         else {
