@@ -15,6 +15,7 @@ extension Scheduler {
         guard !items[item].isSurplus else { return }
         let roomiest = banFullNodes(for: item)
         if let choice = choose(item, preferring: preferred ?? roomiest) {
+            assert(rows.score(item, choice.node).value >= 0, "a resource is placed on a node that it is banned from")
             settle(item, on: choice.node, as: .started, because: choice.reason)
         } else if let node = refuge(of: item) {
             settle(item, on: node, as: .started, because: .staysDespiteFailures)
@@ -26,6 +27,7 @@ extension Scheduler {
         items[item].role = role
         items[item].reason = reason
         guard let node else { return }
+        assert(isUsable[node] || reason == .unmanaged, "a resource is placed on a node that is down or in standby")
         load[node] += 1
         takeRoom(for: item, on: node, times: 1)
     }

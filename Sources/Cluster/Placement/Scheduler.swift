@@ -102,7 +102,15 @@ struct Scheduler {
         weighFailures()
         connectColocations()
         for item in placingOrder() { place(item) }
+        assert(load == countedLoad, "a resource was placed twice, or not taken back")
         carryOut()
+    }
+
+    /// What `load` must be.
+    private var countedLoad: [Int] {
+        items.reduce(into: Array(repeating: 0, count: load.count)) { counts, item in
+            if item.kind == .primitive, let node: Int = item.node { counts[node] += 1 }
+        }
     }
 
     /// Places an item, and what it follows before it.
