@@ -9,7 +9,7 @@ extension CIBImport {
     ]
 
     mutating func readAlert(_ element: XMLElement) {
-        let label: String = Self.label(element)
+        let label: String = element.label
         guard element.name == "alert", let name: String = element.attributes["id"], NameRule.violation(name) == nil,
             let path: String = element.attributes["path"]
         else {
@@ -17,7 +17,7 @@ extension CIBImport {
             return findings.missing(element.line, label, "it has no path, or its id is not a valid name", remedy)
         }
         let children: Set<String> = ["recipient", "select", "instance_attributes", "meta_attributes"]
-        rest(of: element, attributes: ["path"], children: children)
+        findings.rest(of: element, attributes: ["path"], children: children)
         var alert: Alert = Alert(name: name, path: path)
         alert.settings = alertSettings(of: element)
         if let select: XMLElement = element.child("select"), !select.children.isEmpty {
@@ -27,7 +27,7 @@ extension CIBImport {
             alert.settings.meta.kinds = kinds
         }
         for child in element.children("recipient") {
-            rest(of: child, attributes: ["value"], children: ["instance_attributes", "meta_attributes"])
+            findings.rest(of: child, attributes: ["value"], children: ["instance_attributes", "meta_attributes"])
             let id: String? = child.attributes["id"].flatMap { NameRule.violation($0) == nil ? $0 : nil }
             let value: String = child.attributes["value"] ?? ""
             var recipient: AlertRecipient = AlertRecipient(name: id ?? alert.freeRecipientName, value: value)
@@ -59,17 +59,17 @@ extension CIBImport {
     }
 
     private mutating func alertSettings(of element: XMLElement) -> AlertSettings {
-        let label: String = Self.label(element)
+        let label: String = element.label
         var result: AlertSettings = AlertSettings()
         result.description = element.attributes["description"].flatMap { $0.isEmpty ? nil : $0 }
-        for pair in settings(element.children("instance_attributes"), of: label, areNamedFreely: true).pairs {
+        for pair in findings.settings(element.children("instance_attributes"), of: label, areNamedFreely: true).pairs {
             if !AlertSettings.isSecret(name: pair.name, value: pair.value) {
                 result.options[pair.name] = pair.value
             } else if !pair.value.isEmpty {
                 result.secrets[pair.name] = Secret(pair.value)
             }
         }
-        for pair in settings(element.children("meta_attributes"), of: label).pairs {
+        for pair in findings.settings(element.children("meta_attributes"), of: label).pairs {
             let what: String = "\(pair.name) of \(label)"
             switch pair.name {
             case "timestamp-format": result.meta.timestampFormat = pair.value

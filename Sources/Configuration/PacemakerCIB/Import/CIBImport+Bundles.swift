@@ -30,7 +30,7 @@ extension CIBImport {
         }
         let agent: String = "ocf:heartbeat:\(bundle.runtime.name)"
         let remedy: String = "stop the bundle in Pacemaker before Haven starts it"
-        findings.note(element.line, Self.label(element), "its containers are run by \(agent)", remedy)
+        findings.note(element.line, element.label, "its containers are run by \(agent)", remedy)
     }
 
     private static func obstacle(to bundle: ContainerBundle) -> String? {
@@ -56,8 +56,12 @@ extension CIBImport {
     }
 
     private mutating func listIgnoredParts(of element: XMLElement, _ bundle: ContainerBundle) {
-        rest(of: element, attributes: [], children: [bundle.runtime.name, "network", "storage", "meta_attributes"])
-        rest(
+        findings.rest(
+            of: element,
+            attributes: [],
+            children: [bundle.runtime.name, "network", "storage", "meta_attributes"]
+        )
+        findings.rest(
             of: bundle.runtime,
             attributes: [
                 "image", "replicas", "replicas-per-host", "promoted-max", "masters", "run-command", "network",
@@ -66,14 +70,16 @@ extension CIBImport {
         )
         for network in element.children("network") {
             let known: Set<String> = ["ip-range-start", "control-port", "host-interface", "host-netmask", "add-host"]
-            rest(of: network, attributes: known, children: ["port-mapping"])
+            findings.rest(of: network, attributes: known, children: ["port-mapping"])
             for port in network.children("port-mapping") {
-                rest(of: port, attributes: ["port", "internal-port", "range"])
+                findings.rest(of: port, attributes: ["port", "internal-port", "range"])
             }
         }
-        for storage in element.children("storage") { rest(of: storage, attributes: [], children: ["storage-mapping"]) }
+        for storage in element.children("storage") {
+            findings.rest(of: storage, attributes: [], children: ["storage-mapping"])
+        }
         for mount in bundle.mounts {
-            rest(of: mount, attributes: ["source-dir", "source-dir-root", "target-dir", "options"])
+            findings.rest(of: mount, attributes: ["source-dir", "source-dir-root", "target-dir", "options"])
         }
     }
 
@@ -135,7 +141,7 @@ extension CIBImport {
             if case .carried(let first, _) = fates[name] { first } else { nil }
         }
         let isExclusive: Bool = bundle.replicasPerHost == 1
-        let label: String = Self.label(element)
+        let label: String = element.label
         if !isExclusive, bundle.replicasPerHost < bundle.replicas {
             let reason: String = "the replicas prefer different nodes, but a node can run any number of them"
             findings.missing(element.line, "replicas-per-host of \(label)", reason, "limit them with utilization")
@@ -163,7 +169,7 @@ extension CIBImport {
             guard let names: [ResourceName] = replicas[id] else { continue }
             let reason: String = "the replicas of \"\(id)\" are separate resources here"
             let remedy: String = "state it for those that it concerns: \(names.joined(separator: ", "))"
-            findings.missing(constraint.line, Self.label(constraint), reason, remedy)
+            findings.missing(constraint.line, constraint.label, reason, remedy)
             return []
         }
         let key: String = constraint.name == "rsc_order" ? "then" : "rsc"

@@ -6,19 +6,19 @@ import XML
 extension CIBImport {
     /// Reads the clone of a resource or of a group.
     mutating func readClone(of element: XMLElement, in clone: XMLElement, isPromotable: Bool) {
-        let label = Self.label(clone)
+        let label = clone.label
         guard let name = clone.attributes["id"], fates[name] == nil else {
             let reason = clone.attributes["id"] == nil ? "it has no id" : "its id is a duplicate"
             return findings.missing(clone.line, label, reason)
         }
         // Before what it copies is read, which cannot have the same name.
         fates[name] = .left
-        rest(of: clone, attributes: [], children: ["meta_attributes", "instance_attributes", element.name])
+        findings.rest(of: clone, attributes: [], children: ["meta_attributes", "instance_attributes", element.name])
         for set in clone.children("instance_attributes") where !set.children.isEmpty {
             let reason = "a clone cannot have parameters"
             findings.missing(set.line, "instance_attributes of \(label)", reason, "set them on the cloned resource")
         }
-        let (options, pairs) = settings(clone.children("meta_attributes"), of: label)
+        let (options, pairs) = findings.settings(clone.children("meta_attributes"), of: label)
         var result = ResourceClone(of: "", name: name, promoted: isPromotable ? 1 : nil)
         result.interleave = false
         hasRoles = isPromotable
@@ -35,19 +35,19 @@ extension CIBImport {
         {
             result.notify = nil
             let reason = "only OCF resource agents can be notified"
-            findings.missing(pair.line, "\(Self.shown(pair)) of \(label)", reason)
+            findings.missing(pair.line, "\(pair.shown) of \(label)", reason)
         }
         if result.unique == true, let reason = objection(toDifferentCopiesOf: result, isGroup: group != nil),
             let pair = pairs.last(where: { $0.name == "globally-unique" })
         {
             (result.unique, result.maximumPerNode) = (nil, nil)
-            findings.missing(pair.line, "\(Self.shown(pair)) of \(label)", reason)
+            findings.missing(pair.line, "\(pair.shown) of \(label)", reason)
         }
         if result.unique != true, result.maximumPerNode != nil,
             let pair = pairs.last(where: { $0.name == "clone-node-max" })
         {
             result.maximumPerNode = nil
-            findings.missing(pair.line, "\(Self.shown(pair)) of \(label)", "a node runs at most one instance")
+            findings.missing(pair.line, "\(pair.shown) of \(label)", "a node runs at most one instance")
         }
         readZeroLimits(pairs, of: label, members)
         writeDefaults(ofInstances: members)
@@ -67,7 +67,7 @@ extension CIBImport {
                 if !runsNone { draft.configuration.resources[index].staysUnpromoted = true }
             }
             let reason: String = "it becomes target-role=\(runsNone ? "Stopped" : "Unpromoted")"
-            findings.note(pair.line, "\(Self.shown(pair)) of \(label)", reason)
+            findings.note(pair.line, "\(pair.shown) of \(label)", reason)
         }
     }
 
@@ -111,6 +111,6 @@ extension CIBImport {
             if Int(pair.value) ?? 0 < 1 { reason = "it must be 1 or more; target-role=Unpromoted promotes no instance" }
         default: return judge(pair, of: owner)
         }
-        if let reason { findings.missing(pair.line, "\(Self.shown(pair)) of \(owner)", reason) }
+        if let reason { findings.missing(pair.line, "\(pair.shown) of \(owner)", reason) }
     }
 }

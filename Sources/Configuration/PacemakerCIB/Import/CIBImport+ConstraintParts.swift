@@ -10,7 +10,7 @@ extension CIBImport {
 
     /// Lists what is ignored below a constraint: in its rules and sets, and what has no meaning beside sets.
     mutating func listIgnoredParts(of constraint: XMLElement) {
-        let label: String = Self.label(constraint)
+        let label: String = constraint.label
         // A reference is reported where the rule is read.
         for rule in constraint.children("rule") where rule.attributes["id-ref"] == nil {
             listIgnoredParts(ofRule: rule)
@@ -21,7 +21,7 @@ extension CIBImport {
             findings.note(constraint.line, "\(name) of \(label)", "it has no effect beside sets, as in Pacemaker")
         }
         for set in sets {
-            for member in set.children("resource_ref") { rest(of: member, attributes: []) }
+            for member in set.children("resource_ref") { findings.rest(of: member, attributes: []) }
             if constraint.name == "rsc_colocation", let word: String = set.attributes["ordering"], word != "group" {
                 let reason: String = "each member follows the one before it, as with ordering=group"
                 findings.missing(set.line, "ordering=\(word) of \(label)", reason, "reverse the members of the set")
@@ -37,7 +37,7 @@ extension CIBImport {
         var own: XMLElement = element
         // A rule with another kind of condition is reported as a whole.
         if element.name == "rule" { own.children = [] }
-        rest(of: own, attributes: known.attributes, children: known.children)
+        findings.rest(of: own, attributes: known.attributes, children: known.children)
         for child in element.children { listIgnoredParts(ofRule: child) }
     }
 }

@@ -25,8 +25,8 @@ extension CIBImport {
             case "rsc_colocation": readColocation(element)
             case "rsc_order": break
             case "rsc_ticket":
-                findings.missing(element.line, Self.label(element), "tickets and multi-site clusters are not supported")
-            default: findings.missing(element.line, Self.label(element), "this constraint type is not supported")
+                findings.missing(element.line, element.label, "tickets and multi-site clusters are not supported")
+            default: findings.missing(element.line, element.label, "this constraint type is not supported")
             }
         }
         var orders = StartOrder(draft.configuration)
@@ -40,7 +40,7 @@ extension CIBImport {
 
     /// The things that a constraint names; nil where it means nothing without one that is missing, which is told.
     mutating func subjects(_ ids: [String], of element: XMLElement) -> [Subject]? {
-        let label = Self.label(element)
+        let label = element.label
         guard ids.count <= Self.mostSubjects else {
             let reason = "it names more than \(Self.mostSubjects) resources"
             findings.missing(element.line, label, reason, "split it into several constraints, and import again")
@@ -78,11 +78,11 @@ extension CIBImport {
 
     /// The resources in the sets of a constraint, as positions in one list: `Placement` says which pairs are meant.
     mutating func sets(of element: XMLElement) -> (sets: [SchedulerSet], subjects: [Subject])? {
-        let label = Self.label(element)
+        let label = element.label
         var ids: [String] = []
         var sets: [SchedulerSet] = []
         for part in element.children("resource_set") {
-            rest(
+            findings.rest(
                 of: part,
                 attributes: ["sequential", "require-all", "ordering", "role", "action", "score"],
                 children: ["resource_ref"]
@@ -115,9 +115,9 @@ extension CIBImport {
     // MARK: - Colocation
 
     private mutating func readColocation(_ element: XMLElement) {
-        let label = Self.label(element)
+        let label = element.label
         let attributes = element.attributes
-        rest(
+        findings.rest(
             of: element,
             attributes: ["rsc", "with-rsc", "score", "rsc-role", "with-rsc-role", "influence"],
             children: ["resource_set"]
@@ -189,7 +189,7 @@ extension CIBImport {
     }
 
     private mutating func add(_ constraint: ColocationConstraint, _ element: XMLElement) {
-        let label = Self.label(element)
+        let label = element.label
         let (resource, with) = (constraint.resource, constraint.with)
         if resource == with
             || constraint.score == .infinity && groupOf[resource] != nil && groupOf[resource] == groupOf[with]
@@ -225,14 +225,14 @@ extension CIBImport {
 
     mutating func tellOfSum(_ element: XMLElement, _ line: Int) {
         let reason = "it is merged with the constraint on line \(line) between the same resources; the scores are added"
-        findings.note(element.line, Self.label(element), reason)
+        findings.note(element.line, element.label, reason)
     }
 
     /// Whether one more constraint may be; otherwise that is told.
     mutating func hasRoom(for element: XMLElement) -> Bool {
         if draft.configuration.constraintCount < ConfigurationLimits.constraints { return true }
         let reason = "a cluster has at most \(ConfigurationLimits.constraints) constraints"
-        findings.missing(element.line, Self.label(element), reason)
+        findings.missing(element.line, element.label, reason)
         return false
     }
 }

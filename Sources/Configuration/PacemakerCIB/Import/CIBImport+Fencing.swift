@@ -26,7 +26,7 @@ extension CIBImport {
             return
         }
         var device = FenceDevice(name: name, agent: type, targets: [:])
-        let pairs = settings(element.children("instance_attributes"), of: label, areNamedFreely: true).pairs
+        let pairs = findings.settings(element.children("instance_attributes"), of: label, areNamedFreely: true).pairs
         var timing: [(name: String, line: Int)] = []
         for pair in pairs {
             if pair.name.hasPrefix("pcmk_"), ["_timeout", "_retries"].contains(where: pair.name.hasSuffix) {
@@ -129,7 +129,7 @@ extension CIBImport {
         _ inherited: Options,
         _ label: String
     ) {
-        let (own, pairs) = settings(element.children("meta_attributes"), of: label)
+        let (own, pairs) = findings.settings(element.children("meta_attributes"), of: label)
         if own.over(inherited).over(resourceDefaults)["target-role"]?.lowercased() == "stopped" {
             device.disabled = .byOperator
         }
@@ -152,10 +152,10 @@ extension CIBImport {
     mutating func readFencingLevels() {
         defer { reviewHostLists() }
         guard let part = configuration.child("fencing-topology") else { return }
-        rest(of: part, attributes: [], children: ["fencing-level"])
+        findings.rest(of: part, attributes: [], children: ["fencing-level"])
         for element in part.children("fencing-level") {
-            let label = Self.label(element)
-            rest(
+            let label = element.label
+            findings.rest(
                 of: element,
                 attributes: ["target", "target-pattern", "target-attribute", "target-value", "index", "devices"]
             )

@@ -6,7 +6,11 @@ extension CIBImport {
     /// What a primitive is here; nil where it is nothing, which is told.
     mutating func readKind(of element: XMLElement, _ label: String) -> ResourceKind? {
         let type = element.attributes["type"] ?? ""
-        let (options, pairs) = settings(element.children("instance_attributes"), of: label, areNamedFreely: true)
+        let (options, pairs) = findings.settings(
+            element.children("instance_attributes"),
+            of: label,
+            areNamedFreely: true
+        )
         switch element.attributes["class"]?.lowercased() {
         case "ocf":
             let provider = element.attributes["provider"] ?? "heartbeat"

@@ -17,7 +17,7 @@ extension CIBImport {
 
     mutating func readLocation(_ element: XMLElement) {
         let attributes = element.attributes
-        rest(
+        findings.rest(
             of: element,
             attributes: ["rsc", "rsc-pattern", "node", "score", "role", "resource-discovery"],
             children: ["rule", "resource_set"]
@@ -33,7 +33,7 @@ extension CIBImport {
         {
             let reason: String =
                 "with symmetric-cluster=false it now enables the node for the whole group \(group.name)"
-            findings.missing(element.line, Self.label(element), reason, "ban the other members where they must not run")
+            findings.missing(element.line, element.label, reason, "ban the other members where they must not run")
         }
         let preferences = preferences(of: element)
         let discovery = discovery(of: element, preferences)
@@ -59,7 +59,7 @@ extension CIBImport {
 
     /// A preference for where a copy is promoted, which is a rule here.
     private mutating func readRole(_ element: XMLElement, _ resources: [ResourceName]) {
-        let label = Self.label(element)
+        let label = element.label
         guard let role = role(element.attributes["role"], of: resources) else {
             return findings.missing(element.line, label, Self.onlyStarted)
         }
@@ -85,13 +85,13 @@ extension CIBImport {
             return
         }
         let reason = "it was left by a manual move or ban, and stays in effect"
-        findings.note(element.line, Self.label(element), reason, "remove it from the file unless you still need it")
+        findings.note(element.line, element.label, reason, "remove it from the file unless you still need it")
     }
 
     /// On which nodes it is not looked for a resource, as far as such a node may not run it anyway.
     private mutating func discovery(of element: XMLElement, _ preferences: [Preference]) -> ResourceDiscovery? {
         guard let word = element.attributes["resource-discovery"], word != "always" else { return nil }
-        let what = "resource-discovery=\(word) of \(Self.label(element))"
+        let what = "resource-discovery=\(word) of \(element.label)"
         guard let discovery = ResourceDiscovery(rawValue: word) else {
             findings.missing(element.line, what, "it must be always, never or exclusive")
             return nil
@@ -125,7 +125,7 @@ extension CIBImport {
             let reason =
                 patterns > Self.mostPatterns
                 ? "the CIB has more than \(Self.mostPatterns) patterns" : "its rsc-pattern is invalid"
-            findings.missing(element.line, Self.label(element), reason)
+            findings.missing(element.line, element.label, reason)
             return nil
         }
         // Pacemaker compares the ids of groups, clones and bundles, and never those of their members.
@@ -134,10 +134,10 @@ extension CIBImport {
             .flatMap { replicas[$0] ?? [$0] }
             .filter { if case .carried? = fates[$0] { true } else { false } }
         if matching.isEmpty {
-            findings.missing(element.line, Self.label(element), "no resource matches its rsc-pattern")
+            findings.missing(element.line, element.label, "no resource matches its rsc-pattern")
         } else {
             let reason = "it applies to the resources that match its rsc-pattern now, not to any added later"
-            findings.note(element.line, Self.label(element), reason)
+            findings.note(element.line, element.label, reason)
         }
         return subjects(matching, of: element)
     }
@@ -145,7 +145,7 @@ extension CIBImport {
     // MARK: - Nodes
 
     private mutating func preferences(of element: XMLElement) -> [Preference] {
-        let label = Self.label(element)
+        let label = element.label
         var preferences = ownPreference(of: element).map { [$0] } ?? []
         for rule in element.children("rule") where Self.isAboutNames(rule) {
             preferences += self.preferences(rule: rule, label)
@@ -159,13 +159,13 @@ extension CIBImport {
         let score = Score(pacemaker: element.attributes["score"] ?? "0")
         if let name = nodeNames[node], let score { return Preference(node: name, score: score) }
         let reason = score == nil ? "its score is invalid" : "there is no node \"\(node)\""
-        findings.missing(element.line, Self.label(element), reason)
+        findings.missing(element.line, element.label, reason)
         return nil
     }
 
     /// What a rule says about each node that asks for nothing but the nodes' names.
     private mutating func preferences(rule: XMLElement, _ label: String) -> [Preference] {
-        let what = "\(Self.label(rule)) of \(label)"
+        let what = "\(rule.label) of \(label)"
         let score = rule.attributes["score"].flatMap { Score(pacemaker: $0) }
         guard let score, Self.isPlain(rule.attributes["role"]) else {
             findings.missing(rule.line, what, score == nil ? "its score is invalid" : Self.onlyStarted)
@@ -202,7 +202,7 @@ extension CIBImport {
         if constraint.score == Score(0), constraint.discovery == nil,
             draft.configuration.properties.symmetricCluster ?? true
         {
-            return findings.note(element.line, Self.label(element), "it has no effect: its score is 0")
+            return findings.note(element.line, element.label, "it has no effect: its score is 0")
         }
         let pair = [constraint.resource, constraint.node]
         if let index = locationPlaces[pair] {

@@ -98,6 +98,6 @@ extension CIBImport {
     }
 
     private mutating func tell(_ pair: Pair, of owner: String, _ reason: String, _ remedy: String = "") {
-        findings.missing(pair.line, "\(Self.shown(pair)) of \(owner)", reason, remedy)
+        findings.missing(pair.line, "\(pair.shown) of \(owner)", reason, remedy)
     }
 }

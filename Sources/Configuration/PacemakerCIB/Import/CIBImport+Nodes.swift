@@ -13,7 +13,7 @@ extension CIBImport {
         let elements = configuration.child("nodes")?.children ?? []
         for element in elements {
             guard let name = element.attributes["uname"] ?? element.attributes["id"], element.name == "node" else {
-                findings.missing(element.line, Self.label(element), "it names no node")
+                findings.missing(element.line, element.label, "it names no node")
                 continue
             }
             let label = "node \"\(name)\""
@@ -83,12 +83,16 @@ extension CIBImport {
     }
 
     private mutating func readAttributes(_ element: XMLElement, _ node: inout Node, _ label: String) {
-        rest(
+        findings.rest(
             of: element,
             attributes: ["uname", "type"],
             children: ["instance_attributes", "utilization"]
         )
-        let (options, pairs) = settings(element.children("instance_attributes"), of: label, areNamedFreely: true)
+        let (options, pairs) = findings.settings(
+            element.children("instance_attributes"),
+            of: label,
+            areNamedFreely: true
+        )
         nodeAttributes[node.name] = options
         node.standby = Options.isTrue(options["standby"])
         node.maintenance = Options.isTrue(options["maintenance"])
@@ -113,7 +117,7 @@ extension CIBImport {
     /// How much room a node has or a resource needs; nothing is as good as 0.
     mutating func readUtilization(_ element: XMLElement, _ label: String) -> [String: Int]? {
         var result: [String: Int] = [:]
-        for pair in settings(element.children("utilization"), of: label, areNamedFreely: true).pairs {
+        for pair in findings.settings(element.children("utilization"), of: label, areNamedFreely: true).pairs {
             let value = Int(pair.value)
             if value == 0 { continue }
             if let value, ConfigurationLimits.room.contains(value), AttributeRule.violation(name: pair.name) == nil {
@@ -121,7 +125,7 @@ extension CIBImport {
             } else {
                 findings.missing(
                     pair.line,
-                    "utilization \(Self.shown(pair)) of \(label)",
+                    "utilization \(pair.shown) of \(label)",
                     "it is not a positive integer"
                 )
             }

@@ -20,7 +20,7 @@ extension CIBImport {
         var monitors: [XMLElement] = []
         var untimed: [(name: String, line: Int)] = []
         for part in element.children("operations") {
-            rest(of: part, attributes: [], children: ["op"])
+            findings.rest(of: part, attributes: [], children: ["op"])
             for operation in part.children("op") {
                 let name = operation.attributes["name"] ?? ""
                 let what = "operation \(name) of \(label)"
@@ -168,7 +168,7 @@ extension CIBImport {
 
     /// Tells what is said of one operation beside its times.
     private mutating func judge(_ operation: XMLElement, _ what: String) {
-        rest(
+        findings.rest(
             of: operation,
             attributes: ["name", "interval", "timeout", "role", "enabled", "on-fail", "start-delay", "record-pending"],
             children: ["instance_attributes", "meta_attributes"]
@@ -178,10 +178,10 @@ extension CIBImport {
             guard let value = operation.attributes[attribute] else { continue }
             judge(operation: Pair(name: attribute, value: value, line: operation.line), of: what, name)
         }
-        for pair in settings(operation.children("meta_attributes"), of: what).pairs {
+        for pair in findings.settings(operation.children("meta_attributes"), of: what).pairs {
             judge(operation: pair, of: what, name)
         }
-        let parameters = settings(operation.children("instance_attributes"), of: what, areNamedFreely: true).pairs
+        let parameters = findings.settings(operation.children("instance_attributes"), of: what, areNamedFreely: true).pairs
         for pair in parameters where name != "monitor" || pair.name != Self.depth {
             findings.missing(pair.line, "\(pair.name) of \(what)", "operations cannot have parameters")
         }
@@ -190,7 +190,7 @@ extension CIBImport {
     /// Tells what a setting of an operation, or of all, says that is not carried over.
     mutating func judge(operation pair: Pair, of owner: String, _ operation: String? = nil) {
         let value = pair.value.lowercased()
-        let what = "\(Self.shown(pair)) of \(owner)"
+        let what = "\(pair.shown) of \(owner)"
         switch pair.name {
         case "timeout":
             if Milliseconds(pacemaker: value) == nil { findings.missing(pair.line, what, "it is not a valid time") }

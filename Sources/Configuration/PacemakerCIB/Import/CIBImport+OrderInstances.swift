@@ -15,7 +15,7 @@ extension CIBImport {
     ///   - isChoice: Whether its first resource is the only member of a set with `require-all=false`.
     /// - Returns: False if any instance of the first clone is enough, otherwise nil.
     mutating func requireAll(of order: OrderConstraint, _ element: XMLElement, isChoice: Bool) -> Bool? {
-        let label: String = Self.label(element)
+        let label: String = element.label
         let hasSets: Bool = element.child("resource_set") != nil
         let isStated: Bool = !hasSets && element.attributes["require-all"].map(Options.isTrue) == false
         guard let clone: ResourceClone = draft.configuration.clone(of: order.first) else {

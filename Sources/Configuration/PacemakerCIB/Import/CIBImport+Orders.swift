@@ -42,9 +42,9 @@ struct StartOrder {
 extension CIBImport {
     /// Reads an order; what colocations and groups imply is not said again.
     mutating func readOrder(_ element: XMLElement, _ implied: inout StartOrder) {
-        let label = Self.label(element)
+        let label = element.label
         let attributes = element.attributes
-        rest(
+        findings.rest(
             of: element,
             attributes: [
                 "first", "then", "first-action", "then-action", "kind", "score", "symmetrical", "require-all",
@@ -116,7 +116,7 @@ extension CIBImport {
             if actions[0] == actions[1] || actions == [.start, .promote] || actions == [.demote, .stop] {
                 return true
             }
-            findings.missing(element.line, Self.label(element), "it orders \(order.first) against itself")
+            findings.missing(element.line, element.label, "it orders \(order.first) against itself")
             return false
         }
         if order.isAboutStarts, implied.isEarly(order.first, for: order.then) { return true }
@@ -130,7 +130,7 @@ extension CIBImport {
         if order.firstAction.ends, order.thenAction.ends, implied.isStarted(order.pair[1], after: order.pair[0]),
             let group: ResourceName = groupOf[order.first], groupOf[order.then] == group
         {
-            findings.missing(element.line, Self.label(element), "the members of \(group) always stop in reverse order")
+            findings.missing(element.line, element.label, "the members of \(group) always stop in reverse order")
             return false
         }
         let isReversed = order.isAboutStarts && implied.isStarted(order.pair[0], after: order.pair[1])
@@ -162,12 +162,12 @@ extension CIBImport {
     private mutating func tellOfReverse(_ order: OrderConstraint, _ element: XMLElement) {
         let reason = "\(order.first) is colocated with \(order.then), so it starts after it"
         let remedy = "reverse that colocation: \(order.then) with \(order.first)"
-        findings.missing(element.line, Self.label(element), reason, remedy)
+        findings.missing(element.line, element.label, reason, remedy)
     }
 
     /// Adds an order that one of several is enough for, which only sets can say.
     private mutating func addChoice(of firsts: [ResourceName], _ order: OrderConstraint, _ element: XMLElement) {
-        let label = Self.label(element)
+        let label = element.label
         guard order.kind == .mandatory else {
             let reason = "with kind=\(order.kind.rawValue) none of them has to run"
             return findings.missing(element.line, label, reason, "remove require-all or kind")
@@ -194,7 +194,7 @@ extension CIBImport {
     }
 
     private mutating func add(_ order: OrderConstraint, _ element: XMLElement) {
-        let label = Self.label(element)
+        let label = element.label
         if let index = orderPlaces[order.steps], let known = draft.configuration.orders?[index] {
             let reason = "it orders the same actions as the constraint on line \(draft.line(.orders, index))"
             if order.kind == known.kind {

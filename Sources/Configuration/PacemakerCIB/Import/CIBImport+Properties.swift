@@ -6,8 +6,8 @@ import XML
 extension CIBImport {
     mutating func readProperties(clusterName: String?) {
         let part = configuration.child("crm_config")
-        if let part { rest(of: part, attributes: [], children: ["cluster_property_set"]) }
-        let (options, pairs) = settings(part?.children("cluster_property_set") ?? [], of: "the cluster")
+        if let part { findings.rest(of: part, attributes: [], children: ["cluster_property_set"]) }
+        let (options, pairs) = findings.settings(part?.children("cluster_property_set") ?? [], of: "the cluster")
         properties = options
         if let name = clusterName ?? options["cluster-name"] { draft.configuration.name = name }
         let nameLine = pairs.first { $0.name == "cluster-name" }?.line ?? part?.line ?? configuration.line
@@ -30,7 +30,7 @@ extension CIBImport {
                 groups.tuning.append((pair.name, pair.line))
             } else if let verdict = PacemakerProperties.verdicts[name] {
                 if verdict.usual.contains(pair.value.lowercased()) { continue }
-                findings.missing(pair.line, Self.shown(pair), verdict.reason, verdict.remedy)
+                findings.missing(pair.line, pair.shown, verdict.reason, verdict.remedy)
             } else {
                 read(pair, as: name)
             }
@@ -59,14 +59,14 @@ extension CIBImport {
             guard let time = Milliseconds(pacemaker: pair.value) else { return set(name, pair, nil) }
             let nearest = min(max(time, range.lowerBound), range.upperBound)
             if nearest != time {
-                findings.missing(pair.line, Self.shown(pair), "it is changed to \(nearest), the nearest allowed value")
+                findings.missing(pair.line, pair.shown, "it is changed to \(nearest), the nearest allowed value")
             }
             if name == "stonith-timeout" || nearest > 0 { set(name, pair, "\(nearest)") }
         case "stonith-watchdog-timeout":
             if Milliseconds(pacemaker: pair.value).map({ $0 == 0 }) ?? false { return }
             let reason = "Haven drives the watchdog itself, without sbd"
             let remedy = "see self-fence=watchdog in docs/guide/fencing.md"
-            findings.missing(pair.line, Self.shown(pair), reason, remedy)
+            findings.missing(pair.line, pair.shown, reason, remedy)
         case "placement-strategy", "node-health-strategy":
             // What is so anyway needs no saying.
             if !["default", "none"].contains(pair.value.lowercased()) { set(name, pair, pair.value) }
@@ -74,7 +74,7 @@ extension CIBImport {
             set(name, pair, Score(pacemaker: pair.value)?.description)
         default:
             if readClusterAttribute(pair) { return }
-            findings.missing(pair.line, Self.shown(pair), "this property is not supported")
+            findings.missing(pair.line, pair.shown, "this property is not supported")
         }
     }
 
@@ -82,12 +82,12 @@ extension CIBImport {
         if let value, let property = try? ClusterProperty(name: name, value: value), !value.isEmpty {
             draft.configuration.set(property)
         } else {
-            findings.missing(pair.line, Self.shown(pair), "its value is invalid")
+            findings.missing(pair.line, pair.shown, "its value is invalid")
         }
     }
 
     private mutating func readPolicy(_ pair: Pair) {
-        let what = Self.shown(pair)
+        let what = pair.shown
         switch pair.value.lowercased() {
         case "stop": draft.configuration.set(.withoutQuorum(.stop))
         case "demote": draft.configuration.set(.withoutQuorum(.demote))
@@ -117,8 +117,8 @@ extension CIBImport {
 
     mutating func readDefaults() {
         if let part = configuration.child("rsc_defaults") {
-            rest(of: part, attributes: [], children: ["meta_attributes"])
-            let (options, pairs) = settings(part.children("meta_attributes"), of: "rsc_defaults")
+            findings.rest(of: part, attributes: [], children: ["meta_attributes"])
+            let (options, pairs) = findings.settings(part.children("meta_attributes"), of: "rsc_defaults")
             resourceDefaults = options
             for pair in pairs {
                 switch pair.name {
@@ -130,8 +130,8 @@ extension CIBImport {
             }
         }
         guard let part = configuration.child("op_defaults") else { return }
-        rest(of: part, attributes: [], children: ["meta_attributes"])
-        let (options, pairs) = settings(part.children("meta_attributes"), of: "op_defaults")
+        findings.rest(of: part, attributes: [], children: ["meta_attributes"])
+        let (options, pairs) = findings.settings(part.children("meta_attributes"), of: "op_defaults")
         operationDefaults = options
         for pair in pairs {
             judge(operation: pair, of: "op_defaults")

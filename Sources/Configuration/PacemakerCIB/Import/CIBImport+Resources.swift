@@ -21,7 +21,7 @@ extension CIBImport {
 
     /// Tells that something, with all that is inside of it, is not carried over.
     mutating func leave(_ element: XMLElement, _ reason: String, _ remedy: String = "") {
-        findings.missing(element.line, Self.label(element), reason, remedy)
+        findings.missing(element.line, element.label, reason, remedy)
         remember(element, as: .left)
     }
 
@@ -38,7 +38,7 @@ extension CIBImport {
     ///
     /// - Returns: The resource's name, where one was carried over.
     mutating func readPrimitive(_ element: XMLElement, inherited: Options) -> ResourceName? {
-        let label = Self.label(element)
+        let label = element.label
         guard let name = element.attributes["id"], fates[name] == nil else {
             findings.missing(
                 element.line,
@@ -55,7 +55,7 @@ extension CIBImport {
             leave(element, Self.template, Self.templateRemedy)
             return nil
         }
-        rest(
+        findings.rest(
             of: element,
             attributes: ["class", "provider", "type"],
             children: ["meta_attributes", "instance_attributes", "operations", "utilization"]
@@ -76,7 +76,7 @@ extension CIBImport {
         fates[name] = .carried(first: name, last: name)
         var resource = Resource(name: name, kind: kind)
         resource.operations = readOperations(of: element, kind, label)
-        let (own, pairs) = settings(element.children("meta_attributes"), of: label)
+        let (own, pairs) = findings.settings(element.children("meta_attributes"), of: label)
         for pair in pairs { judge(pair, of: label, kind) }
         apply(own.over(inherited), to: &resource)
         resource.utilization = readUtilization(element, label)
@@ -91,15 +91,15 @@ extension CIBImport {
     ///
     /// - Returns: The group, where one was carried over.
     mutating func readGroup(_ element: XMLElement, inherited: Options, isCloned: Bool = false) -> ResourceGroup? {
-        let label = Self.label(element)
+        let label = element.label
         guard let name = element.attributes["id"], fates[name] == nil else {
             leave(element, element.attributes["id"] == nil ? "it has no id" : "its id is a duplicate")
             return nil
         }
         // Before its members are read, so that none of them can have the same name.
         fates[name] = .left
-        rest(of: element, attributes: [], children: ["meta_attributes", "instance_attributes", "primitive"])
-        let (options, pairs) = settings(element.children("meta_attributes"), of: label)
+        findings.rest(of: element, attributes: [], children: ["meta_attributes", "instance_attributes", "primitive"])
+        let (options, pairs) = findings.settings(element.children("meta_attributes"), of: label)
         for pair in pairs { judge(pair, of: label) }
         for set in element.children("instance_attributes") where !set.children.isEmpty {
             let reason = "a group cannot have parameters"
@@ -138,7 +138,7 @@ extension CIBImport {
         let group = element.child("group")
         let copied = (group ?? element).children("primitive")
         if !copied.isEmpty, copied.allSatisfy({ $0.attributes["class"] == "stonith" }) {
-            findings.note(element.line, Self.label(element), "every node can use all fence devices")
+            findings.note(element.line, element.label, "every node can use all fence devices")
             for id in [element, group].compactMap({ $0?.attributes["id"] }) { fates[id] = .fenceDevice }
             for device in copied { _ = readPrimitive(device, inherited: Options()) }
             return
@@ -161,10 +161,10 @@ extension CIBImport {
     private mutating func replaceBalancer(_ element: XMLElement) {
         let reason: String = "the built-in load balancer on every node replaces it"
         if replacesHAProxy {
-            findings.note(element.line, Self.label(element), "\(reason), with the listeners of haproxy.cfg")
+            findings.note(element.line, element.label, "\(reason), with the listeners of haproxy.cfg")
         } else {
             let remedy: String = "import haproxy.cfg together with the CIB, or use haven lb listener create"
-            findings.missing(element.line, Self.label(element), reason, remedy)
+            findings.missing(element.line, element.label, reason, remedy)
         }
         remember(element, as: .balancer)
     }

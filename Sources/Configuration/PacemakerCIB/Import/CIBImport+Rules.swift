@@ -13,9 +13,9 @@ extension CIBImport {
         _ resources: [ResourceName],
         _ discovery: ResourceDiscovery? = nil
     ) {
-        let what = "\(Self.label(element)) of \(Self.label(constraint))"
+        let what = "\(element.label) of \(constraint.label)"
         guard element.attributes["id-ref"] == nil else {
-            return findings.missing(element.line, what, Self.reference, Self.referenceRemedy)
+            return findings.missing(element.line, what, ImportFindings.reference, ImportFindings.referenceRemedy)
         }
         let word = element.attributes["role"] ?? constraint.attributes["role"]
         let role = role(word, of: resources)
@@ -55,7 +55,7 @@ extension CIBImport {
             result.attributes["type"] = nil
         } else {
             let reason: String = "Haven numbers the nodes from 1, so #id may have other values"
-            findings.missing(element.line, Self.label(element), reason, "compare #uname instead")
+            findings.missing(element.line, element.label, reason, "compare #uname instead")
         }
         return result
     }

@@ -4,7 +4,7 @@ import XML
 
 /// Turns the configuration of a CIB into ours, and lists what it leaves out.
 ///
-/// Every element and attribute is either read by the code of its part or told by `rest(of:…)`: nothing is lost in
+/// Every element and attribute is either read by the code of its part or told by `ImportFindings.rest(of:…)`: nothing is lost in
 /// silence.
 struct CIBImport {
     /// What became of something that constraints name.
@@ -82,7 +82,7 @@ struct CIBImport {
         ]
         for part in configuration.children where !known.contains(part.name) {
             for element in part.children {
-                let label = Self.label(element)
+                let label = element.label
                 switch part.name {
                 case "alerts": readAlert(element)
                 case "acls":
@@ -93,94 +93,5 @@ struct CIBImport {
                 }
             }
         }
-    }
-
-    // MARK: - What all parts need
-
-    /// `rsc_order "order-db-web"`.
-    static func label(_ element: XMLElement) -> String {
-        element.attributes["id"].map { "\(element.name) \"\($0)\"" } ?? "<\(element.name)>"
-    }
-
-    /// Tells of every attribute and every element inside that nobody reads.
-    mutating func rest(of element: XMLElement, attributes: Set<String>, children: Set<String> = []) {
-        let label = Self.label(element)
-        for name in element.attributes.keys.sorted() where !attributes.contains(name) {
-            switch name {
-            case "id", "description", "__crm_diff_marker__": break
-            case "id-ref": findings.missing(element.line, label, Self.reference, Self.referenceRemedy)
-            default: findings.missing(element.line, label, "its attribute \(name) is not supported")
-            }
-        }
-        for child in element.children where !children.contains(child.name) {
-            findings.missing(child.line, "\(Self.label(child)) in \(label)", "it is not supported")
-        }
-    }
-
-    static let reference = "it refers to another element by id-ref"
-    static let referenceRemedy = "replace the reference with its content, and import again"
-
-    /// One `nvpair` that counts.
-    struct Pair {
-        var name: String
-        var value: String
-        var line: Int
-    }
-
-    /// The values of an element's sets, and those that count one by one, for telling what becomes of each.
-    ///
-    /// - Parameters:
-    ///   - sets: The elements with `nvpair`s.
-    ///   - owner: What they belong to.
-    ///   - areNamedFreely: Whether names are anybody's, as those of parameters are.
-    /// - Returns: Both; sets that hold under a rule are told and left out.
-    mutating func settings(
-        _ sets: [XMLElement],
-        of owner: String,
-        areNamedFreely: Bool = false
-    ) -> (options: Options, pairs: [Pair]) {
-        var usable: [XMLElement] = []
-        for set in sets {
-            let label = "\(set.name) of \(owner)"
-            if set.child("rule") != nil {
-                let remedy = "set the values unconditionally"
-                findings.missing(set.line, label, "values that depend on a rule are not supported", remedy)
-            } else if set.attributes["id-ref"] != nil {
-                findings.missing(set.line, label, Self.reference, Self.referenceRemedy)
-            } else {
-                rest(of: set, attributes: ["score"], children: ["nvpair"])
-                usable.append(set)
-            }
-        }
-        let options = Options(usable, areNodes: areNamedFreely)
-        var pairs: [Pair] = []
-        var seen: Set<String> = []
-        for element in usable.flatMap({ $0.children("nvpair") }) {
-            guard let written = element.attributes["name"] else {
-                findings.missing(
-                    element.line,
-                    "\(Self.label(element)) of \(owner)",
-                    Self.reference,
-                    Self.referenceRemedy
-                )
-                continue
-            }
-            let name = areNamedFreely ? written : Options.normal(written)
-            guard let value = element.attributes["value"] else {
-                findings.note(element.line, "\(name) of \(owner)", "it has no value")
-                continue
-            }
-            guard options.values[name] == value, seen.insert(name).inserted else {
-                findings.note(element.line, "\(name) of \(owner)", "it is set twice, and the other value applies")
-                continue
-            }
-            pairs.append(Pair(name: name, value: value, line: element.line))
-        }
-        return (options, pairs)
-    }
-
-    /// `name=value`, where that can be shown.
-    static func shown(_ pair: Pair) -> String {
-        Secret.isNamed(pair.name) ? pair.name : "\(pair.name)=\(pair.value)"
     }
 }
