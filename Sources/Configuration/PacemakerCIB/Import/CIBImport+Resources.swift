@@ -62,7 +62,7 @@ extension CIBImport {
         )
         if element.attributes["class"] == "stonith" {
             fates[name] = .fenceDevice
-            readFenceDevice(element, name, inherited: inherited)
+            fencing.readDevice(element, name, inherited: inherited.over(resourceDefaults), &findings)
             return nil
         }
         guard draft.configuration.resources.count < ConfigurationLimits.resources else {

@@ -1,3 +1,4 @@
+import ClusterModel
 import Primitives
 import ReplicatedState
 import XML
@@ -30,10 +31,7 @@ struct CIBImport {
     var nodeNames: [String: NodeName] = [:]
     /// Attributes of nodes that operators set, by the node's name.
     var nodeAttributes: [NodeName: Options] = [:]
-    /// Fence devices of which the CIB says which nodes they power off.
-    var devicesWithNodes: Set<String> = []
-    /// The time that the CIB gives a fence device for a power-off, where that is not `stonith-timeout`.
-    var fenceTimeouts: [String: Milliseconds] = [:]
+    var fencing: FencingImport = FencingImport()
     /// The resources or groups of each bundle whose replicas are imported one by one.
     var replicas: [String: [ResourceName]] = [:]
     /// The group of each resource that is in one.
@@ -65,12 +63,14 @@ struct CIBImport {
     mutating func read(_ members: [CorosyncMember], name: String?) {
         readProperties(clusterName: name)
         readNodes(members)
+        fencing = FencingImport(nodes: draft.configuration.nodes.map(\.name), names: nodeNames, attributes: nodeAttributes)
         readDefaults()
         for element in configuration.child("resources")?.children ?? [] { readResource(element) }
-        readFencingLevels()
+        if let part: XMLElement = configuration.child("fencing-topology") { fencing.readLevels(part, &findings) }
+        fencing.write(to: &draft, &findings)
         readConstraints()
         writeDefaults()
-        writeFenceTimeout()
+        fencing.raiseTimeout(in: &draft, &findings)
         listDifferences()
         readOthers()
     }
