@@ -5,24 +5,17 @@ import Primitives
 import XML
 
 extension CIBImport {
-    /// What a constraint names: a resource, or a group by the first and the last of its members.
-    struct Subject {
-        var first: ResourceName
-        var last: ResourceName
-    }
-
-    /// The resources that one constraint is about; a longer list is told and left out, for pairs multiply.
-    private static let mostSubjects = 128
-
     /// Reads all constraints; orders last, because others imply some of them.
     mutating func readConstraints() {
         let stated: [XMLElement] = configuration.child("constraints")?.children ?? []
         for element in stated where element.name != "rsc_ticket" { listIgnoredParts(of: element) }
         let elements: [XMLElement] = stated.flatMap { expandingReplicas(in: $0) }
+        let resolver: SubjectResolver = SubjectResolver(configuration, fates: fates, replicas: replicas)
+        var locations: LocationImport = LocationImport(resolver, cluster: draft.configuration, nodeNames: nodeNames)
         for element in elements {
             switch element.name {
-            case "rsc_location": readLocation(element)
-            case "rsc_colocation": readColocation(element)
+            case "rsc_location": locations.read(element, into: &draft, &findings)
+            case "rsc_colocation": readColocation(element, resolver)
             case "rsc_order": break
             case "rsc_ticket":
                 findings.missing(element.line, element.label, "tickets and multi-site clusters are not supported")
@@ -30,91 +23,12 @@ extension CIBImport {
             }
         }
         var orders = StartOrder(draft.configuration)
-        for element in elements where element.name == "rsc_order" { readOrder(element, &orders) }
+        for element in elements where element.name == "rsc_order" { readOrder(element, resolver, &orders) }
     }
-
-    private func hasDependents(_ id: String) -> Bool {
-        configuration.child("constraints")?.children("rsc_colocation").contains { $0.attributes["with-rsc"] == id }
-            == true
-    }
-
-    /// The things that a constraint names; nil where it means nothing without one that is missing, which is told.
-    mutating func subjects(_ ids: [String], of element: XMLElement) -> [Subject]? {
-        let label = element.label
-        guard ids.count <= Self.mostSubjects else {
-            let reason = "it names more than \(Self.mostSubjects) resources"
-            findings.missing(element.line, label, reason, "split it into several constraints, and import again")
-            return nil
-        }
-        var subjects: [Subject] = []
-        var needless: String?
-        for id in ids {
-            switch fates[id] {
-            case .carried(let first, let last): subjects.append(Subject(first: first, last: last))
-            case .fenceDevice: needless = "every node can use the fence device \"\(id)\""
-            case .balancer where element.attributes["node"] != nil && hasDependents(id):
-                let reason: String =
-                    "it also places what is colocated with \"\(id)\", which the built-in load balancer replaces"
-                findings.missing(element.line, label, reason, "give those resources this location")
-                return nil
-            case .balancer: needless = "every node runs the built-in load balancer, which replaces \"\(id)\""
-            case .left:
-                findings.missing(element.line, label, "\"\(id)\" is not carried over")
-                return nil
-            case nil:
-                findings.missing(element.line, label, "there is no resource \"\(id)\"")
-                return nil
-            }
-        }
-        guard let needless else { return subjects }
-        if subjects.count > 1 {
-            let remedy: String = "it also relates other resources, so take that one out of it and import again"
-            findings.missing(element.line, label, needless, remedy)
-        } else {
-            findings.note(element.line, label, needless)
-        }
-        return nil
-    }
-
-    /// The resources in the sets of a constraint, as positions in one list: `Placement` says which pairs are meant.
-    mutating func sets(of element: XMLElement) -> (sets: [SchedulerSet], subjects: [Subject])? {
-        let label = element.label
-        var ids: [String] = []
-        var sets: [SchedulerSet] = []
-        for part in element.children("resource_set") {
-            findings.rest(
-                of: part,
-                attributes: ["sequential", "require-all", "ordering", "role", "action", "score"],
-                children: ["resource_ref"]
-            )
-            let members = part.children("resource_ref").compactMap { $0.attributes["id"] }
-            var set = SchedulerSet(Array(ids.count..<ids.count + members.count))
-            set.isSequential = part.attributes["sequential"].map(Options.isTrue) ?? true
-            set.requiresAll = part.attributes["require-all"].map(Options.isTrue) ?? true
-            ids += members
-            let action = element.name == "rsc_order" ? part.attributes["action"].flatMap(OrderAction.init) : nil
-            set.action = action ?? .start
-            let role = element.name == "rsc_colocation" ? part.attributes["role"] : nil
-            set.role = role.flatMap { ResourceRole(pacemaker: $0) }
-            sets.append(set)
-            guard role == nil ? Self.isPlain(part.attributes["role"]) : set.role != nil,
-                action != nil || Self.isPlain(part.attributes["action"])
-            else {
-                findings.missing(part.line, label, Self.onlyStarted)
-                return nil
-            }
-        }
-        return subjects(ids, of: element).map { (sets, $0) }
-    }
-
-    static let onlyStarted = "this role or action is not supported here"
-
-    /// Whether a role or an action is what is meant without one.
-    static func isPlain(_ role: String?) -> Bool { ["started", "start", nil].contains(role?.lowercased()) }
 
     // MARK: - Colocation
 
-    private mutating func readColocation(_ element: XMLElement) {
+    private mutating func readColocation(_ element: XMLElement, _ resolver: SubjectResolver) {
         let label = element.label
         let attributes = element.attributes
         findings.rest(
@@ -126,14 +40,14 @@ extension CIBImport {
         let score = Score(pacemaker: attributes["score"] ?? "0")
         guard let score else { return findings.missing(element.line, label, "its score is invalid") }
         var pairs: [SchedulerColocation]
-        let subjects: [Subject]
+        let subjects: [SubjectResolver.Subject]
         let parts = element.children("resource_set")
         if parts.isEmpty {
             let ids = [attributes["rsc"] ?? "", attributes["with-rsc"] ?? ""]
-            guard let named = self.subjects(ids, of: element) else { return }
+            guard let named = resolver.subjects(ids, of: element, &findings) else { return }
             let words = [attributes["rsc-role"], attributes["with-rsc-role"]].compactMap(\.self)
             guard words.allSatisfy({ ResourceRole(pacemaker: $0) != nil }) else {
-                return findings.missing(element.line, label, Self.onlyStarted)
+                return findings.missing(element.line, label, SubjectResolver.onlyStarted)
             }
             subjects = named
             pairs = [
@@ -146,7 +60,7 @@ extension CIBImport {
                 )
             ]
         } else {
-            guard let (sets, named) = sets(of: element) else { return }
+            guard let (sets, named) = resolver.sets(of: element, &findings) else { return }
             let scores = parts.map { $0.attributes["score"].flatMap { Score(pacemaker: $0) } ?? score }
             (subjects, pairs) = (named, SchedulerColocation.pairs(sets, scores: scores, between: score))
         }
@@ -210,10 +124,10 @@ extension CIBImport {
             }
             draft.configuration.colocations[index].score =
                 draft.configuration.colocations[index].score + constraint.score
-            tellOfSum(element, draft.line(.colocations, index))
+            findings.tellOfSum(element, draft.line(.colocations, index))
             return
         }
-        guard hasRoom(for: element) else { return }
+        guard draft.hasRoom(for: element, &findings) else { return }
         colocationPlaces[pair] = draft.configuration.colocations.count
         draft.configuration.colocations.append(constraint)
         draft.note(.colocations, element.line)
@@ -222,15 +136,19 @@ extension CIBImport {
     private func influence(of constraint: ColocationConstraint) -> Bool {
         constraint.influence ?? draft.configuration.resource(named: constraint.resource)?.critical ?? true
     }
+}
 
+extension ImportFindings {
     mutating func tellOfSum(_ element: XMLElement, _ line: Int) {
         let reason = "it is merged with the constraint on line \(line) between the same resources; the scores are added"
-        findings.note(element.line, element.label, reason)
+        note(element.line, element.label, reason)
     }
+}
 
+extension ImportDraft {
     /// Whether one more constraint may be; otherwise that is told.
-    mutating func hasRoom(for element: XMLElement) -> Bool {
-        if draft.configuration.constraintCount < ConfigurationLimits.constraints { return true }
+    func hasRoom(for element: XMLElement, _ findings: inout ImportFindings) -> Bool {
+        if configuration.constraintCount < ConfigurationLimits.constraints { return true }
         let reason = "a cluster has at most \(ConfigurationLimits.constraints) constraints"
         findings.missing(element.line, element.label, reason)
         return false

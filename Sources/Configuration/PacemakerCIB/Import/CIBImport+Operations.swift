@@ -85,7 +85,8 @@ extension CIBImport {
             let isOff = monitor.attributes["enabled"].map { !Options.isTrue($0) } ?? false
             let role: String? = monitor.attributes["role"]?.lowercased()
             let isPromoted: Bool = hasRoles && (role == "promoted" || role == "master")
-            let isOrdinary: Bool = Self.isPlain(role) || hasRoles && (role == "unpromoted" || role == "slave")
+            let isOrdinary: Bool =
+                SubjectResolver.isPlain(role) || hasRoles && (role == "unpromoted" || role == "slave")
             if interval == 0 || isOff {
                 probes.append(("monitor", monitor.line))
             } else if role == "stopped", settings.stoppedMonitor == nil {
@@ -181,7 +182,8 @@ extension CIBImport {
         for pair in findings.settings(operation.children("meta_attributes"), of: what).pairs {
             judge(operation: pair, of: what, name)
         }
-        let parameters = findings.settings(operation.children("instance_attributes"), of: what, areNamedFreely: true).pairs
+        let parameters = findings.settings(operation.children("instance_attributes"), of: what, areNamedFreely: true)
+            .pairs
         for pair in parameters where name != "monitor" || pair.name != Self.depth {
             findings.missing(pair.line, "\(pair.name) of \(what)", "operations cannot have parameters")
         }

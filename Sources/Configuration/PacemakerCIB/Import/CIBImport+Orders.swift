@@ -41,7 +41,7 @@ struct StartOrder {
 
 extension CIBImport {
     /// Reads an order; what colocations and groups imply is not said again.
-    mutating func readOrder(_ element: XMLElement, _ implied: inout StartOrder) {
+    mutating func readOrder(_ element: XMLElement, _ resolver: SubjectResolver, _ implied: inout StartOrder) {
         let label = element.label
         let attributes = element.attributes
         findings.rest(
@@ -51,18 +51,17 @@ extension CIBImport {
             ],
             children: ["resource_set"]
         )
-        let subjects: [Subject]
+        let subjects: [SubjectResolver.Subject]
         let pairs: [SchedulerOrder]
         if element.children("resource_set").isEmpty {
-            guard let named = self.subjects([attributes["first"] ?? "", attributes["then"] ?? ""], of: element) else {
-                return
-            }
+            let ids: [String] = [attributes["first"] ?? "", attributes["then"] ?? ""]
+            guard let named = resolver.subjects(ids, of: element, &findings) else { return }
             guard let pair = Self.pair(attributes) else {
                 return findings.missing(element.line, label, "its action must be start, stop, promote or demote")
             }
             (subjects, pairs) = (named, [pair])
         } else {
-            guard let (sets, named) = sets(of: element) else { return }
+            guard let (sets, named) = resolver.sets(of: element, &findings) else { return }
             (subjects, pairs) = (named, SchedulerOrder.pairs(sets, isSymmetrical: true) + Self.chains(inChoices: sets))
         }
         guard let kind = Self.kind(attributes) else {
@@ -184,7 +183,7 @@ extension CIBImport {
             let reason = "a cluster has at most \(ConfigurationLimits.setConstraints) set constraints"
             return findings.missing(element.line, label, reason)
         }
-        guard hasRoom(for: element) else { return }
+        guard draft.hasRoom(for: element, &findings) else { return }
         var set = OrderSet(id: order.id, sets: [ResourceSet(firsts), ResourceSet([order.then])])
         set.sets[0].requireAll = false
         (set.sets[0].action, set.sets[1].action) = (order.firstAction, order.thenAction)
@@ -213,7 +212,7 @@ extension CIBImport {
             draft.configuration.orders?[index].requireAll = order.requireAll
             return findings.note(element.line, label, "\(reason), which is now mandatory")
         }
-        guard hasRoom(for: element) else { return }
+        guard draft.hasRoom(for: element, &findings) else { return }
         if draft.configuration.orders == nil { draft.configuration.orders = [] }
         orderPlaces[order.steps] = draft.configuration.orders?.count
         draft.configuration.orders?.append(order)

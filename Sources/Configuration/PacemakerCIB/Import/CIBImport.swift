@@ -39,11 +39,8 @@ struct CIBImport {
     /// Whether the resource that is being read can be promoted.
     var hasRoles = false
     /// Where constraints stand in the result, by the two names that they join.
-    var locationPlaces: [[String]: Int] = [:]
     var colocationPlaces: [[String]: Int] = [:]
     var orderPlaces: [[String]: Int] = [:]
-    /// How many patterns of names were met.
-    var patterns = 0
     var properties = Options()
     var resourceDefaults = Options()
     var operationDefaults = Options()
@@ -63,7 +60,11 @@ struct CIBImport {
     mutating func read(_ members: [CorosyncMember], name: String?) {
         readProperties(clusterName: name)
         readNodes(members)
-        fencing = FencingImport(nodes: draft.configuration.nodes.map(\.name), names: nodeNames, attributes: nodeAttributes)
+        fencing = FencingImport(
+            nodes: draft.configuration.nodes.map(\.name),
+            names: nodeNames,
+            attributes: nodeAttributes
+        )
         readDefaults()
         for element in configuration.child("resources")?.children ?? [] { readResource(element) }
         if let part: XMLElement = configuration.child("fencing-topology") { fencing.readLevels(part, &findings) }
