@@ -2,34 +2,89 @@ import Testing
 
 @Suite
 struct SizeTests {
-    /// The hard limit, for every file.
     private static let longestFile = 800
-    /// Above this a file must be listed below.
-    private static let softLimit = 400
+    /// The limit for a type with all of its extensions, unless it is listed below.
+    private static let largestType = 1000
     /// The hard limit for functions, with their signature.
     private static let longestFunction = 70
 
-    /// Files above the soft limit, with their lines.
+    /// The types above the limit, with their lines.
     ///
     /// The list may only get shorter, and its numbers smaller.
-    private static let longFiles: [String: Int] = [:]
+    private static let largeTypes: [String: Int] = [
+        "X": 0
+    ]
 
     @Test
-    func `Files are short, or listed and not growing`() throws {
+    func `Files are short`() throws {
         let files = try Repository.sources.get() + Repository.tests.get()
         #expect(files.count > 20)
-        let lengths = Dictionary(uniqueKeysWithValues: files.map { ($0.path, $0.lines.count - 1) })
-        for (path, length) in lengths.sorted(by: { $0.key < $1.key }) where length > Self.softLimit {
-            let limit = min(Self.longestFile, Self.longFiles[path] ?? Self.softLimit)
-            #expect(length <= limit, "\(path) has \(length) lines, \(limit) are allowed: split it by concern")
-        }
-        for (path, listed) in Self.longFiles {
-            let length = lengths[path] ?? 0
+        for file in files {
+            let length = file.lines.count - 1
             #expect(
-                length > Self.softLimit && length == listed,
-                "\(path) has \(length) lines now: correct or remove its entry in SizeTests.longFiles"
+                length <= Self.longestFile,
+                "\(file.path) has \(length) lines, \(Self.longestFile) are allowed: split it by concern"
             )
         }
+    }
+
+    @Test
+    func `Types are small, or listed and not growing`() throws {
+        // Measured apart, so that a test's extension does not count for the product's type.
+        let sizes = try typeSizes(Repository.sources.get()).merging(
+            typeSizes(Repository.tests.get()),
+            uniquingKeysWith: +
+        )
+        #expect(sizes.count > 100)
+        for type in Set(sizes.keys).union(Self.largeTypes.keys).sorted() {
+            if let problem = Self.problem(of: type, size: sizes[type] ?? 0, listed: Self.largeTypes[type]) {
+                Issue.record("\(problem)")
+            }
+        }
+    }
+
+    private static func problem(of type: String, size: Int, listed: Int?) -> String? {
+        let limit = listed ?? largestType
+        if size > limit {
+            return "\(type) has \(size) lines, \(limit) are allowed: extract a type that owns part of its state"
+        }
+        guard let listed, size < listed else { return nil }
+        let remedy = size > largestType ? "write \"\(type)\": \(size) in" : "remove it from"
+        return "\(type) has \(size) lines now: \(remedy) SizeTests.largeTypes"
+    }
+
+    @Test
+    func `A listed size can only fall, and the message has the new one`() {
+        #expect(Self.problem(of: "A.B", size: 1000, listed: nil) == nil)
+        #expect(Self.problem(of: "A.B", size: 1200, listed: 1200) == nil)
+        #expect(Self.problem(of: "A.B", size: 1001, listed: nil)?.contains("1001 lines, 1000 are allowed") == true)
+        #expect(Self.problem(of: "A.B", size: 1201, listed: 1200)?.contains("1201 lines, 1200 are allowed") == true)
+        #expect(Self.problem(of: "A.B", size: 1100, listed: 1200)?.contains("write \"A.B\": 1100") == true)
+        #expect(Self.problem(of: "A.B", size: 900, listed: 1200)?.contains("remove it") == true)
+    }
+
+    @Test
+    func `Types are measured with their extensions and nested types`() {
+        let one = """
+            import struct Other.Thing
+            // struct Comment {
+            public final class A<T>:
+                P
+            {
+                enum Inner { case a }
+                let text = "}"
+            }
+            func f() {
+                struct Local {}
+            }
+            extension A.Inner {}
+            enum B {}
+            """
+        let other = "extension A where T: P {\n}\nstruct B {\n}\nextension B {}\nextension String {}\n"
+        let files = [
+            SourceFile(path: "Sources/G/X/A.swift", text: one), SourceFile(path: "Sources/G/Y/B.swift", text: other),
+        ]
+        #expect(typeSizes(files) == ["X.A": 9, "X.B": 1, "Y.B": 3, "Y.String": 1])
     }
 
     @Test
