@@ -6,8 +6,7 @@ import PacemakerCIB
 import Primitives
 import Testing
 
-/// The CIBs of Pacemaker's own regression cases, where a developer has them (`SchedulerCasesTests`): nothing that is in
-/// them may be lost in silence.
+/// The CIBs of `SchedulerCasesTests`: nothing that is in them may be lost in silence.
 @Suite
 struct ImportCasesTests {
     /// A CIB without its status, a line for each element.
@@ -25,8 +24,8 @@ struct ImportCasesTests {
         }
     }
 
-    private static func documents() throws -> [Document] {
-        let folder = SchedulerCasesTests.folder.appending(path: "xml")
+    private static func documents(in cases: URL) throws -> [Document] {
+        let folder = cases.appending(path: "xml")
         let files = try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: nil)
         return try files.sorted { $0.path < $1.path }.map { file in
             let text = try String(contentsOf: file, encoding: .utf8)
@@ -45,10 +44,25 @@ struct ImportCasesTests {
         return "totem {\ncluster_name: x\n}\nnodelist {\n\(nodes.joined(separator: "\n"))\n}\n"
     }
 
+    @Test
+    func `The CIBs of the corpus can be read back, and each element is carried over or listed`() throws {
+        let documents = try Self.documents(in: SchedulerCasesTests.corpus)
+        #expect(try readBack(documents).faultless == documents.count)
+        #expect(try removeEachElement(of: documents) > 25)
+    }
+
     @Test(.enabled(if: SchedulerCasesTests.exists, SchedulerCasesTests.condition))
     func `Each CIB gives a file that can be read back, or the list says what is wrong with it`() throws {
-        let documents = try Self.documents()
+        let documents = try Self.documents(in: SchedulerCasesTests.folder)
         #expect(documents.count == 219)
+        let (faultless, resources) = try readBack(documents)
+        #expect(
+            faultless > 200 && resources > 350,
+            "\(faultless) of 219 files need no correction; \(resources) resources"
+        )
+    }
+
+    private func readBack(_ documents: [Document]) throws -> (faultless: Int, resources: Int) {
         var (faultless, resources) = (0, 0)
         for document in documents {
             let cluster = try ImportText.imported(document.text, Self.corosync(document))
@@ -69,10 +83,7 @@ struct ImportCasesTests {
                 Issue.record("\(document.name): \(error)")
             }
         }
-        #expect(
-            faultless > 200 && resources > 350,
-            "\(faultless) of 219 files need no correction; \(resources) resources"
-        )
+        return (faultless, resources)
     }
 
     /// What says nothing but what is so anyway, or needs no saying.
@@ -104,9 +115,14 @@ struct ImportCasesTests {
 
     @Test(.enabled(if: SchedulerCasesTests.exists, SchedulerCasesTests.condition))
     func `Each element is carried over or listed: without it something would be different`() throws {
+        #expect(try removeEachElement(of: Self.documents(in: SchedulerCasesTests.folder)) > 200)
+    }
+
+    /// Records an issue for each element whose removal changes nothing, and returns the number of kinds tried.
+    private func removeEachElement(of documents: [Document]) throws -> Int {
         var seen: Set<String> = []
         var silent: [String] = []
-        for document in try Self.documents() {
+        for document in documents {
             let corosync = Self.corosync(document)
             let whole = try ImportText.imported(document.text, corosync)
             let told = Set(whole.findings.filter { $0.file == "cib.xml" }.flatMap(\.lines))
@@ -131,9 +147,9 @@ struct ImportCasesTests {
                 }
             }
         }
-        #expect(seen.count > 200)
         for line in silent where !(Self.usual + Self.needless).contains(where: line.contains) {
             Issue.record("\(line)")
         }
+        return seen.count
     }
 }

@@ -6,11 +6,12 @@ import PacemakerCIB
 import TestSupport
 import Testing
 
-/// Pacemaker's scheduler tests, imported and run through the production cores.
+/// CIBs with Pacemaker's decisions, imported and run through the production cores.
 ///
-/// They are third-party data and not part of the repository. `SCHEDULER_CASES` names another directory.
+/// Pacemaker's own scheduler tests are not part of the repository. `SCHEDULER_CASES` names another directory for them.
 @Suite
 struct SchedulerCasesTests {
+    static let corpus = URL(filePath: Checkout.root + "/Tests/Corpus/scheduler")
     static let folder =
         ProcessInfo.processInfo.environment["SCHEDULER_CASES"].map { URL(filePath: $0) }
         ?? URL(filePath: Checkout.shared + "/data/scheduler")
@@ -42,12 +43,23 @@ struct SchedulerCasesTests {
     /// Its failed resource has been redefined, which clears the failure in Haven too, but the status cannot show that.
     private static let notReplayed = "bug-5025-4"
 
+    @Test
+    func `Each case of the corpus imports without loss and ends as in Pacemaker`() throws {
+        let cases = try Self.cases(in: Self.corpus)
+        #expect(cases.count >= 18)
+        for item in cases {
+            let cib = try Self.cib(of: item, in: Self.corpus)
+            #expect(cib.isLossless, "\(item.name): \(cib.findings)")
+            let outcome = try #require(cib.run(), "\(item.name)")
+            #expect(item.differences(from: outcome, ignoring: cib.fenceDevices) == [], "\(item.name)")
+        }
+    }
+
     @Test(.enabled(if: exists, condition))
     func `A case ends as in Pacemaker, or the import lists the cause of the difference`() throws {
-        let index = try Data(contentsOf: Self.folder.appending(path: "index.json"))
         var (lossless, agreeing) = (0, 0)
-        for item in try JSONDecoder().decode([RegressionCase].self, from: index) where item.name != Self.notReplayed {
-            let cib = try ReplayedCIB(Array(Data(contentsOf: Self.folder.appending(path: "xml/\(item.name).xml"))))
+        for item in try Self.cases(in: Self.folder) where item.name != Self.notReplayed {
+            let cib = try Self.cib(of: item, in: Self.folder)
             guard let outcome = cib.run() else { continue }
             let differences = item.differences(from: outcome, ignoring: cib.fenceDevices)
             if cib.isLossless { (lossless, agreeing) = (lossless + 1, agreeing + (differences.isEmpty ? 1 : 0)) }
@@ -62,6 +74,14 @@ struct SchedulerCasesTests {
             }
         }
         #expect(lossless >= 120 && agreeing * 100 >= lossless * 95, "\(agreeing) of \(lossless)")
+    }
+
+    private static func cases(in folder: URL) throws -> [RegressionCase] {
+        try JSONDecoder().decode([RegressionCase].self, from: Data(contentsOf: folder.appending(path: "index.json")))
+    }
+
+    private static func cib(of item: RegressionCase, in folder: URL) throws -> ReplayedCIB {
+        try ReplayedCIB(Array(Data(contentsOf: folder.appending(path: "xml/\(item.name).xml"))))
     }
 
     /// Whether one point for each of Pacemaker's choices leads to its outcome.

@@ -5,13 +5,24 @@ import Placement
 import ReplicatedState
 import Testing
 
-/// What `haven why` says in Pacemaker's own regression cases, once they are imported.
+/// What `haven why` says in the cases of `SchedulerCasesTests`, once they are imported.
 @Suite
 struct WhyAnswersTests {
+    @Test
+    func `Following why gets every resource of the corpus to run`() throws {
+        #expect(try followAdvice(in: SchedulerCasesTests.corpus) >= 10)
+    }
+
     @Test(.enabled(if: SchedulerCasesTests.exists, SchedulerCasesTests.condition))
     func `Who does what why says, again and again, gets every resource to run`() throws {
-        let folder = SchedulerCasesTests.folder.appending(path: "xml")
         let only = ProcessInfo.processInfo.environment["SCHEDULER_CASE"]
+        let count = try followAdvice(in: SchedulerCasesTests.folder, only: only)
+        if only == nil { #expect(count > 250, "\(count) units run nowhere") }
+    }
+
+    /// Returns the number of units that ran nowhere at first.
+    private func followAdvice(in cases: URL, only: String? = nil) throws -> Int {
+        let folder = cases.appending(path: "xml")
         var count = 0
         for name in try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted()
         where only == nil || name == "\(only ?? "").xml" {
@@ -30,6 +41,6 @@ struct WhyAnswersTests {
                 #expect(plan.node(of: decision.resource) != nil, "\(story)")
             }
         }
-        if only == nil { #expect(count > 250, "\(count) units run nowhere") }
+        return count
     }
 }
