@@ -49,8 +49,21 @@ struct StrictnessTests {
         }
     }
 
+    @Test
+    func `Every raw request of the corpus is answered as a strict server does`() throws {
+        try send(
+            Checkout.root + "/Tests/Corpus/http/requests.json",
+            deliberate: ["absolute-target", "chunk-extension", "connection-option"]
+        )
+    }
+
     @Test(.enabled(if: access(collection, F_OK) == 0, "needs ../shared/data/http/requests.json"))
     func `Every raw request is answered as a strict server does`() throws {
+        try send(Self.collection, deliberate: Set(Self.deliberate.keys))
+    }
+
+    /// Sends a file's requests; only those in `deliberate` may reach the server in another form than through HAProxy.
+    private func send(_ file: String, deliberate: Set<String>) throws {
         let origin = try Origin("s1")
         let endpoint = try TestNet.freeEndpoint()
         let proxy = try TestProxy(threads: 1)
@@ -63,7 +76,7 @@ struct StrictnessTests {
                 }
             )
         ])
-        let cases = try JSONDecoder().decode([Case].self, from: Data(contentsOf: URL(filePath: Self.collection)))
+        let cases = try JSONDecoder().decode([Case].self, from: Data(contentsOf: URL(filePath: file)))
         #expect(cases.count > 50)
         var differences: Set<String> = []
         for test in cases {
@@ -86,9 +99,9 @@ struct StrictnessTests {
             let isCut = test.haproxy.forwarded?.utf8.count == Case.Peer.mostKept
             guard reached != peer, !isCut else { continue }
             differences.insert(test.id)
-            #expect(Self.deliberate[test.id] != nil, "\(test.id): \(reached), with HAProxy \(peer)")
+            #expect(deliberate.contains(test.id), "\(test.id): \(reached), with HAProxy \(peer)")
         }
-        #expect(differences == Set(Self.deliberate.keys), "these differ no more: \(Self.deliberate.keys)")
+        #expect(differences == deliberate, "these differ no more: \(deliberate.subtracting(differences))")
     }
 
     /// Where a server gets something else of us than of HAProxy, and why.
