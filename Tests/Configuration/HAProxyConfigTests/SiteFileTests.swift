@@ -12,7 +12,7 @@ private let folder = Checkout.shared + "/data/haproxy/more-configs"
 /// The keywords of generated files: rate limits, variables, and the choice of a server.
 @Suite
 struct SiteFileTests {
-    @Test(.enabled(if: FileManager.default.fileExists(atPath: folder), "the real files are not in ../shared"))
+    @Test(.enabled(if: FileManager.default.fileExists(atPath: folder), "needs ../shared/data/haproxy/more-configs"))
     func `Stock files of deployment tools import without loss`() throws {
         let names = try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasSuffix(".cfg") }
         #expect(names.count >= 4)

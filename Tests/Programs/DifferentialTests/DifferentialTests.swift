@@ -18,6 +18,13 @@ struct DifferentialTests {
         #expect(result.isSuccess, "\(result.output.text)\(result.errors.text)")
     }
 
+    @Test
+    func `The sites of the corpus work as in HAProxy`() throws {
+        let result = try Self.compare(Self.files(in: Checkout.root + "/Tests/Corpus/haproxy"))
+        #expect(result.isSuccess, "\(result.output.text)\(result.errors.text)")
+        #expect(result.output.text.contains("total: 15 proxies compared;"))
+    }
+
     @Test(.enabled(if: FileManager.default.fileExists(atPath: realFiles), "needs ../shared/data/haproxy/real-configs"))
     func `All 158 proxies of real files work as in HAProxy`() throws {
         let result = try Self.compare(Self.files(in: Self.realFiles))
