@@ -51,7 +51,8 @@ def main() -> int:
     began: float = time.monotonic()
     results: list[Result] = run(plan(tests, slow_first), launcher, waiting)
 
-    lines, passed = summarize(results, is_root=os.geteuid() == 0)
+    requires_data: bool = bool(os.environ.get("HAVEN_REQUIRE_SHARED"))
+    lines, passed = summarize(results, is_root=os.geteuid() == 0, requires_data=requires_data)
     print(f"\nRan for {time.monotonic() - began:.0f} s; the logs are in {os.path.relpath(logs)}")
     print("\n".join(lines))
     return 0 if passed else 1

@@ -16,9 +16,13 @@ def event(kind, test, text="", **more):
     return json.dumps({"kind": "event", "payload": payload})
 
 
-def closing(lines, abnormal_end=None, is_root=True):
-    report, passed = summarize([read_events(JOB, lines, abnormal_end)], is_root)
+def closing(lines, abnormal_end=None, is_root=True, requires_data=False):
+    report, passed = summarize([read_events(JOB, lines, abnormal_end)], is_root, requires_data)
     return report[-1], passed
+
+
+def skip(reason):
+    return [event("testEnded", FIRST), event("testSkipped", SECOND, f'Test "second" skipped: "{reason}"')]
 
 
 class RunnerTests(unittest.TestCase):
@@ -37,12 +41,14 @@ class RunnerTests(unittest.TestCase):
         self.assertEqual(closing(lines, "ended by SIGILL"), ("1 passed, 1 failed, 0 skipped", False))
 
     def test_root_may_skip_only_for_listed_reasons(self):
-        def skip(reason):
-            return [event("testEnded", FIRST), event("testSkipped", SECOND, f'Test "second" skipped: "{reason}"')]
-
         self.assertEqual(closing(skip("needs nginx")), ("1 passed, 1 failed, 0 skipped", False))
         self.assertEqual(closing(skip("needs nginx"), is_root=False), ("1 passed, 0 failed, 1 skipped", True))
         self.assertEqual(closing(skip("needs ../shared/data")), ("1 passed, 0 failed, 1 skipped", True))
+
+    def test_outside_data_can_be_required(self):
+        for is_root in (True, False):
+            self.assertFalse(closing(skip("needs ../shared/data"), is_root=is_root, requires_data=True)[1])
+            self.assertTrue(closing(skip("runs in make test-long"), is_root=is_root, requires_data=True)[1])
 
     def test_every_test_is_in_one_job_and_slow_jobs_start_first(self):
         lab = "IntegrationTests.IntegrationTests/"

@@ -4,11 +4,13 @@ import re
 
 from .results import Result
 
+# Third-party data, which is not in the repository.
+OUTSIDE_DATA: str = "../shared"
 # Root can install every package and create namespaces, so these are its only valid reasons to skip a test.
 VALID_FOR_ROOT: re.Pattern[str] = re.compile(
     "|".join(
         [
-            r"\.\./shared",  # third-party data, which is not in the repository
+            re.escape(OUTSIDE_DATA),
             r"sushy-emulator",  # from the Python package index, which may be out of reach
             r"make test-long",
             r"little-endian",
@@ -22,7 +24,7 @@ MOST_FAILURES_SHOWN: int = 40
 LONGEST_LINE: int = 400
 
 
-def summarize(results: list[Result], is_root: bool) -> tuple[list[str], bool]:
+def summarize(results: list[Result], is_root: bool, requires_data: bool) -> tuple[list[str], bool]:
     """The lines of the report, and whether the run passed."""
     failed: dict[str, str] = {test: issue for result in results for test, issue in result.failed.items()}
     skipped: dict[str, list[str]] = {}
@@ -30,6 +32,8 @@ def summarize(results: list[Result], is_root: bool) -> tuple[list[str], bool]:
         for test, reason in result.skipped.items():
             if is_root and not VALID_FOR_ROOT.search(reason):
                 failed[test] = f"must not be skipped as root: {reason}"
+            elif requires_data and OUTSIDE_DATA in reason:
+                failed[test] = f"must not be skipped with HAVEN_REQUIRE_SHARED: {reason}"
             else:
                 skipped.setdefault(reason, []).append(test)
 
