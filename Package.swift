@@ -506,8 +506,8 @@ targets += group(
         ),
         program("haven-proxy", ["BuildVersion", "CLinux", "LinuxIO", "ProgramLog", "Proxy", "ProxyControl"]),
         program("haven-guard", ["BuildVersion", "CLinux", "Guard", "LinuxIO", "Processes", "ProgramLog"]),
-        program("fence_haven_ipmi", ["CLinux", "FenceCommands", "FenceRunner"]),
-        program("fence_haven_redfish", ["CLinux", "FenceCommands", "FenceRunner"]),
+        program("fence_haven_ipmi", ["FenceCommands"]),
+        program("fence_haven_redfish", ["FenceCommands"]),
         tests(
             "IntegrationTests",
             [

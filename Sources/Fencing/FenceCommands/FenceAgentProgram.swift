@@ -1,8 +1,8 @@
-import Bytes
 internal import BuildVersion
+import Bytes
 internal import CLinux
 internal import FenceProtocol
-public import FenceRunner
+internal import FenceRunner
 internal import LinuxIO
 internal import Primitives
 internal import Processes
@@ -17,8 +17,18 @@ public struct FenceAgentProgram {
     private static let longestInput = 1 << 16
     private static let scriptTimeout = Duration.seconds(10)
 
-    /// Becomes that agent.
-    public init(_ agent: NativeAgent) {
+    /// Runs the agent whose name this process was called under, and exits; the packages ship one file for all agents.
+    public static func main() -> Never {
+        let name: String = String(CommandLine.arguments.first?.split(separator: "/").last ?? "")
+        guard let agent: NativeAgent = NativeAgent(rawValue: name) else {
+            let names: String = NativeAgent.allCases.map(\.rawValue).joined(separator: " or ")
+            write("\(name): this program selects its protocol by its name; call it as \(names)", to: 2)
+            exit(1)
+        }
+        exit(FenceAgentProgram(agent).run(Array(CommandLine.arguments.dropFirst())))
+    }
+
+    private init(_ agent: NativeAgent) {
         self.agent = agent
         interface = agent.interface
     }
@@ -27,7 +37,7 @@ public struct FenceAgentProgram {
     ///
     /// - Parameter words: The command line after the program's name; without any, standard input says what to do.
     /// - Returns: The exit code.
-    public func run(_ words: [String]) -> Int32 {
+    private func run(_ words: [String]) -> Int32 {
         // -V as in the agents of fence-agents.
         if words == ["--version"] || words == ["-V"] {
             say(BuildVersion.text())
@@ -136,7 +146,11 @@ public struct FenceAgentProgram {
     }
 
     private func say(_ text: String, to descriptor: Int32 = 1) {
-        let bytes = Array(((descriptor == 2 ? "\(interface.name): " : "") + text + "\n").utf8)
+        Self.write((descriptor == 2 ? "\(interface.name): " : "") + text, to: descriptor)
+    }
+
+    private static func write(_ line: String, to descriptor: Int32) {
+        let bytes: [UInt8] = Array((line + "\n").utf8)
         var sent = 0
         while sent < bytes.count {
             let count = bytes[sent...].withUnsafeBytes { haven_write(descriptor, $0.baseAddress, $0.count) }

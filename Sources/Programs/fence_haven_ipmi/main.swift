@@ -1,5 +1,3 @@
-import CLinux
 import FenceCommands
-import FenceRunner
 
-exit(FenceAgentProgram(.ipmi).run(Array(CommandLine.arguments.dropFirst())))
+FenceAgentProgram.main()
