@@ -34,6 +34,7 @@ endif
 
 # make package, make install
 include packaging/package.mk
+include .ci/release.mk
 
 # Rolling upgrade of a three-node lab cluster from each release to the working tree, under client load. Needs root.
 upgrade-test: ground

@@ -516,7 +516,7 @@ targets += group(
             ]
         ),
         tests("DifferentialTests", ["Processes", "TestSupport"]),
-        tests("PackagingTests", ["Prerequisites", "Processes", "TestSupport"]),
+        tests("PackagingTests", ["CLinux", "Prerequisites", "Processes", "TestSupport"]),
     ]
 )
 

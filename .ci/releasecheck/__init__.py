@@ -1,0 +1,1 @@
+"""The release check; `.ci/release-check` runs it."""

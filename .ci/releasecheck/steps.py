@@ -1,0 +1,35 @@
+"""What a release must pass besides CI."""
+
+from dataclasses import dataclass
+from pathlib import Path
+
+ROOT: Path = Path(__file__).resolve().parents[2]
+
+
+@dataclass(frozen=True)
+class Step:
+    name: str
+    # The arguments of each call of make; the first is the target.
+    calls: list[list[str]]
+    # A lab exits with 2 if it cannot be set up, for example without its outside data.
+    is_lab: bool = False
+
+
+def plain(*targets: str, is_lab: bool = False) -> list[Step]:
+    return [Step(target, [[target]], is_lab) for target in targets]
+
+
+def all_steps() -> list[Step]:
+    parsers: list[str] = sorted(path.name for path in (ROOT / "Tests/Tools/FuzzingTests/Corpus").iterdir())
+    return [
+        *plain("model", "test-long", "chaos", "asan", "tsan"),
+        Step("fuzz", [["fuzz", f"PARSER={parser}"] for parser in parsers]),
+        *plain("simulate", "planted-bugs", "partitions", "oracle", "upgrade-test", "package", "lab"),
+        Step("lab-fast", [["lab", "PROFILE=fast"]]),
+        *plain("rpm-test", "vm-lab", is_lab=True),
+        Step("vm-lab-13", [["vm-lab", "DEBIAN=13"]], is_lab=True),
+        *plain("openstack-lab", "takeover-lab", "sync-lab", is_lab=True),
+        *plain("endure", "endure-scale", "endure-memory", "endure-prove", is_lab=True),
+        *plain("soak", "bench-lb", "bench-instructions", "bench-changes", "bench-scrape"),
+        *plain("bench-heartbeat", "bench-detection", "bench-placement"),
+    ]
