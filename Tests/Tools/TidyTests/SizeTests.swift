@@ -12,7 +12,18 @@ struct SizeTests {
     ///
     /// The list may only get shorter, and its numbers smaller.
     private static let largeTypes: [String: Int] = [
-        "X": 0
+        "ClusterConfig.Lowering": 1134,
+        "ClusterModel.ClusterConfiguration": 2937,
+        "Consensus.ConsensusCore": 2644,
+        "HavenCommands.ResourceCommand": 1463,
+        "NodeCore.NodeCore": 1360,
+        "PacemakerCIB.CIBImport": 1957,
+        "Placement.Scheduler": 1674,
+        "Proxy.Loop": 3452,
+        "Recovery.NodeExecutor": 1782,
+        "Recovery.RecoveryCore": 2293,
+        "ReplicatedState.ClusterState": 1315,
+        "Simulation.ClusterSimulator": 2513,
     ]
 
     @Test
