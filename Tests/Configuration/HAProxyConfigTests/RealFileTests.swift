@@ -31,7 +31,8 @@ struct RealFileTests {
 
     @Test
     func `Each kind of line in the corpus is listed, or changes the result when it is removed`() throws {
-        #expect(try kindsWithoutEffect(in: corpus).subtracting(Self.redundant) == [])
+        let silent = try kindsWithoutEffect(in: corpus).subtracting(Self.redundant)
+        #expect(silent.isEmpty, "\(silent)")
     }
 
     @Test(.enabled(if: exists, condition))
