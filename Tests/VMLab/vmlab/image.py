@@ -10,7 +10,8 @@ from .layout import CACHE, CHECKOUT
 from .report import note
 from .shell import DOWNLOAD_TIMEOUT, run
 
-SUITE: str = "bookworm"
+SUITES: dict[str, str] = {"12": "bookworm", "13": "trixie"}
+DEFAULT_RELEASE: str = "12"
 PACKAGES: list[str] = [
     "linux-image-cloud-amd64", "systemd-sysv", "udev", "dbus", "kmod", "e2fsprogs", "iproute2", "procps",
     "netbase", "openssh-server", "firewalld", "nftables", "nginx-light", "iputils-ping",
@@ -22,15 +23,16 @@ ROOT_SIZE: str = "3G"
 DISK_OVERHEAD_KIB: int = 8192
 
 
-def root_image(mirror: str | None) -> Path:
+def root_image(suite: str, mirror: str | None) -> Path:
     """A directory with root.img, vmlinuz, initrd.img, and the image's apt sources and dpkg status."""
-    recipe: list[str] = [SUITE, *PACKAGES, mirror or "", ROOT_SIZE, PREPARE.read_text()]
-    return _cached("image", recipe, lambda directory: _bootstrap(directory, mirror))
+    recipe: list[str] = [suite, *PACKAGES, mirror or "", ROOT_SIZE, PREPARE.read_text()]
+    return _cached(f"{suite}-image", recipe, lambda directory: _bootstrap(directory, suite, mirror))
 
 
-def repository(image: Path, dependencies: str) -> Path:
+def repository(suite: str, image: Path, dependencies: str) -> Path:
     """A disk with the packages that the image lacks to satisfy a Depends field, and no others."""
-    directory: Path = _cached("repository", [image.name, dependencies], lambda new: _download(new, image, dependencies))
+    recipe: list[str] = [image.name, dependencies]
+    directory: Path = _cached(f"{suite}-repository", recipe, lambda new: _download(new, image, dependencies))
     return directory / "repository.img"
 
 
@@ -56,13 +58,13 @@ def _cached(kind: str, recipe: list[str], build: Callable[[Path], None]) -> Path
         shutil.rmtree(partial, ignore_errors=True)
 
 
-def _bootstrap(directory: Path, mirror: str | None) -> None:
+def _bootstrap(directory: Path, suite: str, mirror: str | None) -> None:
     tree: Path = directory / "tree"
     # In namespaces of its own, so that neither a mount nor a process outlives an interrupted build.
     run(
         "setpriv", "--pdeathsig", "KILL", "unshare", "--mount", "--pid", "--kill-child", "--mount-proc",
         "mmdebstrap", "--variant=apt", "--architectures=amd64", f"--include={','.join(PACKAGES)}",
-        SUITE, tree, *([mirror] if mirror else []),
+        suite, tree, *([mirror] if mirror else []),
         timeout=DOWNLOAD_TIMEOUT,
     )
     for name in ("vmlinuz", "initrd.img", "etc/apt/sources.list", "var/lib/dpkg/status"):

@@ -18,7 +18,7 @@ Usage: run                      install the package on three guests and check it
        run ssh NODE [COMMAND]   log in to a guest of a running lab
        run steps STEP...        take steps in a lab that KEEP=1 left running
 
-Environment: DEB=PATH  STEPS=STEP,...  ACCEL=kvm|tcg  PROFILE=fast|lan|wan  MIRROR=URL  KEEP=1
+Environment: DEBIAN=12|13  DEB=PATH  STEPS=STEP,...  ACCEL=kvm|tcg  PROFILE=fast|lan|wan  MIRROR=URL  KEEP=1
 Nodes: {' '.join(NODES)}
 Steps: {' '.join(CHECKS)}"""
 
@@ -66,15 +66,18 @@ def _dispatch(arguments: list[str]) -> int:
 def _start() -> int:
     steps: list[str] = _known_steps(os.environ.get("STEPS", "").replace(",", " ").split() or list(CHECKS))
     require(os.environ.get("PROFILE", "") in ("", "fast", "lan", "wan"), "PROFILE must be fast, lan or wan")
+    release: str = os.environ.get("DEBIAN") or image.DEFAULT_RELEASE
+    require(release in image.SUITES, f"DEBIAN must be {' or '.join(image.SUITES)}")
+    suite: str = image.SUITES[release]
     deb: Path = Path(os.environ.get("DEB") or package.newest_built()).resolve()
     require(deb.is_file(), f"DEB={deb} is not a file")
     require(package.field(deb, "Architecture") == "amd64", f"{deb} is not for amd64, which the guests are")
     require(os.environ.get("ACCEL", "") in ("", "kvm", "tcg"), "ACCEL must be kvm or tcg")
     with namespaces.claim() as lock:
-        root: Path = image.root_image(os.environ.get("MIRROR"))
-        repository: Path = image.repository(root, package.dependencies(deb))
+        root: Path = image.root_image(suite, os.environ.get("MIRROR"))
+        repository: Path = image.repository(suite, root, package.dependencies(deb))
         accelerator: str = os.environ.get("ACCEL") or ("kvm" if qemu.kvm_works(root) else "tcg")
-        announce(f"{deb.name} under {'KVM' if accelerator == 'kvm' else 'software emulation'}")
+        announce(f"{deb.name} on Debian {release} under {'KVM' if accelerator == 'kvm' else 'software emulation'}")
         shutil.rmtree(LOGS, ignore_errors=True)
         LOGS.mkdir()
         exit_code: int = namespaces.run_isolated(
