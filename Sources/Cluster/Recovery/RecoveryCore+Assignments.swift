@@ -215,8 +215,10 @@ extension RecoveryCore {
             let obstacle = rest ?? hindrance(to: resource, at: target, places, graph, plan, round)
             if let obstacle = obstacle ?? notifier.silence(before: resource, at: target, round.state, now: round.now) {
                 round.conditions.append(.blocked(resource, obstacle))
-                // It may wait for long, and is in the way of others where it was.
-                if round.standing != nil, let idle = round.state.assignments[resource] {
+                // It may wait for long, and is in the way of others where it was. After on-fail=block it may still run.
+                if round.standing != nil, let idle = round.state.assignments[resource],
+                    activity(of: resource, idle, &round) == nil
+                {
                     release(resource, idle, target: target, &round)
                 }
                 continue
