@@ -66,7 +66,7 @@ struct HostDiskTests {
 
     @Test
     func `The unit and the fence agents are found under any prefix`() throws {
-        try withDirectory { prefix in
+        try withDirectory { (prefix) throws in
             let (unit, agents) = ("\(prefix)/lib/systemd/system/havend.service", "\(prefix)/lib/haven/fence-agents")
             for path in [unit, "\(agents)/fence_lab_pdu"] {
                 #expect(try LabFixture.run("install", ["-D", "/dev/null", path]).isSuccess)
