@@ -18,8 +18,9 @@ jobs:
     timeout-minutes: 120
     container:
       image: swift:6.3-bookworm
-      # The tests create namespaces and mounts, and leave orphans for an init process to reap.
-      options: --privileged --init
+      # The tests create namespaces and mounts, and leave orphans for an init process to reap. The lab's overlays
+      # keep their files in /run, which must not be an overlay itself.
+      options: --privileged --init --tmpfs /run:exec
       volumes:
         - /lib/modules:/lib/modules:ro
     steps:

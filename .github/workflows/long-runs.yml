@@ -30,7 +30,7 @@ jobs:
     container:
       image: swift:6.3-bookworm
       # As in ci.yml.
-      options: --privileged --init
+      options: --privileged --init --tmpfs /run:exec
       volumes:
         - /lib/modules:/lib/modules:ro
     steps:
