@@ -58,7 +58,7 @@ takeover-lab: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages takeover
 	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Takeover/run $(SITES)
 
-# Syncs the stock haproxy.cfg of OpenStack-Ansible and of kolla-ansible to a lab cluster, changes it, renews a
+# Syncs a haproxy.cfg of our own (edge), OpenStack-Ansible's and kolla-ansible's to a lab cluster, changes it, renews a
 # certificate and drains servers with Ansible, under load. Needs root. SITES=kolla selects one, HAVEN_BIN=directory
 # tests those programs without a build.
 .PHONY: sync-lab
