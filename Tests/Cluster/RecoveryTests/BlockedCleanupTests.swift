@@ -31,7 +31,7 @@ struct BlockedCleanupTests {
         script.commit()
         script.lost(2)
         script.report(3, [.running("db", 1)])
-        #expect(script.state.assignments["web"]?.node == 2)
+        #expect(script.state.assignments["web"]?.node == NodeID(2))
         #expect(!script.proposed.contains { if case .assign = $0 { true } else { false } })
     }
 
@@ -39,6 +39,6 @@ struct BlockedCleanupTests {
     func `It is assigned to the same node again when the wait ends`() {
         var script = cleanedUpWhileWaiting()
         script.report(3, [.running("db", 1)])
-        #expect(script.proposed == [.assign([NewAssignment(resource: "web", node: 2, incarnation: 1)])])
+        #expect(script.proposed == [.assign([NewAssignment(resource: "web", node: NodeID(2), incarnation: 1)])])
     }
 }
