@@ -15,17 +15,33 @@ public struct FenceAgentProgram {
 
     /// More than any set of parameters.
     private static let longestInput = 1 << 16
+    private static let mostLinks: Int = 8
     private static let scriptTimeout = Duration.seconds(10)
 
     /// Runs the agent whose name this process was called under, and exits; the packages ship one file for all agents.
     public static func main() -> Never {
         let name: String = String(CommandLine.arguments.first?.split(separator: "/").last ?? "")
-        guard let agent: NativeAgent = NativeAgent(rawValue: name) else {
+        guard let agent: NativeAgent = NativeAgent(rawValue: name) ?? linkedAgent() else {
             let names: String = NativeAgent.allCases.map(\.rawValue).joined(separator: " or ")
             write("\(name): this program selects its protocol by its name; call it as \(names)", to: 2)
             exit(1)
         }
         exit(FenceAgentProgram(agent).run(Array(CommandLine.arguments.dropFirst())))
+    }
+
+    /// The first agent that the links from the called path lead to, for a link with a name of the operator's choice.
+    private static func linkedAgent() -> NativeAgent? {
+        var path: String = CommandLine.arguments.first ?? ""
+        if !path.contains("/") { path = Invocation.find(path) ?? path }
+        for _ in 0..<mostLinks {
+            var buffer: [UInt8] = [UInt8](repeating: 0, count: Int(PATH_MAX))
+            let length: Int = readlink(path, &buffer, buffer.count)
+            guard length > 0 else { return nil }
+            let target: String = String(decoding: buffer[..<length], as: UTF8.self)
+            if let agent = NativeAgent(rawValue: String(target.split(separator: "/").last ?? "")) { return agent }
+            path = target.hasPrefix("/") ? target : (path.lastIndex(of: "/").map { "\(path[...$0])" } ?? "") + target
+        }
+        return nil
     }
 
     private init(_ agent: NativeAgent) {

@@ -22,7 +22,7 @@ struct InstallTests {
             grep -E '^(ExecReload|EnvironmentFile)=' lib/systemd/system/haven-sync.service
             find -L bin sbin -type f -perm 755 | sort | xargs
             readlink sbin/fence_haven_redfish
-            zcat share/man/man8/fence_haven_redfish.8.gz | grep -om1 'Redfish over HTTPS'
+            zcat share/man/man8/fence_haven_redfish.8.gz | grep -om1 'through the Redfish service'
             for file in lib/sysusers.d/haven.conf etc/logrotate.d/haven etc/firewalld/services/haven.xml \\
               share/bash-completion/completions/haven share/zsh/site-functions/_haven \\
               share/fish/vendor_completions.d/haven.fish share/doc/haven/README.md share/doc/haven/docs/guide/install.md \\
@@ -48,7 +48,7 @@ struct InstallTests {
                 bin/haven bin/havend sbin/fence_haven_ipmi sbin/fence_haven_redfish sbin/haven sbin/haven-guard \
                 sbin/haven-proxy sbin/havend
                 fence_haven_ipmi
-                Redfish over HTTPS
+                through the Redfish service
                 haven-guard has a
                 haven-guard needs libswiftCore.so,
 
@@ -59,17 +59,20 @@ struct InstallTests {
     }
 
     @Test
-    func `The fence agent selects its protocol by its name, and refuses any other name`() throws {
+    func `The fence agent selects its protocol by its name or the name that a link leads to`() throws {
         let result = try Checkout.run(
             """
-            for name in fence_haven_ipmi fence_haven_redfish fence_other; do
-              ln -s "$programs/fence_haven_ipmi" $name
+            ln -s "$programs/fence_haven_ipmi" fence_haven_ipmi
+            ln -s fence_haven_ipmi fence_haven_redfish
+            ln -s fence_haven_redfish fence_link
+            cp fence_haven_ipmi fence_copy
+            for name in fence_haven_ipmi fence_haven_redfish fence_link fence_copy; do
               ./$name -o metadata >metadata || echo "exit $?"
               sed -n 's/.*<resource-agent name="\\([a-z_]*\\)".*/\\1/p' metadata
             done
             """
         )
-        #expect(result.output.text == "fence_haven_ipmi\nfence_haven_redfish\nexit 1\n")
+        #expect(result.output.text == "fence_haven_ipmi\nfence_haven_redfish\nfence_haven_redfish\nexit 1\n")
         #expect(result.errors.text.hasSuffix("call it as fence_haven_ipmi or fence_haven_redfish\n"))
     }
 
