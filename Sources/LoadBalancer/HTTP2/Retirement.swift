@@ -12,6 +12,10 @@ public struct Retirement: Sendable {
     /// How long a client may keep opening overlapping streams; less than the first hold of a drain.
     public static let overlapWait: Int64 = 400
 
+    /// Whether an idle connection is closed without a GOAWAY.
+    ///
+    /// httpx 0.23 keeps a connection on which it has read one, and fails every further request. It replaces a closed one.
+    public private(set) var omitsGoAway: Bool = false
     private var since: Int64?
     /// When the newest stream was opened; nil before the first.
     private var opened: Int64?
@@ -34,6 +38,18 @@ public struct Retirement: Sendable {
         opened = now
     }
 
+    /// The client has sent a header field.
+    public mutating func noteField(name: Span<UInt8>, value: Span<UInt8>) {
+        guard name.count == 10, Self.starts(name, with: "user-agent") else { return }
+        omitsGoAway = Self.starts(value, with: "python-httpx/0.23.")
+    }
+
+    private static func starts(_ bytes: Span<UInt8>, with prefix: String) -> Bool {
+        guard bytes.count >= prefix.utf8.count else { return false }
+        for (index, byte) in prefix.utf8.enumerated() where bytes[index] != byte { return false }
+        return true
+    }
+
     /// When to send the GOAWAY; `.max` for not yet.
     ///
     /// `idleSince` is nil while the connection has streams.
@@ -48,7 +64,7 @@ public struct Retirement: Sendable {
     }
 
     /// Whether the GOAWAY must leave with the end of the last response, because the next request follows at once.
-    public var followsResponse: Bool { since != nil && pause.map { $0 < 2 } == true }
+    public var followsResponse: Bool { since != nil && !omitsGoAway && pause.map { $0 < 2 } == true }
 
     /// Whether a stream is likely to cross the GOAWAY, which then takes two steps (RFC 9113 §6.8).
     public func expectsStreams(at now: Int64) -> Bool {

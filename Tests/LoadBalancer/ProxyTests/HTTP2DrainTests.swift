@@ -46,6 +46,16 @@ struct HTTP2DrainTests {
         if successor != nil { #expect(try rig.connect().get("/")[":status"] == "200") }
     }
 
+    @Test(arguments: [("python-httpx/0.23.3", false), ("python-httpx/0.27.0", true)])
+    func `A client that cannot recover from a GOAWAY gets none`(agent: String, getsGoAway: Bool) throws {
+        let rig: HTTP2Rig = try HTTP2Rig()
+        let client: HTTP2Peer = try rig.connect()
+        #expect(try client.get("/", [("user-agent", agent)])[":status"] == "200")
+        try drain(rig, .http)
+        #expect(((try? client.next(.goAway)) != nil) == getsGoAway)
+        #expect(client.isClosed())
+    }
+
     @Test
     func `A client that never pauses is told in two steps, and its streams finish`() throws {
         let rig: HTTP2Rig = try HTTP2Rig()

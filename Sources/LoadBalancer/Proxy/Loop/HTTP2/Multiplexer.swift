@@ -58,6 +58,8 @@ struct Multiplexer {
     var cancelsTooOften: Bool = false
     /// Client: the end of the connection for a drain or a handover.
     var retirement: Retirement = Retirement()
+    /// Whether the final GOAWAY was left out; a new stream then cancels the shutdown.
+    var closesWithoutGoAway: Bool = false
     /// Server: its first SETTINGS frame has arrived, and whether the loop has acted on that.
     var hasSettings: Bool = false
     var isEstablished: Bool = false
@@ -211,9 +213,12 @@ extension UnsafeMutablePointer<Multiplexer> {
     /// Sends the GOAWAY that names the last accepted stream; the session finishes when all streams have.
     func goAway() {
         if case .final = pointee.shutdown { return }
+        if case .none = pointee.shutdown, pointee.channelCount == 0 {
+            pointee.closesWithoutGoAway = pointee.retirement.omitsGoAway
+        }
         pointee.shutdown = .final
         let last: Int32 = nghttp2_session_get_last_proc_stream_id(session)
-        nghttp2_submit_goaway(session, 0, last, NGHTTP2_NO_ERROR.rawValue, nil, 0)
+        if !pointee.closesWithoutGoAway { nghttp2_submit_goaway(session, 0, last, NGHTTP2_NO_ERROR.rawValue, nil, 0) }
         scheduleWrite()
     }
 

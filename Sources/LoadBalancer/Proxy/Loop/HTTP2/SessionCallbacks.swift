@@ -136,6 +136,7 @@ extension UnsafeMutablePointer<Multiplexer> {
         guard frame.pointee.hd.kind == NGHTTP2_HEADERS else { return }
         let id: Int32 = frame.pointee.hd.stream_id
         if pointee.isClient, frame.pointee.headers.cat == NGHTTP2_HCAT_REQUEST {
+            if exchange(&pointee.closesWithoutGoAway, with: false) { pointee.shutdown = .none }
             pointee.retirement.noteStream(
                 idleSince: pointee.channelCount == 0 ? socket.pointee.started : nil,
                 now: pointee.context.pointee.now
@@ -154,6 +155,7 @@ extension UnsafeMutablePointer<Multiplexer> {
     fileprivate func addField(_ name: ByteView, _ value: ByteView) {
         guard pointee.listOwner != nil else { return }
         pointee.list.add(name: name.span, value: value.span)
+        if pointee.isClient { pointee.retirement.noteField(name: name.span, value: value.span) }
         if pointee.isClient, pointee.list.size > HTTP2Limits.headerListFactor * pointee.headLimit {
             noteViolation(.http2HeaderList)
         }
