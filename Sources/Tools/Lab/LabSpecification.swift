@@ -16,11 +16,11 @@ public struct LabSpecification: Codable, Hashable, Sendable {
     public var systemdUnit: String?
     /// Directories of the computer that all hosts may write to.
     public private(set) var sharedDirectories: [String]?
-    /// Where `executable` is, and the `sbin` beside that if the agent is installed there.
+    /// Where `executable` is, and the `sbin` beside that if the daemons are installed there.
     var programDirectories: [String] {
         let directory: URL = URL(filePath: executable).deletingLastPathComponent()
         let daemons: String = directory.deletingLastPathComponent().appending(path: "sbin").path
-        return [directory.path] + (LabFiles.exists(executable + "d") ? [] : [daemons].filter(LabFiles.exists))
+        return [directory.path] + (LabFiles.exists(executable + "-proxy") ? [] : [daemons].filter(LabFiles.exists))
     }
 
     /// The host outside of the cluster, from which services are used.
