@@ -1,7 +1,6 @@
 internal import CLinux
 internal import Glibc
 internal import LinuxIO
-internal import Processes
 
 /// Keeps a host's writes off the computer's file systems.
 ///
@@ -15,7 +14,6 @@ struct HostLayers {
     static let virtual: [String] = ["/dev", "/proc", "/run", "/sys"]
     /// Marks the lab's overlays in the mount table.
     private static let source: String = "haven-lab"
-    private static let mostMountInfoBytes: Int = 16 << 20
 
     let specification: LabSpecification
     /// The directory that holds the host's disk.
@@ -36,7 +34,7 @@ struct HostLayers {
         for path in [disk] + direct { try Self.mount(path, at: path, MS_BIND | MS_REC) }
         try makeReadOnly(except: Self.virtual + shared)
         for directory in Self.system { try overlay(directory, keeping: direct) }
-        let mounts: [String] = Self.table(of: "self").entries.map(\.path)
+        let mounts: [String] = MountTable(process: "self").entries.map(\.path)
         for directory in Self.others where !shared.contains(where: { MountTable.path(directory, isWithin: $0) }) {
             try overlay(directory, keeping: mounts)
         }
@@ -46,7 +44,7 @@ struct HostLayers {
     ///
     /// The calling process must have one thread, and ends in the root directory.
     static func refresh(hostProcess pid: Int32) throws(LabError) {
-        let overlays: [String] = table(of: "\(pid)").entries.filter { $0.source == source }.map(\.path)
+        let overlays: [String] = MountTable(process: "\(pid)").entries.filter { $0.source == source }.map(\.path)
         try LabError.wrap { () throws(SystemError) in
             let own: Descriptor = try Descriptor.open("/proc/self/ns/mnt", O_RDONLY)
             let host: Descriptor = try Descriptor.open("/proc/\(pid)/ns/mnt", O_RDONLY)
@@ -61,7 +59,7 @@ struct HostLayers {
 
     private func makeReadOnly(except writable: [String]) throws(LabError) {
         let kept: [Substring: Int] = ["nosuid": MS_NOSUID, "nodev": MS_NODEV, "noexec": MS_NOEXEC]
-        for entry in Self.table(of: "self").entries
+        for entry in MountTable(process: "self").entries
         where !writable.contains(where: { MountTable.path(entry.path, isWithin: $0) }) {
             let flags: Int = entry.options.reduce(MS_REMOUNT | MS_BIND | MS_RDONLY) { $0 | (kept[$1] ?? 0) }
             do throws(LabError) {
@@ -95,11 +93,6 @@ struct HostLayers {
         for path in MountTable.outermost(mounts, below: directory) {
             try? Self.mount(".\(path.dropFirst(directory.count))", at: path, MS_BIND | MS_REC)
         }
-    }
-
-    private static func table(of process: String) -> MountTable {
-        let bytes: [UInt8] = readFile("/proc/\(process)/mountinfo", limit: mostMountInfoBytes) ?? []
-        return MountTable(mountInfo: String(decoding: bytes, as: UTF8.self))
     }
 
     private static func mount(_ source: String?, at path: String, _ flags: Int, overlay: String = "") throws(LabError) {

@@ -27,11 +27,7 @@ struct HostSystemd {
     var isWanted: Bool { specification.systemdUnit != nil && machine != LabSpecification.client }
 
     /// Where the real machine has mounted cgroup v2, alone or beside v1.
-    private static var hierarchy: String? {
-        let text: String = String(decoding: readFile("/proc/self/mounts", limit: 1 << 20) ?? [], as: UTF8.self)
-        let mounts: [[Substring]] = text.split(separator: "\n").map { $0.split(separator: " ") }
-        return mounts.first { $0.count > 2 && $0[2] == "cgroup2" }.map { String($0[1]) }
-    }
+    private static var hierarchy: String? { MountTable(process: "self").entries.first { $0.type == "cgroup2" }?.path }
 
     /// Moves the calling process, the host's PID 1, into a new control group; call it before /sys is replaced.
     func enterGroup(outerPid: String) throws(LabError) {

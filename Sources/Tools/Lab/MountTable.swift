@@ -1,11 +1,16 @@
+internal import Processes
+
 /// The mounts of a mount namespace, from its `mountinfo` file in /proc.
 struct MountTable {
     /// One mount.
     struct Entry: Equatable {
         let path: String
         let options: [Substring]
+        let type: Substring
         let source: String
     }
+
+    private static let mostBytes: Int = 16 << 20
 
     /// In the kernel's order; of several mounts at one path, only the last.
     private(set) var entries: [Entry] = []
@@ -16,8 +21,15 @@ struct MountTable {
             guard let dash: Int = fields.firstIndex(of: "-"), dash > 5, dash + 2 < fields.count else { continue }
             let path: String = Self.unescaped(fields[4])
             entries.removeAll { $0.path == path }
-            entries.append(Entry(path: path, options: fields[5].split(separator: ","), source: "\(fields[dash + 2])"))
+            let options: [Substring] = fields[5].split(separator: ",")
+            entries.append(Entry(path: path, options: options, type: fields[dash + 1], source: "\(fields[dash + 2])"))
         }
+    }
+
+    /// Reads the table of a process ID, or of `self`.
+    init(process: String) {
+        let bytes: [UInt8] = readFile("/proc/\(process)/mountinfo", limit: Self.mostBytes) ?? []
+        self.init(mountInfo: String(decoding: bytes, as: UTF8.self))
     }
 
     /// Whether `path` is `directory` or lies below it.
