@@ -64,9 +64,6 @@ public struct TourReport: Sendable {
         TargetResult.all(of: step, runs: results(of: step), profile: profile)
     }
 
-    /// What spoils the verdict; empty for a good one.
-    public var objections: [String] { verdict.failures + verdict.delays.map(\.text) }
-
     var verdict: Verdict {
         var objections: [String] = []
         var delays: [Verdict.Delay] = []

@@ -156,3 +156,8 @@ struct TourReportTests {
         }
     }
 }
+
+extension TourReport {
+    /// Everything that spoils the verdict.
+    fileprivate var objections: [String] { verdict.failures + verdict.delays.map(\.text) }
+}
