@@ -1,3 +1,5 @@
+import HTTP1
+
 /// Chooses the moment of the GOAWAY that asks a client to leave its connection; times are in milliseconds.
 ///
 /// httpx and Java 17 fail every request that is under way when a GOAWAY arrives, whatever stream it names. The frame
@@ -40,7 +42,7 @@ public struct Retirement: Sendable {
 
     /// The client has sent a header field.
     public mutating func noteField(name: Span<UInt8>, value: Span<UInt8>) {
-        guard name.count == 10, Self.starts(name, with: "user-agent") else { return }
+        guard FieldSyntax.equals(name, "user-agent") else { return }
         omitsGoAway = Self.starts(value, with: "python-httpx/0.23.")
     }
 
