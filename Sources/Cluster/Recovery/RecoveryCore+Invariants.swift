@@ -14,18 +14,13 @@ extension RecoveryCore {
         }
     }
 
-    /// Whether everything that the round gives to another node or incarnation is certainly not active where it was.
+    /// Whether everything that the round releases, or gives to another node or incarnation, is certainly not active.
     func movesOnlyInactiveResources(_ round: Round) -> Bool {
-        var proposed: [NewAssignment] = []
-        for case .propose(let change) in round.effects {
-            if case .assign(let batch) = change { proposed += batch }
-            if case .adoptFound(let adoptions, _) = change { proposed += adoptions.map(\.assignment) }
-        }
         var scratch: Round = round
-        return proposed.allSatisfy { new in
-            guard let old: Assignment = round.state.assignments[new.resource] else { return true }
-            return old.node == new.node && old.incarnation == new.incarnation
-                || activity(of: new.resource, old, &scratch) == nil
+        return round.effects.flatMap(\.reassignments).allSatisfy { unit, new in
+            guard let old: Assignment = round.state.assignments[unit] else { return true }
+            return old.node == new?.node && old.incarnation == new?.incarnation
+                || activity(of: unit, old, &scratch) == nil
         }
     }
 
@@ -42,6 +37,18 @@ extension RecoveryCore {
         round.effects.allSatisfy { effect in
             guard case .send(let sheet, let node) = effect else { return true }
             return sheet.run.allSatisfy { test($0, node) }
+        }
+    }
+}
+
+extension RecoveryEffect {
+    /// The assignments that this effect proposes; nil for a release.
+    fileprivate var reassignments: [(ResourceName, NewAssignment?)] {
+        switch self {
+        case .propose(.assign(let batch)): batch.map { ($0.resource, $0) }
+        case .propose(.adoptFound(let found, _)): found.map { ($0.assignment.resource, $0.assignment) }
+        case .propose(.release(let unit, _)): [(unit, nil)]
+        default: []
         }
     }
 }

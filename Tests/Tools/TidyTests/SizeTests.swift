@@ -21,7 +21,7 @@ struct SizeTests {
         "Placement.Scheduler": 1674,
         "Proxy.Loop": 3452,
         "Recovery.NodeExecutor": 1782,
-        "Recovery.RecoveryCore": 2295,
+        "Recovery.RecoveryCore": 2290,
         "ReplicatedState.ClusterState": 1315,
         "Simulation.ClusterSimulator": 2513,
     ]
