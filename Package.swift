@@ -245,8 +245,6 @@ targets += group(
                 "Primitives", "Recovery", "ReplicatedState",
             ]
         ),
-        // Forwarding, retries and deduplication of operators' requests.
-        pure("RequestCore", ["Primitives"]),
         // The cluster-wide event timeline: merging, bounds, exchange and failover summaries.
         pure("Timeline", ["Primitives"]),
         // Which events become alerts, who delivers them, and what agents and webhooks receive.
@@ -278,7 +276,6 @@ targets += group(
             ],
             exclude: ["Golden"]
         ),
-        tests("RequestCoreTests", ["Primitives", "RequestCore"]),
         tests("TimelineTests", ["Primitives", "Timeline"]),
         tests("ArbiterTests", ["Arbiter", "Bytes", "Primitives"]),
         tests("AlertingTests", ["Alerting", "ClusterModel", "LoadBalancerModel", "Primitives", "Timeline"]),
@@ -431,17 +428,35 @@ targets += group(
 targets += group(
     "Daemon",
     [
-        shell(
+        // Operators' requests and their responses.
+        pure(
             "AdminAPI",
             [
-                "Bytes", "ClusterModel", "HTTP1", "LoadBalancerModel", "Placement", "Primitives", "ReplicatedState",
-                "RuleLanguage", "Timeline", sockets,
+                "ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Placement", "Primitives",
+                "ReplicatedState", "RuleLanguage", "Timeline",
+            ]
+        ),
+        // Their JSON form, and the admin socket.
+        shell(
+            "AdminIO",
+            [
+                "AdminAPI", "Bytes", "CLinux", "ClusterModel", "HTTP1", "LinuxIO", "Placement", "Primitives",
+                "ReplicatedState", sockets,
+            ]
+        ),
+        // Routes, checks and forecasts operators' requests; the agent and the simulator both run it.
+        pure(
+            "RequestCore",
+            [
+                "AdminAPI", "Balancing", "ClusterModel", "ConfigurationSchema", "Consensus", "LoadBalancerModel",
+                "NodeCore", "Placement", "Primitives", "Recovery", "ReplicatedState", "RuleLanguage",
             ]
         ),
         shell(
             "ClusterAgent",
             [
-                "AdminAPI", "Alerting", "Arbiter", "Balancing", "BuildVersion", "Bytes", "CLinux", "Certificates",
+                "AdminAPI", "AdminIO", "Alerting", "Arbiter", "Balancing", "BuildVersion", "Bytes", "CLinux",
+                "Certificates",
                 "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Consensus", "Cryptography", "FenceProtocol",
                 "FenceRunner", "Guard", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF",
                 "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
@@ -449,14 +464,19 @@ targets += group(
                 "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", "RequestCore", logging,
             ]
         ),
+        tests("RequestCoreTests", ["Primitives", "RequestCore"]),
         tests(
             "AdminAPITests",
-            ["AdminAPI", "ClusterModel", "LoadBalancerModel", "Placement", "Primitives", "ReplicatedState"]
+            [
+                "AdminAPI", "AdminIO", "CLinux", "ClusterModel", "LinuxIO", "LoadBalancerModel", "Placement",
+                "Primitives", "ReplicatedState",
+            ]
         ),
         tests(
             "ClusterAgentTests",
             [
-                "AdminAPI", "Arbiter", "Balancing", "Bytes", "CLinux", "ClusterAgent", "ClusterModel", "ClusterSetup",
+                "AdminAPI", "AdminIO", "Arbiter", "Balancing", "Bytes", "CLinux", "ClusterAgent", "ClusterModel",
+                "ClusterSetup",
                 "Consensus", "Cryptography", "FenceProtocol", "Guard", "LinuxIO", "LoadBalancerModel", "NodeCore",
                 "OCF", "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState",
                 "ResourceRunner", "RuleLanguage", "RuntimeAPI", "Statistics", "Store", "TestSupport", "Timeline",
@@ -473,7 +493,8 @@ targets += group(
         shell(
             "HavenCommands",
             [
-                "AdminAPI", "Balancing", "BuildVersion", "ByteRegex", "Bytes", "CLinux", "CTLS", "Certificates",
+                "AdminAPI", "AdminIO", "Balancing", "BuildVersion", "ByteRegex", "Bytes", "CLinux", "CTLS",
+                "Certificates",
                 "ClusterConfig", "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Cryptography", "FenceRunner",
                 "HAProxyConfig", "HTTP2Checks", "ImportReport", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel",
                 "PacemakerCIB", "Placement", "Primitives", "Processes", "ReplicatedState", "RuleLanguage", "Rules",
@@ -484,9 +505,10 @@ targets += group(
         tests(
             "HavenCommandsTests",
             [
-                "AdminAPI", "CLinux", "ClusterConfig", "ClusterModel", "ConfigurationSchema", "HavenCommands", "Lab",
+                "AdminAPI", "AdminIO", "CLinux", "ClusterConfig", "ClusterModel", "ConfigurationSchema",
+                "HavenCommands", "Lab",
                 "LinuxIO", "LoadBalancerModel", "Placement", "Primitives", "Processes", "ReplicatedState",
-                "RuleLanguage", "TestSupport", "Timeline", argumentParser,
+                "RequestCore", "RuleLanguage", "TestSupport", "Timeline", argumentParser,
             ]
         ),
     ]
@@ -511,7 +533,8 @@ targets += group(
         tests(
             "IntegrationTests",
             [
-                "AdminAPI", "CLinux", "ClusterModel", "Lab", "LinuxIO", "Primitives", "Processes", "ReplicatedState",
+                "AdminAPI", "AdminIO", "CLinux", "ClusterModel", "Lab", "LinuxIO", "Primitives", "Processes",
+                "ReplicatedState",
                 "TestSupport", "Tour",
             ]
         ),
@@ -529,7 +552,8 @@ targets += group(
         shell(
             "Tour",
             [
-                "AdminAPI", "CLinux", "ClusterModel", "Lab", "LinuxIO", "LoadBalancerModel", "Primitives", "Processes",
+                "AdminAPI", "AdminIO", "CLinux", "ClusterModel", "Lab", "LinuxIO", "LoadBalancerModel", "Primitives",
+                "Processes",
                 "ReplicatedState", "RuleLanguage",
             ]
         ),
@@ -540,8 +564,8 @@ targets += group(
         pure(
             "Simulation",
             [
-                "Bytes", "ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "Primitives", "Recovery",
-                "ReplicatedState", "TransportCore",
+                "AdminAPI", "Bytes", "ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "Primitives",
+                "Recovery", "ReplicatedState", "RequestCore", "TransportCore",
             ]
         ),
         program("simulate", ["FaultInjection", "Simulation", argumentParser]),
@@ -575,7 +599,8 @@ targets += group(
         program(
             "bench",
             [
-                "AdminAPI", "Bytes", "CLinux", "CTLS", "ClusterModel", "ClusterSetup", "LinuxIO", "LoadBalancerModel",
+                "AdminAPI", "AdminIO", "Bytes", "CLinux", "CTLS", "ClusterModel", "ClusterSetup", "LinuxIO",
+                "LoadBalancerModel",
                 "Primitives", "Processes", "ProxyControl", "RuleLanguage", "Store",
             ]
         ),

@@ -1,4 +1,5 @@
 public import AdminAPI
+public import AdminIO
 import ClusterConfig
 public import ConfigurationSchema
 

@@ -1,4 +1,5 @@
 public import AdminAPI
+public import AdminIO
 public import ClusterConfig
 public import ClusterModel
 public import Primitives
@@ -63,7 +64,7 @@ public struct Session {
     /// Has something carried out, and prints what the agent notes about it.
     public func carryOut(_ request: AdminRequest) throws(CommandFailure) { try conclude(try answer(to: request)) }
 
-    private func answer(to request: AdminRequest) throws(CommandFailure) -> AdminResponse {
+    func answer(to request: AdminRequest) throws(CommandFailure) -> AdminResponse {
         do throws(AdminClientError) {
             return try send(request)
         } catch {

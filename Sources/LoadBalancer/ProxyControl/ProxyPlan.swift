@@ -203,10 +203,3 @@ extension Listener {
             && bytes.allSatisfy { $0 >= 0x20 && $0 < 0x7F && !forbidden.utf8.contains($0) }
     }
 }
-
-extension Listener {
-    /// Whether withdrawing a server cuts its connections, because its clients must not be on two servers at once.
-    public func cutsOnWithdrawal(_ server: Server) -> Bool {
-        sticksTogether || (mode == .tcp && server.onMarkedDown == .shutdownSessions)
-    }
-}

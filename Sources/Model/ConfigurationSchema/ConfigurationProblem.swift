@@ -1,7 +1,7 @@
 /// A place in a configuration, fine enough to find its line in a file.
-public struct ConfigurationPlace: Hashable, Sendable, CustomStringConvertible {
+public struct ConfigurationPlace: Hashable, Codable, Sendable, CustomStringConvertible {
     /// A part of `ClusterConfiguration`.
-    public enum Section: String, Hashable, Sendable {
+    public enum Section: String, Hashable, Codable, Sendable {
         /// The cluster's name.
         case name
         /// The machines.
@@ -79,7 +79,7 @@ public struct ConfigurationPlace: Hashable, Sendable, CustomStringConvertible {
 }
 
 /// Something in a configuration that cannot be.
-public struct ConfigurationProblem: Hashable, Sendable, CustomStringConvertible {
+public struct ConfigurationProblem: Hashable, Codable, Sendable, CustomStringConvertible {
     /// Where.
     public var place: ConfigurationPlace
     /// What is wrong.

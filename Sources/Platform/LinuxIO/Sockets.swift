@@ -211,15 +211,22 @@ public enum StreamSocket {
     }
 
     /// Connects to a Unix socket, blocking.
+    ///
+    /// A timeout bounds each read and write, and the connect, which blocks once the backlog of a hung server is full.
     public static func connectUnix(
         path: String,
-        type: __socket_type = SOCK_STREAM
+        type: __socket_type = SOCK_STREAM,
+        timeoutSeconds: Int = 0
     ) throws(SystemError) -> Descriptor {
         guard let peer = SocketAddress(unixPath: path) else {
             throw SystemError(call: "connect", subject: path, code: ENAMETOOLONG)
         }
         let number = Int32(try SystemError.check("socket") { haven_socket(AF_UNIX, Int32(type.rawValue), 0) })
         let socket = Descriptor(owning: number)
+        var limit: timeval = timeval(tv_sec: timeoutSeconds, tv_usec: 0)
+        for option in [SO_RCVTIMEO, SO_SNDTIMEO] where timeoutSeconds > 0 {
+            setsockopt(number, SOL_SOCKET, option, &limit, socklen_t(MemoryLayout<timeval>.size))
+        }
         try SystemError.check("connect", path) { peer.withRaw { haven_connect(number, $0, $1) } }
         return socket
     }

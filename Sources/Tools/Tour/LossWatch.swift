@@ -1,4 +1,5 @@
 internal import AdminAPI
+import AdminIO
 internal import Lab
 internal import LinuxIO
 internal import Primitives

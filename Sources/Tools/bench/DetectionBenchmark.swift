@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import CLinux
 import ClusterModel
 import ClusterSetup

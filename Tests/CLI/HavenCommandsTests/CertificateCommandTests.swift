@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import ClusterModel
 import FoundationEssentials
 import Primitives

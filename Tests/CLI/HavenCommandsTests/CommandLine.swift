@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import ClusterConfig
 import ClusterModel
 import ConfigurationSchema
@@ -6,6 +7,7 @@ import HavenCommands
 import LoadBalancerModel
 import Primitives
 import ReplicatedState
+import RequestCore
 import RuleLanguage
 import Timeline
 
@@ -82,6 +84,14 @@ final class CommandLineHarness {
         case .configuration: return .configuration(masked, version: version)
         case .status: return .status(exampleStatus())
         case .edit(let edit, let expected): return apply(edit, expected: expected)
+        case .checkedEdit(let edit, let expected, let dryRun):
+            var checked = CheckedEdit(edit, expected: expected, dryRun: dryRun, from: configuration, version: version)
+            while true {
+                switch checked.step {
+                case .ask(let next): checked.take(try reply(next))
+                case .respond(let response): return response
+                }
+            }
         case .versions(let query) where query.subject == .configuration(nil):
             return .versions(.configuration(masked, version: version, hasLeader: true))
         case .versions: return .versions(.log([VersionView(version: version)], isRecording: true))

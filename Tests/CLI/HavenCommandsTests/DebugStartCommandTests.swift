@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import Testing
 
 /// What an operator sees who has an agent start its resource.

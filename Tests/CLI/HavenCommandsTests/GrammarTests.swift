@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import ClusterModel
 import HavenCommands
 import LoadBalancerModel
@@ -332,7 +333,8 @@ struct GrammarTests {
     }
 
     @Test(arguments: [
-        ("cluster setup", "name"), ("cluster setup openstack", "no nodes"), ("cluster setup o a=x", "not an IP address"),
+        ("cluster setup", "name"), ("cluster setup openstack", "no nodes"),
+        ("cluster setup o a=x", "not an IP address"),
         ("cluster setup o a=10.0.0.1 a=10.0.0.2", "twice"),
         ("cluster setup o a=10.0.0.1 b=10.0.0.1", "already the address"),
         ("cluster setup o a=127.0.0.1 b=10.0.0.1", "loopback"), ("cluster setup --name o! a=10.0.0.1", "character"),

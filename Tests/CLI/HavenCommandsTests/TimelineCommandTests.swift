@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import Placement
 import Testing
 import Timeline

@@ -1,10 +1,13 @@
+import CLinux
 import ClusterModel
 import Dispatch
 import Glibc
+import LinuxIO
 import Primitives
 import Testing
 
 @testable import AdminAPI
+@testable import AdminIO
 
 // One at a time: each server and each client holds a thread of Dispatch, which lends few at once.
 @Suite(.serialized)
@@ -134,11 +137,10 @@ struct AdminSocketTests {
 
 /// Sends bytes as they are and reads to the end.
 private func raw(_ text: String, _ path: String) -> String {
-    guard let descriptor = try? UnixSocket.connected(to: path) else { return "" }
+    guard let descriptor = try? StreamSocket.connectUnix(path: path, timeoutSeconds: 20).release() else { return "" }
     defer { close(descriptor) }
-    UnixSocket.setTimeout(descriptor, seconds: 20)
-    _ = UnixSocket.send(Array(text.utf8)[...], to: descriptor)
+    _ = send(descriptor, text, text.utf8.count, Int32(MSG_NOSIGNAL))
     var buffer = [UInt8](repeating: 0, count: 4096)
-    let count = UnixSocket.receive(into: &buffer, from: descriptor)
+    let count = recv(descriptor, &buffer, buffer.count, 0)
     return count > 0 ? String(decoding: buffer[..<count], as: UTF8.self) : ""
 }

@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Testing
 
-@testable import AdminAPI
+@testable import AdminIO
 
 @Suite
 struct MessageReaderTests {

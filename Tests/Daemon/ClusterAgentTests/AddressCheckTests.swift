@@ -4,6 +4,7 @@ import Primitives
 import Testing
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 @Suite
 struct AddressCheckTests {

@@ -8,24 +8,23 @@ import ReplicatedState
 import Testing
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 /// Keys of computed cookies are made by the leader, once.
 @Suite
 struct CookieKeyTests {
     private func configured(_ edit: ConfigurationEdit, _ leader: LoneLeader) throws -> ClusterConfiguration {
-        var desk = RequestDesk(id: NodeID(1))
-        var actions: [RequestDesk.Action] = []
-        desk.take(
+        var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+        let actions = desk.take(
             .edit(edit, expected: nil),
             id: Random128(high: 7, low: 100),
             uid: 0,
-            origin: .here { _ in },
+            origin: .here,
             core: leader.core,
-            now: leader.now,
-            into: &actions
+            now: leader.now
         )
         for action in actions {
-            if case .change(.configure(_, let configuration), _) = action { return configuration }
+            if case .feed(.change(.configure(_, let configuration), _)) = action { return configuration }
         }
         throw AgentFailure("no change was proposed: \(actions)")
     }

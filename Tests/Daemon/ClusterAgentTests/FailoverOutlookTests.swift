@@ -5,6 +5,7 @@ import ReplicatedState
 import Testing
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 @Suite
 struct FailoverOutlookTests {

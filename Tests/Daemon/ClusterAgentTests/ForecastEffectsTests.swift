@@ -7,6 +7,7 @@ import ReplicatedState
 import Testing
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 /// What the leader's dry run refuses, and what it forecasts besides moves.
 @Suite

@@ -6,6 +6,7 @@ import ReplicatedState
 import Testing
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 /// What would run where if something were otherwise.
 @Suite

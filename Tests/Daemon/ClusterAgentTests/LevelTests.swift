@@ -10,6 +10,7 @@ import Testing
 import TransportCore
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 /// What an agent of one version says to another, and when its cluster's level rises.
 @Suite

@@ -10,6 +10,7 @@ import ReplicatedState
 import Testing
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 /// What a standby or the loss of nodes would do to pools and to quorum.
 @Suite
@@ -66,11 +67,9 @@ struct NodeForecastTests {
         var after = state
         after.configuration.listeners = [listener]
         after.configuration.nodes[0].standby = !isLost
-        var health = ListenerStatus(name: "l")
-        health.servers = down.map { ServerReport(name: $0, status: .down, node: .available, since: 0, lastCheck: nil) }
         let lost: Set<NodeID> = isLost ? [a] : []
         return PoolForecast(before: state, after: after, resources: resources(after, lost: lost), lost: lost).entries(
-            health: [health]).first?.outcome
+            down: ["l": Set(down)]).first?.outcome
     }
 
     @Test

@@ -3,6 +3,7 @@ import LoadBalancerModel
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 import Testing
 
 @testable import ClusterAgent
@@ -16,7 +17,7 @@ struct ProxyViewTests {
         let node = Node(id: NodeID(1), name: "a", addresses: [address])
         let configuration = ClusterConfiguration(name: "c", nodes: [node])
         var state = ClusterState(configuration: configuration)
-        func owner(_ server: Server) -> Node? { ProxyView.node(of: server, in: state) }
+        func owner(_ server: Server) -> Node? { server.clusterNode(in: state) }
         let (own, other) = (Endpoint(address: address, port: 80), Endpoint(address: .unspecified, port: 80))
         #expect(owner(Server(name: "x", endpoint: own)) == node && owner(Server(name: "a", endpoint: other)) == node)
         #expect(owner(Server(name: "x", endpoint: other)) == nil && owner(Server(name: "a", path: "/run/a")) == nil)

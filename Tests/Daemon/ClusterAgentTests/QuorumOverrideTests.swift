@@ -6,6 +6,7 @@ import Primitives
 import Testing
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 @Suite
 struct QuorumOverrideTests {

@@ -4,44 +4,24 @@ import Consensus
 import NodeCore
 import Primitives
 import ReplicatedState
-import RequestCore
-import Synchronization
 import Testing
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 @Suite
 struct RequestDeskTests {
     private static let request = Random128(high: 7, low: 100)
     private static let edit = ConfigurationEdit.setProperty(.stonithTimeout(77_000))
 
-    /// Where an operator's answer arrives.
-    private final class Answer: Sendable {
-        let response = Mutex<AdminResponse?>(nil)
-    }
-
-    private func take(
-        _ request: AdminRequest,
-        _ desk: inout RequestDesk,
-        _ leader: LoneLeader
-    ) -> (answer: Answer, actions: [RequestDesk.Action]) {
-        let answer = Answer()
-        var actions: [RequestDesk.Action] = []
-        desk.take(
-            request,
-            id: Self.request,
-            uid: 0,
-            origin: .here { response in answer.response.withLock { $0 = response } },
-            core: leader.core,
-            now: leader.now,
-            into: &actions
-        )
-        return (answer, actions)
+    private func take(_ request: AdminRequest, _ desk: inout RequestDesk, _ leader: LoneLeader) -> [RequestDesk.Action]
+    {
+        desk.take(request, id: Self.request, uid: 0, origin: .here, core: leader.core, now: leader.now)
     }
 
     private func proposals(_ actions: [RequestDesk.Action]) -> [(change: Change, origin: RequestOrigin)] {
         actions.compactMap { action in
-            if case .change(let change, let origin) = action { (change, origin) } else { nil }
+            if case .feed(.change(let change, let origin)) = action { (change, origin) } else { nil }
         }
     }
 
@@ -51,32 +31,28 @@ struct RequestDeskTests {
     ) throws {
         var leader = try #require(LoneLeader())
         try #require(leader.core.isLeading && leader.core.state.version == 0)
-        var desk = RequestDesk(id: NodeID(1))
-        let (answer, actions) = take(.edit(Self.edit, expected: expected), &desk, leader)
+        var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+        var actions = take(.edit(Self.edit, expected: expected), &desk, leader)
         let first = try #require(proposals(actions).first)
         // The leader is deposed before it hears that its entry was committed, and leads again afterwards.
-        var none: [RequestDesk.Action] = []
-        desk.takeOutcome(of: first.origin.id, .notLeader(nil), core: leader.core, now: leader.now, into: &none)
-        #expect(proposals(none).isEmpty && answer.response.withLock { $0 } == nil)
+        actions += desk.takeOutcome(of: first.origin.id, .notLeader(nil), core: leader.core, now: leader.now)
+        #expect(proposals(actions).count == 1 && actions.response == nil)
         leader.feed(.change(first.change, first.origin))
         #expect(leader.core.state.version == 1)
 
-        var later: [RequestDesk.Action] = []
-        desk.advance(core: leader.core, now: leader.now + RequestLimits.retryInterval, into: &later)
-        #expect(answer.response.withLock { $0 } == .done(version: 1, notes: []))
+        let later = desk.advance(core: leader.core, now: leader.now + RequestLimits.retryInterval)
+        #expect(later.response == .done(version: 1, notes: []))
         #expect(proposals(later).isEmpty && desk.coordinator.pending.isEmpty)
     }
 
     @Test
     func `A change that was cut short is made again under its number, so that it counts once`() throws {
         var leader = try #require(LoneLeader())
-        var desk = RequestDesk(id: NodeID(1))
-        let (answer, actions) = take(.edit(Self.edit, expected: 0), &desk, leader)
+        var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+        var actions = take(.edit(Self.edit, expected: 0), &desk, leader)
         let first = try #require(proposals(actions).first)
-        var none: [RequestDesk.Action] = []
-        desk.takeOutcome(of: first.origin.id, .notLeader(nil), core: leader.core, now: leader.now, into: &none)
-        var later: [RequestDesk.Action] = []
-        desk.advance(core: leader.core, now: leader.now + RequestLimits.retryInterval, into: &later)
+        actions += desk.takeOutcome(of: first.origin.id, .notLeader(nil), core: leader.core, now: leader.now)
+        let later = desk.advance(core: leader.core, now: leader.now + RequestLimits.retryInterval)
         let second = try #require(proposals(later).first)
         #expect(second.origin == first.origin)
         // Both tries are in the log.
@@ -84,20 +60,28 @@ struct RequestDeskTests {
         leader.feed(.change(second.change, second.origin))
         #expect(leader.core.state.version == 1)
         #expect(leader.answers.map(\.outcome) == [.applied(.applied(1)), .applied(.applied(1))])
-        desk.takeOutcome(of: second.origin.id, .applied(.applied(1)), core: leader.core, now: leader.now, into: &none)
-        #expect(answer.response.withLock { $0 } == .done(version: 1, notes: []))
+        actions += desk.takeOutcome(of: second.origin.id, .applied(.applied(1)), core: leader.core, now: leader.now)
+        #expect(actions.response == .done(version: 1, notes: []))
     }
 
     @Test
     func `Every request has a handler for the route that it declares`() throws {
         let requests = try Sampler.samples(of: AdminRequest.self)
         try #require(Set(requests.map { "\($0)".prefix { $0 != "(" } }).count == Sampler.caseCount(AdminRequest.self))
+        let planner = ChangePlanner(core: try #require(LoneLeader()).core, newSecret: Secret.random)
+        func isPlanned(_ request: AdminRequest) -> Bool {
+            do throws(Refusal) { _ = try planner.plan(request) } catch {
+                return !error.failure.message.contains("does not commit")
+            }
+            return true
+        }
+        #expect(!isPlanned(.status))
         for request in requests {
             let declared = request.declaration
             switch request.handler {
             case .local: #expect(declared.route == .local, "\(request)")
-            case .leader(.query): #expect(declared.route == .leader && !declared.isChange, "\(request)")
-            case .leader(.change): #expect(declared.route == .leader && declared.isChange, "\(request)")
+            case .leaderQuery: #expect(declared.route == .leader && !declared.isChange, "\(request)")
+            case .change: #expect(declared.route == .leader && declared.isChange && isPlanned(request), "\(request)")
             case .allNodes: #expect(declared.route == .allNodes, "\(request)")
             }
         }
@@ -106,16 +90,14 @@ struct RequestDeskTests {
     @Test
     func `A forwarded change names the node on which its command ran`() throws {
         let leader = try #require(LoneLeader())
-        var desk = RequestDesk(id: NodeID(1))
-        var actions: [RequestDesk.Action] = []
-        desk.take(
+        var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+        let actions = desk.take(
             .edit(Self.edit, expected: nil),
             id: Self.request,
             uid: 1001,
             origin: .peer(NodeID(3)),
             core: leader.core,
-            now: leader.now,
-            into: &actions
+            now: leader.now
         )
         let origin = try #require(proposals(actions).first).origin
         #expect(origin.node == NodeID(3) && origin.uid == 1001)
@@ -124,13 +106,13 @@ struct RequestDeskTests {
     @Test
     func `Somebody else's change in between is a conflict where a version was expected`() throws {
         var leader = try #require(LoneLeader())
-        var desk = RequestDesk(id: NodeID(1))
+        var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
         let other = RequestOrigin(id: Random128(high: 9, low: 9), node: NodeID(1), uid: 0)
         let changed = try leader.core.state.configuration.applying(.setProperty(.stonithEnabled(false)))
         leader.feed(.change(.configure(expected: 0, changed), other))
-        let (answer, actions) = take(.edit(Self.edit, expected: 0), &desk, leader)
+        let actions = take(.edit(Self.edit, expected: 0), &desk, leader)
         #expect(proposals(actions).isEmpty)
-        guard case .failed(let failure)? = answer.response.withLock({ $0 }) else {
+        guard case .failed(let failure)? = actions.response else {
             Issue.record("no failure")
             return
         }
@@ -143,16 +125,15 @@ struct RequestDeskTests {
         let idle = try #require(LoneLeader(elects: false))
         try #require(idle.core.consensus.leader == nil)
         for wasTaken in [false, true] {
-            var desk = RequestDesk(id: NodeID(1))
-            let (answer, actions) = take(.edit(Self.edit, expected: 0), &desk, wasTaken ? leader : idle)
+            var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+            var actions = take(.edit(Self.edit, expected: 0), &desk, wasTaken ? leader : idle)
             #expect(proposals(actions).count == (wasTaken ? 1 : 0))
-            var later: [RequestDesk.Action] = []
             for taken in proposals(actions) {
-                desk.takeOutcome(of: taken.origin.id, .notLeader(nil), core: idle.core, now: idle.now, into: &later)
+                actions += desk.takeOutcome(of: taken.origin.id, .notLeader(nil), core: idle.core, now: idle.now)
             }
             let end = max(leader.now, idle.now) + .seconds(20)
-            desk.advance(core: idle.core, now: end, into: &later)
-            guard case .failed(let failure)? = answer.response.withLock({ $0 }) else {
+            actions += desk.advance(core: idle.core, now: end)
+            guard case .failed(let failure)? = actions.response else {
                 Issue.record("no failure")
                 return
             }
@@ -163,9 +144,9 @@ struct RequestDeskTests {
     @Test
     func `A leader that is behind what an operator saw does not call it a conflict`() throws {
         let leader = try #require(LoneLeader())
-        var desk = RequestDesk(id: NodeID(1))
-        let (answer, actions) = take(.edit(Self.edit, expected: 5), &desk, leader)
-        #expect(proposals(actions).isEmpty && answer.response.withLock { $0 } == nil)
+        var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+        let actions = take(.edit(Self.edit, expected: 5), &desk, leader)
+        #expect(proposals(actions).isEmpty && actions.response == nil)
         #expect(desk.coordinator.pending.count == 1)
     }
 
@@ -175,14 +156,14 @@ struct RequestDeskTests {
     ) throws {
         for elects in [true, false] {
             let node = try #require(LoneLeader(elects: elects))
-            var desk = RequestDesk(id: NodeID(1))
-            var (_, actions) = take(question, &desk, node)
+            var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+            var actions = take(question, &desk, node)
             if !elects {
                 // What it knows by itself may be older than what was answered a moment ago.
                 #expect(actions.isEmpty)
-                desk.advance(core: node.core, now: node.now + .milliseconds(1300), into: &actions)
+                actions += desk.advance(core: node.core, now: node.now + .milliseconds(1300))
             }
-            guard case .read(_, .here, _)? = actions.first else {
+            guard case .read(_, _, .here)? = actions.first else {
                 Issue.record("no answer: \(actions)")
                 return
             }
@@ -193,7 +174,7 @@ struct RequestDeskTests {
     @Test
     func `A new node gets a number that nobody had, and a running one gets no unverified address`() throws {
         var leader = try #require(LoneLeader())
-        var desk = RequestDesk(id: NodeID(1))
+        var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
         leader.feed(
             .change(
                 .announce(node: NodeID(7), incarnation: 3),
@@ -203,17 +184,17 @@ struct RequestDeskTests {
         let address = try #require(IPAddress("10.0.0.2"))
         let newcomer = Node(id: NodeID(0), name: "ctl2", addresses: [address])
         let added = take(.edit(.addNode(newcomer), expected: nil), &desk, leader)
-        guard case .configure(_, let wanted)? = proposals(added.actions).first?.change else {
-            Issue.record("\(String(describing: added.answer.response.withLock { $0 }))")
+        guard case .configure(_, let wanted)? = proposals(added).first?.change else {
+            Issue.record("\(String(describing: added.response))")
             return
         }
         #expect(wanted.node(named: "ctl2")?.id == NodeID(8))
         var moved = leader.core.state.configuration
         moved.nodes[0].addresses = [address]
-        var other = RequestDesk(id: NodeID(1))
+        var other = RequestDesk(id: NodeID(1), newSecret: Secret.random)
         let refused = take(.edit(.replaceAll(moved), expected: nil), &other, leader)
-        guard case .failed(let failure)? = refused.answer.response.withLock({ $0 }) else {
-            Issue.record("an address was changed: \(refused.actions)")
+        guard case .failed(let failure)? = refused.response else {
+            Issue.record("an address was changed: \(refused)")
             return
         }
         #expect(failure.message.contains("ctl1 has not reported its addresses"), "\(failure)")
@@ -223,10 +204,10 @@ struct RequestDeskTests {
     func `Only a silent node is confirmed off`() throws {
         let leader = try #require(LoneLeader())
         for name in ["ctl1", "nobody"] {
-            var desk = RequestDesk(id: NodeID(1))
-            let (answer, actions) = take(.confirmOff(node: name), &desk, leader)
+            var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+            let actions = take(.confirmOff(node: name), &desk, leader)
             #expect(proposals(actions).isEmpty)
-            guard case .failed? = answer.response.withLock({ $0 }) else {
+            guard case .failed? = actions.response else {
                 Issue.record("\(name) was confirmed off")
                 return
             }
@@ -239,7 +220,7 @@ struct RequestDeskTests {
         var state = try #require(LoneLeader()).core.state
         state.configuration.nodes.append(Node(id: node, name: "ctl2", addresses: []))
         func objection(isHeardElsewhere: Bool = false) -> String? {
-            RequestDesk.objection(toConfirming: node, "ctl2", isHeardElsewhere: isHeardElsewhere, state)?.failure
+            ChangePlanner.objection(toConfirming: node, "ctl2", isHeardElsewhere: isHeardElsewhere, state)?.failure
                 .message
         }
         // There is no device.
@@ -268,10 +249,10 @@ struct RequestDeskTests {
     @Test
     func `A leader that is alone is not powered off by nobody`() throws {
         let leader = try #require(LoneLeader())
-        var desk = RequestDesk(id: NodeID(1))
-        let (answer, actions) = take(.fence(node: "ctl1"), &desk, leader)
+        var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+        let actions = take(.fence(node: "ctl1"), &desk, leader)
         #expect(proposals(actions).isEmpty)
-        guard case .failed(let failure)? = answer.response.withLock({ $0 }) else { return #expect(Bool(false)) }
+        guard case .failed(let failure)? = actions.response else { return #expect(Bool(false)) }
         #expect(failure.message.contains("no other node is available"))
     }
 
@@ -285,9 +266,18 @@ struct RequestDeskTests {
         leader.feed(.change(.configure(expected: 0, configuration), .init(id: Self.request, node: NodeID(1), uid: 0)))
         for _ in 0..<100 { leader.wait() }
         try #require(leader.core.state.assignments["web"] != nil)
-        #expect(RequestDesk.objection(toDeletionsIn: without, leader.core) == nil)
+        try ChangePlanner(core: leader.core, newSecret: Secret.random).checkDeletions(in: without)
         leader.feed(.managers(["web": "Pacemaker"]))
         leader.wait()
-        #expect(RequestDesk.objection(toDeletionsIn: without, leader.core) != nil)
+        let planner = ChangePlanner(core: leader.core, newSecret: Secret.random)
+        #expect(throws: Refusal.self) { try planner.checkDeletions(in: without) }
+    }
+}
+
+extension [RequestDesk.Action] {
+    /// The response to the caller on this node, if there is exactly one.
+    var response: AdminResponse? {
+        let all = compactMap { if case .respond(_, let response, .here) = $0 { response } else { nil } }
+        return all.count == 1 ? all[0] : nil
     }
 }

@@ -8,6 +8,7 @@ import ReplicatedState
 import Testing
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 /// Which servers are withdrawn before a planned stop, and when the stop may go ahead.
 @Suite
@@ -96,7 +97,7 @@ struct ServerDrainsTests {
         configuration.groups = [ResourceGroup(name: "g", resources: ["app"])]
         let scopes: [DrainScope] = [.nodes(["b"]), .nodes(["a", "b"]), .resources(["g", "x"]), .resources(["x"])]
         #expect(
-            scopes.map { RequestDesk.target(of: $0, configuration) } == [.node(NodeID(2)), .all, .resource("g"), nil]
+            scopes.map { ChangePlanner.target(of: $0, configuration) } == [.node(NodeID(2)), .all, .resource("g"), nil]
         )
     }
 

@@ -3,10 +3,10 @@ import ClusterModel
 import NodeCore
 import Primitives
 import ReplicatedState
-import Synchronization
 import Testing
 
 @testable import ClusterAgent
+@testable import RequestCore
 
 /// Bans that operators order, from the request to their end.
 @Suite
@@ -29,30 +29,22 @@ struct StandingOrderTests {
 
     /// Takes a request, and has what follows from it carried out.
     private func carryOut(_ request: AdminRequest, _ leader: inout LoneLeader) -> AdminResponse? {
-        var desk = RequestDesk(id: NodeID(1))
-        let answer = Answer()
-        var actions: [RequestDesk.Action] = []
-        desk.take(
+        var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+        var actions = desk.take(
             request,
             // A request with a number that was answered would only be answered again.
             id: Random128(high: 7, low: UInt64(leader.answers.count + 1) * 100),
             uid: 0,
-            origin: .here { response in answer.response.withLock { $0 = response } },
+            origin: .here,
             core: leader.core,
-            now: leader.now,
-            into: &actions
+            now: leader.now
         )
-        for case .change(let change, let origin) in actions {
+        for case .feed(.change(let change, let origin)) in actions {
             leader.feed(.change(change, origin))
             let outcome = leader.answers.last { $0.request == origin.id }?.outcome ?? .notLeader(nil)
-            var more: [RequestDesk.Action] = []
-            desk.takeOutcome(of: origin.id, outcome, core: leader.core, now: leader.now, into: &more)
+            actions += desk.takeOutcome(of: origin.id, outcome, core: leader.core, now: leader.now)
         }
-        return answer.response.withLock { $0 }
-    }
-
-    private final class Answer: Sendable {
-        let response = Mutex<AdminResponse?>(nil)
+        return actions.response
     }
 
     @Test(arguments: [false, true])

@@ -1,3 +1,4 @@
+import AdminAPI
 import ArgumentParser
 import ClusterConfig
 import ClusterModel

@@ -35,7 +35,7 @@ struct CloneChange {
             return
         }
         let view: AgentDescription = try session.query(.resourceAgent(agent))
-        try DefinitionCheck(promoting: agent, view).enforce(session)
+        try session.enforce(DefinitionCheck(promoting: agent, view))
         if view.actions.contains("notify"), clone.notify != true {
             let remedy: String = "haven resource meta \(clone.name) notify=true"
             session.print("Its resource agent supports notifications; to enable them: \(remedy)")

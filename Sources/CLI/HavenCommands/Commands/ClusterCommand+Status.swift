@@ -81,7 +81,9 @@ extension ClusterCommand {
         func run(_ session: Session) throws(CommandFailure) {
             let configuration: ClusterConfiguration = try session.configuration().0
             let empty: ClusterConfiguration = ClusterConfiguration(name: configuration.name, nodes: configuration.nodes)
-            let checks: ChangeChecks = try ChangeChecks(from: empty, to: configuration, secrets: [], session)
+            let checks: CheckReport = try session.report(
+                of: ChangeChecks(from: empty, to: configuration, newSecrets: [])
+            )
             // A resource may be meant for other nodes only, so what is wrong here does not make it invalid.
             let local: [String] = (checks.errors + checks.warnings).map { "\($0.place.label): \($0.text)" }
             let document: Document = Document(

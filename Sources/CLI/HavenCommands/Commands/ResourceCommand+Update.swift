@@ -96,8 +96,8 @@ extension ResourceCommand {
     ///
     /// - Returns: The times that its agent advises.
     static func validate(_ resource: Resource, _ session: Session) throws(CommandFailure) -> OperationSettings? {
-        let check: DefinitionCheck = try DefinitionCheck(resource, session)
-        try check.enforce(session)
-        return check.advised
+        let report: ValidationReport = try session.query(.validateResource(resource))
+        try session.enforce(DefinitionCheck(resource, report))
+        return report.advised
     }
 }

@@ -107,7 +107,7 @@ struct StonithCommand: ParsableCommand {
 
     /// Has the device's agent on this node look at its parameters.
     private static func validate(_ device: FenceDevice, _ session: Session) throws(CommandFailure) {
-        try DefinitionCheck(device, session).enforce(session)
+        try session.enforce(DefinitionCheck(device, try session.query(.validateFenceDevice(device))))
     }
 
     /// `stonith enable`.

@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import Glibc
 import LinuxIO
 import Primitives

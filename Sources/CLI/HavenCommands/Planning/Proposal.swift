@@ -185,7 +185,14 @@ struct Proposal {
     }
 
     private func check(secrets: [ForecastEffects.ChangedSecret], _ session: Session) throws(CommandFailure) {
-        let checks: ChangeChecks = try ChangeChecks(from: current, to: merged, secrets: secrets, session)
+        let request: AdminRequest = .checkedEdit(.replaceAll(configuration), expected: version, dryRun: true)
+        let checks: CheckReport =
+            if case .checks(let report) = try session.answer(to: request) {
+                report
+            } else {
+                // The agent is of an older release, or has another version of the configuration.
+                try session.report(of: ChangeChecks(from: current, to: merged, newSecrets: Set(secrets.map(\.owner))))
+            }
         for warning in checks.warnings { session.printError("warning: \(text(of: [warning]))") }
         if !checks.errors.isEmpty { throw CommandFailure(.failed, text(of: checks.errors)) }
         let shared: [String] = SharedWriter.objections(from: current, to: merged, on: session.host)

@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import ClusterConfig
 import ClusterModel
 import Primitives
@@ -69,7 +70,7 @@ final class StagedCluster {
             let response: AdminResponse = try answer(.configuration)
             guard case .configuration(let staged, let version) = response else { return response }
             return .versions(.configuration(staged, version: version, hasLeader: true))
-        case .edit(.addNode, _), .edit(.removeNode, _): return Self.refused
+        case .edit(.addNode, _), .edit(.removeNode, _), .checkedEdit: return Self.refused
         case .edit(let edit, _): return mayChange ? apply(edit) : Self.refused
         case .skipDrain:
             live.printError("note: --now is not staged; the push drains as usual")

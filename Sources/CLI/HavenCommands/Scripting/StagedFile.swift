@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import ClusterConfig
 import ClusterModel
 import ConfigurationSchema

@@ -16,6 +16,9 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     /// A change: answered by `AdminResponse.done` once it is committed. With `expected`, only if the configuration
     /// still has that version, which makes a change of several steps safe against others.
     case edit(ConfigurationEdit, expected: ConfigurationVersion?)
+    /// Like `edit`, but refused unless the definitions that it adds or changes pass `ChangeChecks` on this node. A dry
+    /// run changes nothing, and is answered by `AdminResponse.checks`.
+    case checkedEdit(ConfigurationEdit, expected: ConfigurationVersion?, dryRun: Bool)
     /// Moves a resource to a node, or away from where it is: answered by `done` when it runs there. With an end it
     /// prefers that node until then.
     case move(resource: ResourceName, to: NodeName?, for: OrderEnd? = nil)

@@ -10,6 +10,8 @@ public enum AdminResponse: Hashable, Codable, Sendable {
     case status(StatusView)
     /// See `AdminRequest.configuration`.
     case configuration(ClusterConfiguration, version: ConfigurationVersion)
+    /// See `AdminRequest.checkedEdit`.
+    case checks(CheckReport)
     /// See `AdminRequest.versions`.
     case versions(VersionAnswer)
     /// See `AdminRequest.quorumStatus`.

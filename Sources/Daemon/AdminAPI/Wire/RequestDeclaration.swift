@@ -58,8 +58,9 @@ extension AdminRequest {
         case .timeline, .versions, .certificates: RequestDeclaration(.local, isChange: false)
         case .accessLog, .nodeProgress: RequestDeclaration(.local, isChange: false)
         case .token, .stopNode, .unblock, .clearSticks, .note, .debugStart: RequestDeclaration(.local, isChange: true)
-
         case .storeSticks: RequestDeclaration(.local, isChange: true)
+        case .checkedEdit(_, _, let dryRun): RequestDeclaration(.local, isChange: !dryRun)
+
         case .status, .configuration, .failoverCheck, .placement, .forecast:
             RequestDeclaration(.leader, isChange: false)
         case .settlement: RequestDeclaration(.leader, isChange: false, protocolLevel: 3, timeout: .seconds(10))

@@ -18,7 +18,8 @@ public struct VersionQuery: Hashable, Codable, Sendable {
         /// The secrets that two versions both have, with different values: answered by `VersionAnswer.changedSecrets`.
         case changedSecrets(ConfigurationVersion, ConfigurationVersion)
 
-        var revealsSecrets: Bool {
+        /// Whether the answer contains the values of secrets.
+        public var revealsSecrets: Bool {
             switch self {
             case .revealed, .revealedCertificates: true
             case .log, .configuration, .changedSecrets: false

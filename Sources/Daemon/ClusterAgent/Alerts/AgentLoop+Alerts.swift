@@ -2,6 +2,7 @@ import AdminAPI
 import LinuxIO
 import NodeCore
 import Primitives
+import RequestCore
 
 /// `haven alert test`.
 extension AgentLoop {

@@ -7,6 +7,7 @@ import LinuxIO
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 import Supervision
 import Synchronization
 

@@ -7,6 +7,7 @@ import Logging
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 import Supervision
 import Timeline
 

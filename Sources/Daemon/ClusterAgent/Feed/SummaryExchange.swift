@@ -3,6 +3,7 @@ import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
+import RequestCore
 
 /// Distributes what only this node knows, and keeps what only others know.
 ///

@@ -7,6 +7,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 import Supervision
 
 /// Executes the core's fence actions, and monitors the fence devices.

@@ -6,6 +6,7 @@ import NodeCore
 import Primitives
 import ProxyControl
 import ReplicatedState
+import RequestCore
 
 /// What this node last reported about its health, and from which inputs.
 struct HealthSampler {

@@ -5,6 +5,7 @@ import NodeCore
 import Placement
 import Primitives
 import ReplicatedState
+import RequestCore
 
 /// The findings that follow from the nodes' reports and the replicated state, which only the leader has together.
 struct ClusterFindings {
@@ -135,18 +136,5 @@ extension ClusterState {
         return bound.subtracting(configuration.virtualAddresses).subtracting(own).filter {
             $0.bytes.first != 0 && $0.bytes.first != 127
         }
-    }
-}
-
-extension NodeCore {
-    /// Why clients would be served worse after a move; nil if they would not.
-    func objection(toMoving unit: ResourceName, to target: NodeID) -> String? {
-        guard var input: PlacementInput = plan?.input, let holder: NodeID = input.current[unit]?.node else {
-            return nil
-        }
-        input.moves[unit] = target
-        guard let ranking: ReadinessRanking = ReadinessRanking(input), ranking.prefers(holder, to: target, for: unit)
-        else { return nil }
-        return ranking.shortfall(of: target, for: unit).map { "\(nodeName(target)) is not ready for \(unit): \($0)" }
     }
 }

@@ -3,6 +3,7 @@ import LoadBalancerModel
 import Primitives
 import ProxyControl
 import ReplicatedState
+import RequestCore
 
 /// Turns the condition of this node's proxy and checks into its readiness for each virtual IP.
 struct ReadinessTracker {
@@ -96,7 +97,7 @@ struct ReadinessTracker {
         let names: Set<String> = all.all
         if names.isEmpty { return result }
         let addresses: [(ResourceName, IPAddress)] = resources.compactMap { resource in
-            AddressCheck.virtualAddress(resource).map { (resource.name, $0) }
+            resource.heldAddress.map { (resource.name, $0) }
         }
         let affected: [PlannedListener] = planned.filter {
             $0.reach.contains(where: names.contains)

@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 public import ClusterSetup
 import Foundation
 import LinuxIO

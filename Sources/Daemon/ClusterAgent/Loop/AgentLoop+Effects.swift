@@ -4,6 +4,7 @@ import Logging
 import NodeCore
 import Recovery
 import ReplicatedState
+import RequestCore
 
 /// Hands each effect of the core to the subsystem that executes it.
 extension AgentLoop {
@@ -39,9 +40,7 @@ extension AgentLoop {
                 log.warning("fencing \(core.nodeName(node)): half of the voters has quorum only once it is off")
                 fencing.fence(node, incarnation, plan: plan, configuration: core.state.configuration)
             case .answer(let request, let outcome):
-                var actions: [RequestDesk.Action] = []
-                leaderRequests.takeOutcome(of: request, outcome, core: core, now: Clock.monotonic(), into: &actions)
-                execute(actions)
+                execute(leaderRequests.takeOutcome(of: request, outcome, core: core, now: Clock.monotonic()))
             case .changed: needsRefresh = true
             case .event(let event): handle(event)
             case .left: beginWindDown()

@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import ClusterModel
 import Consensus
 import LinuxIO
@@ -7,6 +8,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 
 /// Routes admin requests, and has the handlers that involve several subsystems.
 extension AgentLoop {
@@ -14,7 +16,7 @@ extension AgentLoop {
     func route(_ request: AdminRequest, uid: UInt32, reply: @escaping AdminReply) {
         switch request.handler {
         case .local(let handle), .allNodes(let handle, _): handle(self, RequestHandler.Call(uid: uid, reply: reply))
-        case .leader: handleOnLeader(request, uid: uid, reply: reply)
+        case .leaderQuery, .change: handleOnLeader(request, uid: uid, reply: reply)
         }
     }
 
@@ -23,13 +25,15 @@ extension AgentLoop {
         switch request.handler {
         case .local: break
         case .allNodes(_, let handle): handle(self, RequestHandler.PeerCall(id: id, uid: uid, peer: peer))
-        case .leader:
+        case .leaderQuery, .change:
             if case .confirmOff(let node) = request, !core.consensus.isQuorate,
                 let response = confirmForQuorum(node, RequestOrigin(id: id, node: peer, uid: uid))
             {
                 return respond(response, id: id, to: peer)
             }
-            submit(request, id: id, uid: uid, origin: .peer(peer))
+            execute(
+                leaderRequests.take(request, id: id, uid: uid, origin: .peer(peer), core: core, now: Clock.monotonic())
+            )
         }
     }
 
@@ -37,10 +41,10 @@ extension AgentLoop {
         links.send(.answer(id, response), to: peer, now: Clock.monotonic())
     }
 
-    func respond(_ response: AdminResponse, id: Random128, to origin: RequestDesk.Origin) {
-        switch origin {
+    func respond(_ response: AdminResponse, to requester: RequestHandler.Requester) {
+        switch requester {
         case .here(let reply): reply(response)
-        case .peer(let peer): respond(response, id: id, to: peer)
+        case .peer(let peer, let id): respond(response, id: id, to: peer)
         }
     }
 
@@ -143,21 +147,21 @@ extension AgentLoop {
         }
     }
 
-    func answerStatus(to origin: RequestDesk.Origin, id: Random128) {
-        switch origin {
+    func answerStatus(to requester: RequestHandler.Requester) {
+        switch requester {
         case .here(let reply):
             statusPreview.answer(from: status(forPeer: false), reply: reply) { builder in
                 .status(builder.status(digest: builder.core.consensus.configurationDigest))
             }
-        case .peer(let peer):
+        case .peer(let peer, let id):
             respond(.status(status(forPeer: true).status(digest: core.consensus.configurationDigest)), id: id, to: peer)
         }
     }
 
-    func answerForecast(_ supposition: Supposition, to origin: RequestDesk.Origin, id: Random128) {
-        switch origin {
+    func answerForecast(_ supposition: Supposition, to requester: RequestHandler.Requester) {
+        switch requester {
         case .here(let reply): forecasts.answer(supposition, core: core, health: proxy.reportedListeners, reply: reply)
-        case .peer(let peer):
+        case .peer(let peer, let id):
             let respond: AdminReply = reply(to: peer, id: id)
             forecasts.answer(supposition, core: core, health: proxy.reportedListeners, id: id, reply: respond)
         }
@@ -218,33 +222,36 @@ extension AgentLoop {
 
     private func submit(_ request: AdminRequest, uid: UInt32, reply: @escaping AdminReply) {
         guard let id = try? SystemRandom.random128() else { return reply(.failed(.noRandomness)) }
-        submit(request, id: id, uid: uid, origin: .here(reply))
-    }
-
-    private func submit(_ request: AdminRequest, id: Random128, uid: UInt32, origin: RequestDesk.Origin) {
-        var actions: [RequestDesk.Action] = []
-        let now: Instant = Clock.monotonic()
-        leaderRequests.take(request, id: id, uid: uid, origin: origin, core: core, now: now, into: &actions)
-        execute(actions)
+        replies[id] = reply
+        execute(leaderRequests.take(request, id: id, uid: uid, origin: .here, core: core, now: Clock.monotonic()))
     }
 
     func advanceLeaderRequests() {
-        guard leaderRequests.nextDeadline != nil else { return }
-        var actions: [RequestDesk.Action] = []
-        leaderRequests.advance(core: core, now: Clock.monotonic(), into: &actions)
-        execute(actions)
+        if leaderRequests.nextDeadline != nil { execute(leaderRequests.advance(core: core, now: Clock.monotonic())) }
     }
 
     func execute(_ actions: [RequestDesk.Action]) {
         for action in actions {
             switch action {
-            case .change(let change, let origin): feed(.change(change, origin))
-            case .skipDrain(let target): feed(.skipDrain(target))
+            case .feed(let input): feed(input)
             case .forward(let id, let request, let uid, let peer):
                 links.send(.request(id, request, uid: uid), to: peer, now: Clock.monotonic())
-            case .read(let query, let origin, let id): query(self, origin, id)
-            case .answer(let id, let response, let peer): respond(response, id: id, to: peer)
+            case .read(let id, let request, let origin):
+                guard case .leaderQuery(let answer) = request.handler else { preconditionFailure("not a query") }
+                if let requester: RequestHandler.Requester = takeRequester(id, origin) { answer(self, requester) }
+            case .respond(let id, let response, let origin):
+                if let requester: RequestHandler.Requester = takeRequester(id, origin) {
+                    respond(response, to: requester)
+                }
             }
+        }
+    }
+
+    private func takeRequester(_ id: Random128, _ origin: RequestDesk.Origin) -> RequestHandler.Requester? {
+        if case .peer(let peer) = origin {
+            .peer(peer, id: id)
+        } else {
+            replies.removeValue(forKey: id).map { .here($0) }
         }
     }
 

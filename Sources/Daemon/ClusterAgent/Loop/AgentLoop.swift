@@ -8,6 +8,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 import Supervision
 
 /// The core thread: passes events from sockets, timers and workers to the node's core and to the subsystems around it.
@@ -50,6 +51,8 @@ final class AgentLoop {
     let reports: ReportCollector
     let nodeChecks: NodeCheckService
     var leaderRequests: RequestDesk
+    /// The callers of the requests that `leaderRequests` has taken on this node, which bounds their number.
+    var replies: [Random128: AdminReply] = [:]
     /// This node's newest report; a burst of operations sends one per iteration, because each is complete.
     var unsentReport: (message: PeerMessage, leader: NodeID)?
     var attributes: AttributeWriter
@@ -94,7 +97,7 @@ final class AgentLoop {
         diagnostics = AgentDiagnostics(parts)
         alerts = try AlertService(parts, timeline: timelineFeed)
         nodeChecks = try NodeCheckService(node: node, log: log)
-        leaderRequests = RequestDesk(id: node)
+        leaderRequests = RequestDesk(id: node, newSecret: Secret.random)
         reports = try ReportCollector(program: parts.toolProgram, socket: parts.paths.socket)
         let counts: AlertStatistics = alerts.statistics
         clusterFeed = try FeedWorker(
@@ -269,7 +272,7 @@ final class AgentLoop {
             feed(.message(message, from: peer))
         case .request(let id, let request, let uid): route(request, id: id, uid: uid, from: peer)
         case .answer(let id, let response):
-            leaderRequests.takeAnswer(id, response)
+            execute(leaderRequests.takeAnswer(id, response))
             peerRequests.take(response, id: id, from: peer)
             barriers.take(response, id: id, from: peer)
         case .stalled(let time): diagnostics.recordStall(.milliseconds(Int64(time)), of: peer, core: core)

@@ -5,6 +5,7 @@ import LinuxIO
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 
 /// Decides when the leader takes the next step in rotating the cluster key.
 ///
@@ -69,18 +70,16 @@ extension ClusterKeys {
     /// The change that takes a step; nil if the kernel provides no random bytes for a new key.
     func change(for step: KeyRotation.Step) -> Change? {
         switch step {
-        case .install: nextInstallation(leavesAbsentBehind: false)
+        case .install: nextInstallation(leavesAbsentBehind: false, Secret.random)
         case .activate: .useKey(generation: newest)
         case .retire: .retireKeys
         }
     }
+}
 
-    /// The change that distributes the next generation; nil if the kernel provides no random bytes.
-    func nextInstallation(leavesAbsentBehind: Bool) -> Change? {
-        guard let bytes = try? SystemRandom.bytes(32) else { return nil }
-        let secret: Secret = Secret(Hex.encode(bytes))
-        return .installKey(generation: newest + 1, secret: secret, leavesAbsentBehind: leavesAbsentBehind)
-    }
+extension Secret {
+    /// The agent's `SecretGenerator`.
+    static func random(bytes count: Int) -> Secret? { (try? SystemRandom.bytes(count)).map { Secret(Hex.encode($0)) } }
 }
 
 extension KeyView {

@@ -7,6 +7,7 @@ import Logging
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 
 /// Keeps the links, the join socket and the identity file in step with the cluster's nodes, keys and protocol level.
 final class PeerMembership {

@@ -4,6 +4,7 @@ import LoadBalancerModel
 import Primitives
 import ProxyControl
 import ReplicatedState
+import RequestCore
 
 extension DrainDemands {
     /// An assignment that is about to stop.
@@ -31,7 +32,7 @@ extension DrainDemands {
             let listener: Listener = planned.listener
             let hasAvailable: Bool = listener.servers.contains { planned.node(of: $0.name) == .available }
             for server in listener.servers where !planned.node(of: server.name).isGone {
-                let node: NodeID? = ProxyView.node(of: server, in: state)?.id
+                let node: NodeID? = server.clusterNode(in: state)?.id
                 let causes: [Stop] = stops.filter { Self.isAffected(server, on: node, by: $0, own: own) }
                 let isOnStandby: Bool = planned.node(of: server.name) == .standby
                 guard !causes.isEmpty || (listener.sticksTogether && isOnStandby && hasAvailable) else { continue }

@@ -8,6 +8,7 @@ import Primitives
 import ProxyControl
 import Recovery
 import ReplicatedState
+import RequestCore
 
 /// Answers queries about this node's proxy.
 struct LoadBalancerQueries {

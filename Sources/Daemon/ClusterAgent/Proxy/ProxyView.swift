@@ -6,6 +6,7 @@ import NodeCore
 import Primitives
 import ProxyControl
 import ReplicatedState
+import RequestCore
 
 /// Where the resources are to run that are services of servers.
 struct ClusterServices {
@@ -79,7 +80,7 @@ struct ProxyView: Equatable, Sendable {
             var due: [String: Int64] = [:]
             var starts: [String: Epoch] = [:]
             for server in listener.servers where !areAllWell || server.resource != nil {
-                let node = Self.node(of: server, in: core.state)?.id
+                let node = server.clusterNode(in: core.state)?.id
                 var condition = node.flatMap { conditions[$0] } ?? .available
                 if condition != .lost, let resource = server.resource {
                     // What is at a path is on every node its own.
@@ -132,16 +133,6 @@ struct ProxyView: Equatable, Sendable {
     /// Whether a virtual IP was given to another node; before that is decided this one has stopped it.
     static func isElsewhere(_ address: IPAddress, than node: NodeID, _ state: ClusterState) -> Bool {
         assignments(of: [address], state).contains { $0.node != node }
-    }
-
-    /// The node that a server leaves rotation with; nil for none, and for one at a path, which is on every node its own.
-    static func node(of server: Server, in state: ClusterState) -> Node? {
-        guard server.path == nil else { return nil }
-        let configuration: ClusterConfiguration = state.configuration
-        if let name = server.node { return configuration.node(named: name) }
-        return configuration.nodes.first {
-            $0.name == server.name || $0.name == server.host || $0.addresses.contains(server.endpoint.address)
-        } ?? state.owner(of: server.endpoint.address).flatMap { configuration.node($0) }
     }
 
     /// Whether other nodes hold all virtual IPs of a listener that is to be checked more rarely then; nil: no.

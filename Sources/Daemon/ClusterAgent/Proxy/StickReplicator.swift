@@ -6,6 +6,7 @@ import LoadBalancerModel
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 
 /// Replicates the stick tables to the peers, and shows and clears them for operators.
 final class StickReplicator {

@@ -6,6 +6,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 
 extension AdminRequest {
     /// The handler of every request.
@@ -35,39 +36,22 @@ extension AdminRequest {
         case .note(let changes, let delay): .local { $0.setAttributes(changes, delay: delay, reply: $1.reply) }
         case .stopNode(let name): .local { $0.stopNode(name, uid: $1.uid, reply: $1.reply) }
         case .unblock(let dead): .local { $1.reply($0.unblock(dead, uid: $1.uid)) }
+        case .checkedEdit(let edit, let expected, let dryRun):
+            .local { $0.check(edit, expected: expected, dryRun: dryRun, $1) }
 
-        // Queries of the leader.
-        case .status: .leader(.query { $0.answerStatus(to: $1, id: $2) })
-        case .forecast(let supposition): .leader(.query { $0.answerForecast(supposition, to: $1, id: $2) })
+        // The leader.
+        case .status: .leaderQuery { $0.answerStatus(to: $1) }
+        case .forecast(let supposition): .leaderQuery { $0.answerForecast(supposition, to: $1) }
         case .configuration: .query { .configuration($0.core.state.configuration, version: $0.core.state.version) }
         case .settlement:
             .query { .settlement(SettlementAnswer(core: $0.core, isQuorate: $0.statusBuilder.isQuorate).view()) }
         case .failoverCheck(let node): .query { FailoverCheck(core: $0.core, now: Clock.monotonic()).answer(node) }
         case .placement(let resource): .query { PlacementAnswer(core: $0.core).answer(resource) }
 
-        // Changes.
-        case .edit(let edit, let expected): .change { $0.edit(edit, expected: expected, core: $2) }
-        case .move(let name, let node, let end): .change { $0.move(name, to: node, for: end, core: $2) }
-        case .ban(let name, let node, let end): .change { $0.ban(&$1, name, node, for: end, core: $2) }
-        case .restart(let name, let node): .change { $0.restart(name, on: node, $2.state) }
-        case .skipDrain: .change { .success(.answer(.done(version: $2.state.version, notes: []))) }
-        case .clear(let name): .change { $0.clear(name, on: nil, $2.state) }
-        case .clearOnNode(let name, let node):
-            .change { desk, _, core in desk.node(node, core.state).flatMap { desk.clear(name, on: $0, core.state) } }
-        case .cleanup(let name, let node): .change { $0.cleanup(name, node: node, state: $2.state) }
-        case .refresh(let name, let node): .change { $0.refresh(name, node: node, state: $2.state) }
-        case .fence(let node): .change { $0.fence(node, core: $2) }
-        case .confirmOff(let node): .change { $0.confirmOff(node, core: $2) }
-        case .limitStandby(let node): .change { $0.limitStandby(node, $2.state) }
-        case .replaceNode(let node, let addresses): .change { $0.replaceNode(node, addresses: addresses, core: $2) }
-        case .rotateKey(let force): .change { $0.rotateKey(&$1, force: force, core: $2) }
-        case .retireKey(let force): .change { $0.retireKey(force: force, core: $2) }
-        case .stopLeavingResources: .commit(.stopAllLeavingResources)
-        case .stopAll: .commit(.stopAll)
-        case .record(let changes, let batch): .commit(.attributes(changes, batch))
-        case .seedAttributes(let seed, let names): .commit(.seedAttributes(seed, resources: names))
-        case .storeCertificate(let certificate): .commit(.storeCertificate(certificate))
-        case .removeCertificate(let path, let force): .commit(.removeCertificate(path: path, force: force))
+        case .edit, .move, .ban, .restart, .skipDrain, .clear, .clearOnNode, .cleanup, .refresh, .fence, .confirmOff,
+            .limitStandby, .replaceNode, .rotateKey, .retireKey, .stopLeavingResources, .stopAll, .record,
+            .seedAttributes, .storeCertificate, .removeCertificate:
+            .change
 
         // All nodes.
         case .loadBalancerStatus(let name, let everyNode):

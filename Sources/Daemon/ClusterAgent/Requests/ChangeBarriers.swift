@@ -4,6 +4,7 @@ import LinuxIO
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 
 /// Holds the replies to changes back, and queries the nodes for each `ChangeBarrier`.
 ///

@@ -1,7 +1,9 @@
 import AdminAPI
-import NodeCore
 import Primitives
-import ReplicatedState
+import RequestCore
+
+/// Delivers the response to an admin request; it may be called from any thread.
+typealias AdminReply = @Sendable (AdminResponse) -> Void
 
 /// The code that handles an admin request, in the form that its route needs.
 enum RequestHandler {
@@ -18,21 +20,18 @@ enum RequestHandler {
         let peer: NodeID
     }
 
-    /// What the leader does with a request.
-    enum LeaderWork {
-        case query(Query)
-        case change(Planner)
+    /// The sender of a query that `RequestDesk` has routed to this node.
+    enum Requester {
+        case here(AdminReply)
+        case peer(NodeID, id: Random128)
     }
-
-    /// Answers on the leader, or on any node while there is none.
-    typealias Query = (AgentLoop, RequestDesk.Origin, Random128) -> Void
-    /// Returns the log entries to commit, or the response if there are none.
-    typealias Planner = (RequestDesk, inout RequestDesk.Pending, NodeCore) -> Plan
-    typealias Plan = Result<RequestDesk.Beginning, RequestDesk.Refusal>
 
     /// Runs on the receiving node, and never for a peer.
     case local((AgentLoop, Call) -> Void)
-    case leader(LeaderWork)
+    /// Answers on the leader, or on any node while there is none.
+    case leaderQuery((AgentLoop, Requester) -> Void)
+    /// `ChangePlanner` decides it on the leader.
+    case change
     /// `own` runs on the receiving node, and `peer` on each node that it passes the request to.
     case allNodes(own: (AgentLoop, Call) -> Void, peer: (AgentLoop, PeerCall) -> Void)
 
@@ -43,12 +42,6 @@ enum RequestHandler {
 
     /// A query that the leader answers at once.
     static func query(_ answer: @escaping (AgentLoop) -> AdminResponse) -> RequestHandler {
-        .leader(.query { loop, origin, id in loop.respond(answer(loop), id: id, to: origin) })
+        .leaderQuery { loop, requester in loop.respond(answer(loop), to: requester) }
     }
-
-    /// A change that the leader checks first.
-    static func change(_ planner: @escaping Planner) -> RequestHandler { .leader(.change(planner)) }
-
-    /// A change that is proposed as it is.
-    static func commit(_ entry: Change) -> RequestHandler { .change { _, _, _ in .success(.changes([entry])) } }
 }

@@ -7,6 +7,7 @@ import Placement
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 
 /// Collects what the leader has still to do, for `--wait`.
 struct SettlementAnswer {

@@ -1,9 +1,11 @@
 import AdminAPI
+import AdminIO
 import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 
 extension VersionReader {
     /// Reads this node's state, and describes changes and their authors as the timeline does.

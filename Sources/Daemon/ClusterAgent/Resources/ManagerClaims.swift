@@ -1,5 +1,6 @@
 import ClusterModel
 import Primitives
+import RequestCore
 import XML
 
 /// What Pacemaker and keepalived manage on this node.
@@ -23,7 +24,7 @@ struct ManagerClaims: Hashable, Sendable {
         for resource in resources {
             if pacemaker.contains(where: { Self.isSame($0, resource) }) {
                 result[resource.name] = "Pacemaker"
-            } else if let address: IPAddress = AddressCheck.virtualAddress(resource), keepalived.contains(address) {
+            } else if let address: IPAddress = resource.heldAddress, keepalived.contains(address) {
                 result[resource.name] = "keepalived"
             }
         }
@@ -60,7 +61,7 @@ struct ManagerClaims: Hashable, Sendable {
 
     /// Names may differ between the two managers, and equal names may be different things.
     private static func isSame(_ primitive: Primitive, _ resource: Resource) -> Bool {
-        if let address: IPAddress = AddressCheck.virtualAddress(resource) {
+        if let address: IPAddress = resource.heldAddress {
             return primitive.type.hasPrefix("IP")
                 && ["ip", "ipv6addr"].contains { primitive.parameters[$0].flatMap { IPAddress($0) } == address }
         }

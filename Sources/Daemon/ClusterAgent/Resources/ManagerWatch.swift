@@ -4,6 +4,7 @@ import KeepalivedConfig
 import LinuxIO
 import Primitives
 import Processes
+import RequestCore
 import Supervision
 import XML
 
@@ -107,7 +108,7 @@ final class ManagerWatch {
         }
         let file: KeepalivedFile = KeepalivedFile(name: path, text: content, node: "local", configID: id)
         return (try? ImportedVirtualIPs(files: [file], includes: includes))
-            .map { Set($0.resources.compactMap(AddressCheck.virtualAddress)) }
+            .map { Set($0.resources.compactMap(\.heldAddress)) }
     }
 
     private static func paths(matching pattern: String) -> [String] {

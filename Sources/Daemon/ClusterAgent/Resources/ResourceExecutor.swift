@@ -7,6 +7,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 import ResourceRunner
 import Supervision
 
@@ -91,7 +92,7 @@ final class ResourceExecutor {
         let theirs: [Resource] = managers.keys.filter { state.assignments[$0] == nil }.compactMap {
             state.configuration.resource(named: $0)
         }
-        operations.unclaimed.managedElsewhere = Set(theirs.compactMap(AddressCheck.virtualAddress))
+        operations.unclaimed.managedElsewhere = Set(theirs.compactMap(\.heldAddress))
     }
 
     /// Lets the guard exit, because nothing runs here any more.

@@ -4,6 +4,7 @@ import LinuxIO
 import Logging
 import NodeCore
 import Primitives
+import RequestCore
 import ResourceRunner
 
 /// Shares the connections and address conflicts of virtual IPs with the peers, and repeats announcements.

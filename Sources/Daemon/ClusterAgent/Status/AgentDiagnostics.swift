@@ -5,6 +5,7 @@ import Logging
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 
 /// Logs events, stalls and alarms, and keeps what `haven status` shows of them.
 final class AgentDiagnostics {

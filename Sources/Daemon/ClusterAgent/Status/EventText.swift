@@ -5,6 +5,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 
 /// The log lines for the core's events.
 struct EventText {

@@ -2,6 +2,7 @@ import AdminAPI
 import ClusterModel
 import Primitives
 import ReplicatedState
+import RequestCore
 
 extension ListenerView {
     /// Sets the virtual IPs of each listener, and passes them on to the pools that it routes to.

@@ -4,6 +4,7 @@ import LinuxIO
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 import TransportCore
 
 /// The part of `haven status` that only the node which received the request knows.

@@ -4,6 +4,7 @@ import Consensus
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 
 /// The state of a node, from heartbeats and from what the log records of its latest incarnation.
 struct NodeStanding {
@@ -51,7 +52,7 @@ struct NodeStanding {
 extension NodeCore {
     /// Whether an incarnation of a node is known to run nothing any more: it was stopped or fenced.
     func hasEnded(_ node: NodeID, _ incarnation: Incarnation) -> Bool {
-        if hasDeparted(node) || state.isProvenDead(node, incarnation) { return true }
+        if consensus.peer(node)?.state == .left || state.isProvenDead(node, incarnation) { return true }
         if let dead: Incarnation = consensus.deathFacts.newest(of: node), dead >= incarnation { return true }
         return state.isStopped(node, incarnation) && !isHeard(node)
     }

@@ -5,6 +5,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 
 /// The state of a resource, from its assignment and from the report of its node.
 struct ResourceStanding {

@@ -1,5 +1,6 @@
 import AdminAPI
 import NodeCore
+import RequestCore
 import Supervision
 
 /// Builds the status of a restarted node that has no leader from its stored log, off the core thread.

@@ -6,6 +6,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 
 /// Builds what operators see from what one node's core knows.
 struct StatusBuilder {
@@ -93,10 +94,7 @@ struct StatusBuilder {
     }
 
     /// A leader is part of a quorum while one answers it; another node while it holds a lease of a leader.
-    var isQuorate: Bool {
-        if core.consensus.role == .leader { return core.consensus.decides(at: now) }
-        return core.consensus.isQuorate && core.consensus.holdsLease(at: now)
-    }
+    var isQuorate: Bool { core.isQuorate(at: now) }
 
     private func isHeard(_ peer: PeerView) -> Bool {
         if case .alive = peer.state { return true }

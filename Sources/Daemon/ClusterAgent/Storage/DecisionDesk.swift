@@ -3,6 +3,7 @@ import LinuxIO
 import Placement
 import Primitives
 import ReplicatedState
+import RequestCore
 import Supervision
 import Synchronization
 

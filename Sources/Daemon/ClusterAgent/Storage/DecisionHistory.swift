@@ -5,6 +5,7 @@ import LinuxIO
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 import Supervision
 
 /// Records the plans that this node makes as the leader, and serves queries about them without blocking.

@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import Foundation
 import Glibc
 import LinuxIO

@@ -2,6 +2,7 @@ import ClusterModel
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 import Timeline
 
 /// The timeline's event for a log entry.

@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import RequestCore
 import Timeline
 
 /// The events of one fence.

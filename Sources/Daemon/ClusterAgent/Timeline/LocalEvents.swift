@@ -4,6 +4,7 @@ import LoadBalancerModel
 import NodeCore
 import Primitives
 import ReplicatedState
+import RequestCore
 import Timeline
 
 /// Turns what this node has seen into timeline events.
@@ -78,7 +79,7 @@ struct LocalEvents {
     private static func impact(ofLosing member: MemberState, _ state: ClusterState) -> String? {
         guard state.protocolLevel >= TimelineEvent.causeLevel else { return nil }
         let servers: Int = state.configuration.listeners.lazy.flatMap(\.servers).count {
-            ProxyView.node(of: $0, in: state)?.id == member.node
+            $0.clusterNode(in: state)?.id == member.node
         }
         var parts: [String] =
             member.resources.count > mostNamed ? ["\(member.resources.count) resources"] : member.resources

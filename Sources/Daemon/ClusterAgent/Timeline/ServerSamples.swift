@@ -5,6 +5,7 @@ import LoadBalancerModel
 import Primitives
 import ProxyControl
 import ReplicatedState
+import RequestCore
 import Timeline
 
 /// Reports the servers of those listeners whose clients this node serves.
@@ -69,7 +70,7 @@ struct ServerSamples {
         _ context: TimelineContext,
         _ causes: CauseTracker
     ) -> Bool {
-        let node: Node? = ProxyView.node(of: server, in: context.state)
+        let node: Node? = server.clusterNode(in: context.state)
         sample.node = node?.name
         // A withdrawn server is not checked.
         if condition == .draining { return false }

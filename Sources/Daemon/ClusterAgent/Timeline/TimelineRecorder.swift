@@ -9,6 +9,7 @@ import Placement
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 import Timeline
 
 /// The core thread's side of the timeline: it picks out what matters and hands it to the worker as values.

@@ -5,6 +5,7 @@ import LinuxIO
 import Primitives
 import ProxyControl
 import ReplicatedState
+import RequestCore
 import Supervision
 import Synchronization
 import Timeline

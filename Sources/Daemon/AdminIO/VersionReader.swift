@@ -1,3 +1,4 @@
+public import AdminAPI
 public import ClusterModel
 import FoundationEssentials
 import Primitives

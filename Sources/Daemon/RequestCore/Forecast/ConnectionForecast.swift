@@ -3,7 +3,6 @@ import Balancing
 import ClusterModel
 import LoadBalancerModel
 import Primitives
-import ProxyControl
 import Recovery
 import ReplicatedState
 
@@ -28,11 +27,11 @@ struct ConnectionForecast {
     /// The virtual IPs that would keep their name and lose their address.
     var addressChanges: [ForecastEffects.AddressChange] {
         before.configuration.resources.compactMap { old in
-            guard let address: IPAddress = AddressCheck.virtualAddress(old),
+            guard let address: IPAddress = old.heldAddress,
                 let new: Resource = after.configuration.resources.first(where: { $0.name == old.name }),
-                AddressCheck.virtualAddress(new) != address
+                new.heldAddress != address
             else { return nil }
-            return .init(resource: old.name, from: address, to: AddressCheck.virtualAddress(new))
+            return .init(resource: old.name, from: address, to: new.heldAddress)
         }
     }
 
@@ -44,11 +43,11 @@ struct ConnectionForecast {
     }
 
     private func entry(forAddressOf unit: Resource) -> Entry? {
-        guard let address: IPAddress = AddressCheck.virtualAddress(unit),
+        guard let address: IPAddress = unit.heldAddress,
             let holder: NodeID = before.assignments[unit.name]?.node,
             !resources.transition.postponed.contains(unit.name)
         else { return nil }
-        let successor: Resource? = after.configuration.resources.first { AddressCheck.virtualAddress($0) == address }
+        let successor: Resource? = after.configuration.resources.first { $0.heldAddress == address }
         let target: NodeID? = successor.flatMap { resources.places[$0.name] }
         var entry: Entry = Entry(.end, address: "\(address)", node: resources.name(holder), reason: "")
         if let target, target != holder {
@@ -94,7 +93,7 @@ struct ConnectionForecast {
     }
 
     private func fate(of old: Server, becoming new: Server?, in listener: Listener) -> (Entry.Outcome, String)? {
-        let node: Node? = ProxyView.node(of: old, in: before)
+        let node: Node? = old.clusterNode(in: before)
         if let node, lost.contains(node.id) { return (.end, "its node is lost") }
         if let unit: ResourceName = interruptedService(of: old, on: node?.id) {
             return (.end, "its resource \(unit) is stopped")
@@ -135,7 +134,7 @@ struct ConnectionForecast {
 
     /// The server is assumed to pass its checks.
     private func condition(of server: Server, in state: ClusterState) -> ServerCondition {
-        let node: NodeCondition = ProxyView.node(of: server, in: state)?.standby == true ? .standby : .available
+        let node: NodeCondition = server.clusterNode(in: state)?.standby == true ? .standby : .available
         return ServerCondition(admin: server.state, isHealthy: true, node: node, weight: server.weight)
     }
 }

@@ -1,20 +1,21 @@
-import AdminAPI
+public import AdminAPI
 import ClusterModel
-import Consensus
-import NodeCore
-import Primitives
+public import Consensus
+public import NodeCore
+public import Primitives
 import ReplicatedState
 
 /// Decides on the commands with which an operator restores a lost quorum.
-enum QuorumOverride {
-    enum Verdict: Equatable {
+public enum QuorumOverride {
+    /// The decision on an unblock.
+    public enum Verdict: Equatable {
         /// This node may continue without these voters.
         case allowed([Voter])
         case refused(AdminFailure)
     }
 
     /// Checks `haven quorum unblock` before anything is changed.
-    static func unblock(dead names: [NodeName], core: NodeCore) -> Verdict {
+    public static func unblock(dead names: [NodeName], core: NodeCore) -> Verdict {
         var dead: [Voter] = []
         for name in names {
             guard let node = core.otherNode(named: name) else { return .refused(.noOtherNode(name, core)) }
@@ -33,7 +34,7 @@ enum QuorumOverride {
     }
 
     /// The node that `haven stonith confirm` names, if this half of the voters needs it fenced to regain quorum.
-    static func fenceTarget(named name: NodeName, core: NodeCore) -> NodeID? {
+    public static func fenceTarget(named name: NodeName, core: NodeCore) -> NodeID? {
         guard let node = core.state.configuration.node(named: name)?.id, !core.isHeard(node),
             core.wantedDead.contains(where: { $0.node == node })
         else { return nil }
@@ -41,7 +42,7 @@ enum QuorumOverride {
     }
 
     /// A note for each node that must still be fenced before there is quorum.
-    static func remainingTargets(core: NodeCore) -> [String] {
+    public static func remainingTargets(core: NodeCore) -> [String] {
         core.wantedDead.map { "there is no quorum until \(core.nodeName($0.node)) is off too" }
     }
 

@@ -1,5 +1,8 @@
+public import AdminAPI
+import CLinux
 import FoundationEssentials
 import Glibc
+import LinuxIO
 
 /// Why the agent gave no answer.
 public enum AdminClientError: Error, Hashable, Sendable {
@@ -34,7 +37,7 @@ public struct AdminClient: Sendable {
     public func send(_ request: AdminRequest) throws(AdminClientError) -> AdminResponse {
         let body: Data
         do { body = try AdminCodec.encode(request) } catch { throw .malformed("\(error)") }
-        let descriptor = try connect()
+        let descriptor: Int32 = try connect()
         defer { close(descriptor) }
         try write(HTTPMessage.request(body: body), descriptor)
         let message = try read(descriptor)
@@ -47,13 +50,13 @@ public struct AdminClient: Sendable {
 
     private func connect() throws(AdminClientError) -> Int32 {
         do {
-            return try UnixSocket.connected(to: path, timeoutSeconds: timeoutSeconds)
+            return try StreamSocket.connectUnix(path: path, timeoutSeconds: timeoutSeconds).release()
         } catch {
-            switch error.errno {
+            switch error.code {
             case ENOENT, ECONNREFUSED: throw .agentDown(path: path)
             case EACCES, EPERM: throw .denied(path: path)
             case EAGAIN: throw .timeout(seconds: timeoutSeconds)
-            default: throw .system(error.text)
+            default: throw .system("\(path): \(error.reason)")
             }
         }
     }
@@ -61,14 +64,16 @@ public struct AdminClient: Sendable {
     private func write(_ bytes: Data, _ descriptor: Int32) throws(AdminClientError) {
         var left = Array(bytes)[...]
         while !left.isEmpty {
-            let count = UnixSocket.send(left, to: descriptor)
+            let count: Int = left.withUnsafeBytes {
+                haven_send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL))
+            }
             if count >= 0 {
                 left = left.dropFirst(count)
                 continue
             }
             // The agent may have answered and closed before it read all: that answer is what counts.
-            if errno == EPIPE { return }
-            if errno != EINTR { throw failure(errno, "send") }
+            if -count == EPIPE { return }
+            if -count != EINTR { throw failure(Int32(-count), "send") }
         }
     }
 
@@ -76,10 +81,10 @@ public struct AdminClient: Sendable {
         var reader: MessageReader = MessageReader(.response)
         var buffer = [UInt8](repeating: 0, count: 65_536)
         while true {
-            let count = UnixSocket.receive(into: &buffer, from: descriptor)
+            let count: Int = buffer.withUnsafeMutableBytes { haven_recv(descriptor, $0.baseAddress, $0.count, 0) }
             if count < 0 {
-                if errno == EINTR { continue }
-                throw failure(errno, "receive")
+                if -count == EINTR { continue }
+                throw failure(Int32(-count), "receive")
             }
             if count == 0 { throw .disconnected }
             do {
@@ -94,7 +99,7 @@ public struct AdminClient: Sendable {
         switch number {
         case EAGAIN: .timeout(seconds: timeoutSeconds)
         case ECONNRESET: .disconnected
-        default: .system(SocketFailure(errno: number, operation: operation).text)
+        default: .system(SystemError(call: operation, code: number).description)
         }
     }
 }

@@ -1,23 +1,23 @@
-import AdminAPI
+public import AdminAPI
 import ClusterModel
 import Consensus
-import NodeCore
+public import NodeCore
 import Placement
-import Primitives
+public import Primitives
 import ReplicatedState
 
 /// What a planned failover would move, and what speaks against doing it now.
-struct FailoverCheck {
-    let core: NodeCore
-    let now: Instant
+public struct FailoverCheck {
+    private let core: NodeCore
+    private let now: Instant
+
+    /// Checks the state of a leader at that time.
+    public init(core: NodeCore, now: Instant) { (self.core, self.now) = (core, now) }
 
     /// The answer for a node to empty; nil takes the one with most resources.
-    func answer(_ name: NodeName?) -> AdminResponse {
+    public func answer(_ name: NodeName?) -> AdminResponse {
         let configuration = core.state.configuration
-        if let name, configuration.node(named: name) == nil {
-            let names = configuration.nodes.map(\.name).joined(separator: ", ")
-            return .failed(AdminFailure(.refused, "there is no node \"\(name)\"; nodes: \(names)"))
-        }
+        if let name, configuration.node(named: name) == nil { return .failed(.noNode(name, core)) }
         guard let node = name.flatMap(configuration.node(named:)) ?? busiest(configuration) else {
             let text = "no resource is running, so there is nothing to fail over"
             return .failed(AdminFailure(.refused, text, remedy: "create one first: haven resource create"))
@@ -46,17 +46,10 @@ struct FailoverCheck {
             .max { (counts[$0.id] ?? 0, $1.id) < (counts[$1.id] ?? 0, $0.id) }
     }
 
-    private func isOnline(_ node: NodeID) -> Bool {
-        if node == core.id { return true }
-        if case .alive = core.consensus.peer(node)?.state { return true }
-        return false
-    }
-
     private func objections(_ moves: [FailoverView.Move], _ node: Node) -> [String] {
-        let status = StatusBuilder(core: core, now: now)
         var objections: [String] = []
-        if !status.isQuorate { objections.append("there is no quorum") }
-        for node in core.state.configuration.nodes where !isOnline(node.id) {
+        if !core.isQuorate(at: now) { objections.append("there is no quorum") }
+        for node in core.state.configuration.nodes where !core.isOnline(node.id) {
             objections.append(
                 "\(node.name) is not online: while it is missing, a fault during the test could stop the service"
             )
@@ -70,7 +63,9 @@ struct FailoverCheck {
         }
         for move in moves {
             guard let target: Node = move.to.flatMap(configuration.node(named:)) else { continue }
-            if let text: String = core.objection(toMoving: move.resource, to: target.id) { objections.append(text) }
+            if let text: String = ForecastAnswer(core: core).objection(toMoving: move.resource, to: target.id) {
+                objections.append(text)
+            }
         }
         for move in moves where move.to == nil { objections.append("no other node could run \(move.resource)") }
         for (resource, nodes) in core.state.failures.sorted(by: { $0.key < $1.key }) where !nodes.isEmpty {

@@ -1,7 +1,9 @@
 import AdminAPI
+import Balancing
 import NodeCore
 import Primitives
 import ProxyControl
+import RequestCore
 import Supervision
 import Synchronization
 
@@ -16,7 +18,7 @@ final class ForecastWorker {
     private static let capacity: Int = 16
 
     private let active: Active = Active()
-    /// Started on first use, because only a leader needs it.
+    /// Started on first use.
     private lazy var worker: JobWorker? = try? JobWorker(name: "forecast", limit: Self.capacity)
 
     /// Replies with the forecast; `id` identifies a request that may be repeated.
@@ -32,8 +34,18 @@ final class ForecastWorker {
             if let id { active.requests.withLock { _ = $0.remove(id) } }
             reply(response)
         }
-        if worker?.offer({ finish(ForecastAnswer(core: core, health: health).answer(supposition)) }) != true {
-            finish(.failed(.busy))
+        let isTaken: Bool = offer {
+            let down: [(String, Set<String>)] = health.map { ($0.name, Set($0.servers.filter(\.isOut).map(\.name))) }
+            finish(ForecastAnswer(core: core, down: Dictionary(down) { $1 }).answer(supposition))
         }
+        if !isTaken { finish(.failed(.busy)) }
     }
+
+    /// Queues a job; false if too many wait.
+    func offer(_ job: @escaping @Sendable () -> Void) -> Bool { worker?.offer(job) == true }
+}
+
+extension ServerReport {
+    /// A server that drains only because of its node's standby still counts as healthy.
+    fileprivate var isOut: Bool { status != .up && (status != .drain || node == .available) }
 }

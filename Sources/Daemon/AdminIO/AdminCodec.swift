@@ -1,3 +1,4 @@
+public import AdminAPI
 public import FoundationEssentials
 import Primitives
 

@@ -1,13 +1,13 @@
-public import Primitives
+import Primitives
 
 /// Decides where an operator's request is served: here while this node leads, and otherwise on the leader, to which it
 /// is sent until a response arrives or the request expires.
 ///
 /// A request keeps its ID wherever it is sent, so that the leader serves a repeated one only once. `Work` is the
 /// caller's state for a request.
-public struct RequestCoordinator<Work, Response> {
+struct RequestCoordinator<Work, Response> {
     /// What became of a request that arrived.
-    public enum Admission {
+    enum Admission {
         /// It is pending now.
         case admitted
         /// It is pending already, or this node does not lead; the peer will ask again.
@@ -35,20 +35,20 @@ public struct RequestCoordinator<Work, Response> {
     private var responses: [(id: Random128, response: Response)] = []
 
     /// Makes the coordinator of a node.
-    public init(node: NodeID) { self.node = node }
+    init(node: NodeID) { self.node = node }
 
     /// The pending requests, in the order in which they expire.
-    public var pending: [(id: Random128, work: Work)] {
+    var pending: [(id: Random128, work: Work)] {
         entries.sorted { $0.value.terms.deadline < $1.value.terms.deadline }.map { ($0.key, $0.value.work) }
     }
 
     /// When `step` must be called at the latest.
-    public var nextDeadline: Instant? {
+    var nextDeadline: Instant? {
         entries.values.map { min($0.nextTry ?? $0.terms.deadline, $0.terms.deadline) }.min()
     }
 
     /// Takes a request from the admin socket or from a peer.
-    public mutating func admit(_ id: Random128, _ work: Work, terms: RequestTerms, isLeading: Bool) -> Admission {
+    mutating func admit(_ id: Random128, _ work: Work, terms: RequestTerms, isLeading: Bool) -> Admission {
         if terms.isFromPeer {
             if entries[id] != nil { return .ignored }
             if let known = responses.first(where: { $0.id == id }) { return .answered(known.response) }
@@ -60,7 +60,7 @@ public struct RequestCoordinator<Work, Response> {
     }
 
     /// Decides what to do next with a pending request.
-    public mutating func step(_ id: Random128, leader: NodeID?, isLeading: Bool, now: Instant) -> RequestStep {
+    mutating func step(_ id: Random128, leader: NodeID?, isLeading: Bool, now: Instant) -> RequestStep {
         guard var entry: Entry = entries[id] else { return .wait }
         if now >= entry.terms.deadline { return leader == nil && !entry.mayHaveEffect ? .noLeader : .timedOut }
         if entry.isProposed { return .follow }
@@ -79,46 +79,46 @@ public struct RequestCoordinator<Work, Response> {
     }
 
     /// Replaces the caller's state, unless the request has ended.
-    public mutating func update(_ id: Random128, _ work: Work) { entries[id]?.work = work }
+    mutating func update(_ id: Random128, _ work: Work) { entries[id]?.work = work }
 
     /// Records that this node has proposed the request's changes.
-    public mutating func proposed(_ id: Random128) {
+    mutating func proposed(_ id: Random128) {
         entries[id]?.nextTry = nil
         entries[id]?.isProposed = true
         entries[id]?.mayHaveEffect = true
     }
 
     /// Routes a request again, at a time or (nil) at the next step.
-    public mutating func retry(_ id: Random128, at time: Instant?) {
+    mutating func retry(_ id: Random128, at time: Instant?) {
         entries[id]?.nextTry = time
         entries[id]?.isProposed = false
     }
 
     /// Ends a request, and returns the caller's state if it was pending.
     @discardableResult
-    public mutating func remove(_ id: Random128) -> Work? { entries.removeValue(forKey: id)?.work }
+    mutating func remove(_ id: Random128) -> Work? { entries.removeValue(forKey: id)?.work }
 
     /// Keeps the response to a peer's request, in case it is lost.
-    public mutating func remember(_ response: Response, for id: Random128) {
+    mutating func remember(_ response: Response, for id: Random128) {
         responses.append((id, response))
         if responses.count > RequestLimits.responses { responses.removeFirst() }
     }
 }
 
 /// What the routing of a request depends on.
-public struct RequestTerms: Sendable {
+struct RequestTerms: Sendable {
     let isFromPeer: Bool
     let deadline: Instant
     let localFallback: Instant?
 
     /// From `localFallback` on, a node that knows no leader serves the request itself; it is nil for a change.
-    public init(isFromPeer: Bool, deadline: Instant, localFallback: Instant?) {
+    init(isFromPeer: Bool, deadline: Instant, localFallback: Instant?) {
         (self.isFromPeer, self.deadline, self.localFallback) = (isFromPeer, deadline, localFallback)
     }
 }
 
 /// What the caller must do with a pending request.
-public enum RequestStep: Hashable, Sendable {
+enum RequestStep: Hashable, Sendable {
     /// Nothing yet.
     case wait
     /// Serve it on this node, and then call `remove`, `proposed` or `retry`.
@@ -134,9 +134,9 @@ public enum RequestStep: Hashable, Sendable {
 }
 
 /// The bounds of `RequestCoordinator`.
-public enum RequestLimits {
+enum RequestLimits {
     /// The time between the first two tries to reach the leader.
-    public static let retryInterval: Duration = .milliseconds(300)
+    static let retryInterval: Duration = .milliseconds(300)
     /// The most requests at once.
     static let pending: Int = 256
     /// The most responses that are kept for peers.

@@ -63,7 +63,7 @@ enum QuorumOutlook: Equatable {
         _ configuration: ClusterConfiguration
     ) -> Bool {
         guard self == .lost else { return true }
-        if AddressCheck.virtualAddress(unit) != nil || requirement == .lease { return false }
+        if unit.heldAddress != nil || requirement == .lease { return false }
         guard configuration.isManaged(unit.name, on: node) else { return true }
         switch configuration.properties.withoutQuorum ?? .demote {
         case .stop, .fence: return false

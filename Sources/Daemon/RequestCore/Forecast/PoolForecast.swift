@@ -1,9 +1,7 @@
 import AdminAPI
-import Balancing
 import ClusterModel
 import LoadBalancerModel
 import Primitives
-import ProxyControl
 import Recovery
 import ReplicatedState
 
@@ -25,17 +23,10 @@ struct PoolForecast {
     let resources: ResourceForecast
     let lost: Set<NodeID>
 
-    /// A server that `health` does not list is assumed to pass its checks.
-    func entries(health: [ListenerStatus]) -> [ForecastEffects.Pool] {
+    /// `down` names the servers of each listener that are out of rotation; all others are assumed to pass their checks.
+    func entries(down: [String: Set<String>]) -> [ForecastEffects.Pool] {
         guard !lost.isEmpty || after.configuration.nodes.contains(where: entersStandby) else { return [] }
-        let reports: [String: [ServerReport]] = Dictionary(health.map { ($0.name, $0.servers) }) { $1 }
-        return after.configuration.listeners.compactMap { listener in
-            entry(for: listener, down: Set((reports[listener.name] ?? []).filter(Self.isOut).map(\.name)))
-        }
-    }
-
-    private static func isOut(_ report: ServerReport) -> Bool {
-        report.status != .up && (report.status != .drain || report.node == .available)
+        return after.configuration.listeners.compactMap { entry(for: $0, down: down[$0.name] ?? []) }
     }
 
     private func entersStandby(_ node: Node) -> Bool {
@@ -49,7 +40,7 @@ struct PoolForecast {
         var awaited: ResourceName?
         var isNewlyKept: Bool = false
         for server in listener.servers where server.state == .ready && server.weight > 0 {
-            let node: Node? = ProxyView.node(of: server, in: after)
+            let node: Node? = server.clusterNode(in: after)
             let isUp: Bool = !down.contains(server.name)
             switch fate(of: server, on: node, isUp: isUp) {
             case .serves: return nil

@@ -1,10 +1,14 @@
-public import Balancing
 public import LoadBalancerModel
 
 /// When the proxy ends established sessions; `haven plan` forecasts by the same rules.
 extension Listener {
     /// Whether sessions end when their server is removed or gets another address, because all clients must share one.
     public var endsSessionsOfReplacedServers: Bool { sticksTogether }
+
+    /// Whether withdrawing a server cuts its connections, because its clients must not be on two servers at once.
+    public func cutsOnWithdrawal(_ server: Server) -> Bool {
+        sticksTogether || (mode == .tcp && server.onMarkedDown == .shutdownSessions)
+    }
 
     /// Whether a server in this condition loses its sessions.
     ///

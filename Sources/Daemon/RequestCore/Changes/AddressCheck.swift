@@ -1,13 +1,11 @@
-import ClusterModel
+public import ClusterModel
 import ConfigurationSchema
 import NodeCore
-import Primitives
+public import Primitives
 import ReplicatedState
 
 /// The leader's check of new virtual IPs and heartbeat addresses against the addresses that the nodes really have.
 struct AddressCheck {
-    typealias Refusal = RequestDesk.Refusal
-
     /// The protocol level from which all nodes keep a link's former path after an address has changed.
     private static let changeLevel: UInt8 = 3
     /// The subnet that is assumed for a virtual IP with a longer prefix, such as keepalived's /32.
@@ -81,9 +79,9 @@ struct AddressCheck {
     }
 
     private func conflicts(in changed: ClusterConfiguration) -> [(Resource, IPAddress, Node)] {
-        let known: Set<IPAddress> = Set(present.resources.compactMap(Self.virtualAddress))
+        let known: Set<IPAddress> = Set(present.resources.compactMap(\.heldAddress))
         return changed.resources.compactMap { resource in
-            guard let address: IPAddress = Self.virtualAddress(resource), !known.contains(address),
+            guard let address: IPAddress = resource.heldAddress, !known.contains(address),
                 let node: Node = changed.nodes.first(where: { has($0, address) })
             else { return nil }
             return (resource, address, node)
@@ -92,18 +90,6 @@ struct AddressCheck {
 
     private func has(_ node: Node, _ address: IPAddress) -> Bool {
         node.addresses.contains(address) || own[node.id]?.contains(address) == true
-    }
-
-    /// The address of a virtual IP, also of one that the distribution's agent runs.
-    static func virtualAddress(_ resource: Resource) -> IPAddress? {
-        switch resource.kind {
-        case .virtualIP(let specification): specification.address
-        case .ocf(let agent) where agent.provider == "heartbeat" && ["IPaddr", "IPaddr2"].contains(agent.type):
-            // In another network namespace the same address is a different one.
-            (agent.parameters["network_namespace"] ?? "").isEmpty
-                ? agent.parameters["ip"].flatMap { IPAddress($0) } : nil
-        case .ocf, .process, .systemd: nil
-        }
     }
 
     private func objection(toAddressesOf node: Node, in changed: ClusterConfiguration) -> Refusal? {
@@ -152,9 +138,23 @@ extension AddressCheck {
     /// A running node's report is newer than what the log has recorded.
     init(_ core: NodeCore) {
         let nodes: [NodeID] = core.state.configuration.nodes.map(\.id)
-        let running: Set<NodeID> = Set(nodes.filter { $0 == core.id || RequestDesk.isAlive($0, core) })
+        let running: Set<NodeID> = Set(nodes.filter(core.mayBeRunning))
         var own: [NodeID: [IPAddress]] = core.state.addresses ?? [:]
         for node in running { own[node] = core.reports[node]?.addresses ?? own[node] }
         self.init(present: core.state.configuration, level: core.state.protocolLevel, running: running, own: own)
+    }
+}
+
+extension Resource {
+    /// The address of a virtual IP, also of one that the distribution's agent runs.
+    public var heldAddress: IPAddress? {
+        switch kind {
+        case .virtualIP(let specification): specification.address
+        case .ocf(let agent) where agent.provider == "heartbeat" && ["IPaddr", "IPaddr2"].contains(agent.type):
+            // In another network namespace the same address is a different one.
+            (agent.parameters["network_namespace"] ?? "").isEmpty
+                ? agent.parameters["ip"].flatMap { IPAddress($0) } : nil
+        case .ocf, .process, .systemd: nil
+        }
     }
 }

@@ -1,18 +1,18 @@
-import AdminAPI
+public import AdminAPI
 import ClusterModel
 import LoadBalancerModel
-import NodeCore
-import Primitives
+public import NodeCore
+public import Primitives
 import ReplicatedState
-
-/// Delivers the response to an admin request; it may be called from any thread.
-typealias AdminReply = @Sendable (AdminResponse) -> Void
 
 /// Failures that several handlers share.
 extension AdminFailure {
-    static let noRandomness: AdminFailure = AdminFailure(.failed, "cannot get random numbers from the kernel")
-    static let busy: AdminFailure = AdminFailure(.refused, "too many requests are in progress; try again")
-    static let timedOut: AdminFailure = AdminFailure(
+    /// The kernel gave no random bytes.
+    public static let noRandomness: AdminFailure = AdminFailure(.failed, "cannot get random numbers from the kernel")
+    /// A queue is full.
+    public static let busy: AdminFailure = AdminFailure(.refused, "too many requests are in progress; try again")
+    /// The request has expired, and may have taken effect.
+    public static let timedOut: AdminFailure = AdminFailure(
         .timeout,
         "the request did not complete in time",
         remedy: "check its result with haven status"
@@ -23,8 +23,18 @@ extension AdminFailure {
         remedy: "haven quorum status shows which nodes are missing"
     )
 
+    static func conflict(at version: ConfigurationVersion) -> AdminFailure {
+        let text: String = "the configuration was changed concurrently (it is now at version \(version))"
+        return AdminFailure(.conflict, text, remedy: "review it and repeat the command")
+    }
+
+    static func noNode(_ name: NodeName, _ core: NodeCore) -> AdminFailure {
+        let names: String = core.state.configuration.nodes.map(\.name).joined(separator: ", ")
+        return AdminFailure(.refused, "there is no node \"\(name)\"; nodes: \(names)")
+    }
+
     /// For a name that no listener has.
-    static func noListener(_ name: String, _ core: NodeCore) -> AdminFailure {
+    public static func noListener(_ name: String, _ core: NodeCore) -> AdminFailure {
         if core.state.configuration.node(core.id) == nil {
             let text: String = "this node has just started and does not have the configuration yet"
             return AdminFailure(.failed, text, remedy: "try again in a moment")
@@ -34,7 +44,7 @@ extension AdminFailure {
     }
 
     /// For a node name that is unknown or this node's own.
-    static func noOtherNode(_ name: NodeName, _ core: NodeCore) -> AdminFailure {
+    public static func noOtherNode(_ name: NodeName, _ core: NodeCore) -> AdminFailure {
         let names: String = core.state.configuration.nodes.map(\.name).joined(separator: ", ")
         return AdminFailure(.refused, "\"\(name)\" is not another node of this cluster; nodes: \(names)")
     }

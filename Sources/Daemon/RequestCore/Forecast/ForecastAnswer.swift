@@ -1,28 +1,29 @@
-import AdminAPI
+public import AdminAPI
 import ClusterModel
 import Consensus
-import NodeCore
+public import NodeCore
 import Placement
 import Primitives
-import ProxyControl
 import Recovery
 import ReplicatedState
 
 /// A dry run of a configuration change or a node failure.
-struct ForecastAnswer {
-    private typealias Refusal = RequestDesk.Refusal
+public struct ForecastAnswer {
     private typealias Obstacles = [ResourceName: [NodeName: String]]
 
     /// An instance is promoted once it runs, and its dependents are placed after that.
     private static let mostRounds: Int = 4
 
-    let core: NodeCore
-    /// What this node's proxy reports of its servers.
-    var health: [ListenerStatus] = []
+    private let core: NodeCore
+    private let down: [String: Set<String>]
+
+    /// `down` names the servers of each listener that this node's proxy has out of rotation.
+    public init(core: NodeCore, down: [String: Set<String>] = [:]) { (self.core, self.down) = (core, down) }
 
     private var state: ClusterState { core.state }
 
-    func answer(_ supposition: Supposition) -> AdminResponse {
+    /// The response to `AdminRequest.forecast`.
+    public func answer(_ supposition: Supposition) -> AdminResponse {
         do throws(Refusal) {
             return .forecast(try forecast(supposition))
         } catch {
@@ -67,7 +68,7 @@ struct ForecastAnswer {
             after: supposed,
             resources: resources,
             lost: lost
-        ).entries(health: health)
+        ).entries(down: down)
         effects.pools = pools.isEmpty ? nil : pools
         for pool in pools where pool.outcome == .kept {
             effects.connections.removeAll {
@@ -84,7 +85,8 @@ struct ForecastAnswer {
 
     /// Takes a configuration through the steps of `apply`, on a copy of the state.
     private func applying(_ file: ClusterConfiguration, seeding seed: AgentState?) throws(Refusal) -> ClusterState {
-        let changed: ClusterConfiguration = try RequestDesk.configuration(after: .replaceAll(file), core).get()
+        let planner: ChangePlanner = ChangePlanner(core: core) { Secret(String(repeating: "00", count: $0)) }
+        let changed: ClusterConfiguration = try planner.configuration(after: .replaceAll(file))
         guard changed != state.configuration else { return state }
         let change: Change = .configure(expected: state.version, changed)
         if let reason: String = core.dryRun(change) { throw Refusal(reason) }
@@ -154,6 +156,19 @@ struct ForecastAnswer {
         if let current { orders.append(StandingOrder(resource: resource, node: current, kind: .ban, begun: 0)) }
         let target: NodeID? = plan(state.configuration, without: [], orders: orders).node(of: resource)
         return target == current ? nil : target
+    }
+
+    /// Why clients would be served worse after a move; nil if they would not.
+    func objection(toMoving unit: ResourceName, to target: NodeID) -> String? {
+        guard var input: PlacementInput = core.plan?.input, let holder: NodeID = input.current[unit]?.node else {
+            return nil
+        }
+        input.moves[unit] = target
+        guard let ranking: ReadinessRanking = ReadinessRanking(input), ranking.prefers(holder, to: target, for: unit)
+        else { return nil }
+        return ranking.shortfall(of: target, for: unit).map {
+            "\(core.nodeName(target)) is not ready for \(unit): \($0)"
+        }
     }
 
     /// `running` replaces the current assignments.

@@ -1,6 +1,9 @@
+public import AdminAPI
+import CLinux
 import FlyingSocks
 import FoundationEssentials
 import Glibc
+import LinuxIO
 import Synchronization
 
 /// The agent's end of the socket: reads requests, awaits their handler, writes responses.
@@ -35,24 +38,24 @@ public final class AdminServer: Sendable {
     ) throws(StartFailure) {
         self.path = path
         self.handler = handler
-        do {
-            let number = UnixSocket.group(named: group)
-            if let slash = path.lastIndex(of: "/"), slash != path.startIndex {
-                try UnixSocket.prepareDirectory(String(path[..<slash]), group: number)
+        var id: gid_t = .max
+        let owner: String? = haven_find_group(group, &id) >= 0 ? group : nil
+        do throws(SystemError) {
+            if let slash: String.Index = path.lastIndex(of: "/"), slash != path.startIndex {
+                try Self.prepare(directory: String(path[..<slash]), group: owner.map { _ in id })
             }
-            if let other = try? UnixSocket.connected(to: path) {
-                close(other)
-                throw StartFailure(description: "\(path): another agent is listening on this socket; stop it first")
-            }
-            unlink(path)
-            listener = try UnixSocket.listening(at: path, group: number)
-        } catch let failure as SocketFailure {
-            throw StartFailure(description: "cannot listen on \(path): \(failure.text)")
-        } catch let failure as StartFailure {
-            throw failure
+            listener = try LocalListener.open(path: path, .init(mode: 0o660, group: owner), backlog: 64).release()
         } catch {
-            throw StartFailure(description: "cannot listen on \(path): \(error)")
+            let taken: String = "\(path): another agent is listening on this socket; stop it first"
+            throw StartFailure(description: error.code == EADDRINUSE ? taken : "cannot listen on \(path): \(error)")
         }
+    }
+
+    /// Creates the directory that guards the socket; an existing one gets the same permissions.
+    private static func prepare(directory path: String, group: gid_t?) throws(SystemError) {
+        try SystemError.check("mkdir", path) { mkdir(path, 0o750) == 0 || errno == EEXIST ? 0 : -Int(errno) }
+        if let group { try SystemError.check("chown", path) { chown(path, 0, group) == 0 ? 0 : -Int(errno) } }
+        try SystemError.check("chmod", path) { chmod(path, 0o750) == 0 ? 0 : -Int(errno) }
     }
 
     deinit { close(listener) }
@@ -78,7 +81,7 @@ public final class AdminServer: Sendable {
                 try Task.checkCancellation()
                 let accepted: Int32?
                 do {
-                    accepted = try UnixSocket.accept(from: listener)
+                    accepted = try StreamSocket.accept(from: listener)?.socket
                 } catch {
                     // Out of descriptors or memory: neither may end the loop, nor make it spin.
                     try await Task.sleep(for: .milliseconds(50))
@@ -107,7 +110,8 @@ public final class AdminServer: Sendable {
         _ pool: some AsyncSocketPool
     ) -> (socket: AsyncSocket, uid: UInt32)? {
         guard slots.take() else { return nil }
-        guard let uid = try? UnixSocket.peer(of: descriptor),
+        var (pid, uid, gid): (pid_t, uid_t, gid_t) = (0, 0, 0)
+        guard haven_peer_credentials(descriptor, &pid, &uid, &gid) >= 0,
             let socket = try? AsyncSocket(socket: Socket(file: .init(rawValue: descriptor)), pool: pool)
         else {
             slots.giveBack()

@@ -1,0 +1,16 @@
+public import ClusterModel
+public import LoadBalancerModel
+import Primitives
+public import ReplicatedState
+
+extension Server {
+    /// The node that this server leaves rotation with; nil for none, and for one at a path, which is on every node its own.
+    public func clusterNode(in state: ClusterState) -> Node? {
+        guard path == nil else { return nil }
+        let configuration: ClusterConfiguration = state.configuration
+        if let node { return configuration.node(named: node) }
+        return configuration.nodes.first {
+            $0.name == name || $0.name == host || $0.addresses.contains(endpoint.address)
+        } ?? state.owner(of: endpoint.address).flatMap { configuration.node($0) }
+    }
+}
