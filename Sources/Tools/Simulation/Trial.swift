@@ -111,6 +111,7 @@ public struct Trial: Sendable {
         }
         options.drawGrace(seed: seed, isMixed: isMixed)
         if seed >= Self.firstGraceSeed { options.drawSyncTimes(seed: seed) }
+        options.drawRequests(seed: seed, isMixed: isMixed)
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/internals/safety.md,
         // docs/guide/quorum.md), and nothing that rests on one history would mean anything. So controllers lie only
@@ -164,6 +165,7 @@ public struct Trial: Sendable {
         report.coverage = simulator.coverage
         report.starts = simulator.starts
         report.fences = simulator.fences
+        report.responses = simulator.observer.responses
         report.story = simulator.takeTranscript()
         return report
     }
@@ -200,6 +202,8 @@ public struct TrialReport: Sendable {
     public internal(set) var starts = 0
     /// See `starts`.
     public internal(set) var fences = 0
+    /// Requests of operators that were answered.
+    public internal(set) var responses: Int = 0
     /// States that were seen.
     public internal(set) var coverage = Coverage()
     /// The newest lines, if they were wanted.
@@ -215,6 +219,7 @@ public struct TrialReport: Sendable {
         simulated += other.simulated
         starts += other.starts
         fences += other.fences
+        responses += other.responses
         coverage.merge(other.coverage)
     }
 

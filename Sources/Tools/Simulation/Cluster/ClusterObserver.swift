@@ -1,3 +1,4 @@
+import AdminAPI
 import ClusterModel
 import Consensus
 import NodeCore
@@ -17,6 +18,8 @@ struct ClusterObserver: Sendable {
     private(set) var newest = 0
     /// What `hasRivals` said last, and at which sum of the machines' `changes`.
     private var rivalry = (changes: 0, exists: false)
+    /// How many requests of operators were answered.
+    private(set) var responses: Int = 0
     @Indirect private var initial: ClusterState
     private let addresses: Set<ResourceName>
     private var configuration: ClusterConfiguration { initial.configuration }
@@ -120,6 +123,23 @@ struct ClusterObserver: Sendable {
     }
 
     mutating func left(_ host: SimulatedHost) { histories[host.history].left(host) }
+
+    /// S13: the response to an edit tells the truth.
+    mutating func responds(_ response: AdminResponse, to request: AdminRequest, number: UInt64) {
+        responses += 1
+        guard case .edit = request else { return }
+        let isApplied: Bool = histories.contains { $0.edited.contains(number) }
+        switch response {
+        case .done(_, let notes) where notes.isEmpty:
+            if !isApplied { fail("S13: request \(number) is reported as done, but was not applied") }
+        case .failed(let failure) where failure.kind != .timeout:
+            // Another branch decides for itself.
+            guard histories.count == 1 else { return }
+            if isApplied { fail("S13: request \(number) was applied, but is rejected: \(failure.message)") }
+            histories[0].rejected.insert(number)
+        default: break
+        }
+    }
 
     // MARK: What must hold
 

@@ -32,6 +32,8 @@ public struct ClusterOptions: Sendable {
     var keepsDisksFull: Bool = false
     /// Whether nodes report their readiness, and half of the carrier faults break a listener instead.
     public var reportsReadiness: Bool = false
+    /// Whether operators send their commands to any node, as requests.
+    var sendsRequests: Bool = false
     /// Mistakes to be found.
     package var faults: NodeFaults = NodeFaults()
 

@@ -187,7 +187,8 @@ extension ClusterSimulator {
                     observer.checkNeed(toFence: hosts[target], by: hosts[index], at: now)
                 }
                 powerOffByController(index, node, incarnation)
-            case .answer, .changed, .keepAnnouncing, .retain: break
+            case .answer(let change, let outcome): SimulatedRequests.take(outcome, of: change, index, &self)
+            case .changed, .keepAnnouncing, .retain: break
             case .event(let event): observe(agent, index, event)
             case .left:
                 note(index, "has left")

@@ -32,6 +32,7 @@ public struct ClusterSimulator {
         case asksArbiter(Int, Incarnation)
         case asksForHosts(Int, Incarnation)
         case carrierChanges(Int)
+        indirect case request(Int, Incarnation, SimulatedRequests.Event)
     }
 
     /// Why an operation is over.
@@ -206,6 +207,7 @@ public struct ClusterSimulator {
         case .starves(let index, let number): starve(index, number)
         case .joinsBriefly(let index, let time): joinBriefly(index, for: time)
         case .carrierChanges(let index): reportCarrier(index)
+        case .request(let index, let incarnation, let event): SimulatedRequests.handle(event, index, incarnation, &self)
         case .qualityChanges: updateQuality()
         case .asksArbiter(let index, let incarnation): askArbiter(index, incarnation)
         case .asksForHosts(let index, let incarnation): askForHosts(index, incarnation)

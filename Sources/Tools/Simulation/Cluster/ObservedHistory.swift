@@ -26,6 +26,9 @@ struct ObservedHistory: Sendable {
     private var deniedSince: [NodeID: (at: TrueTime, incarnation: Incarnation, term: Term)] = [:]
     /// What was seen of all that others start after.
     var sightings = Sightings()
+    /// The requests whose edit was applied, and those whose response said that nothing changed.
+    private(set) var edited: Set<UInt64> = []
+    var rejected: Set<UInt64> = []
 
     /// The history that the cluster begins with.
     init(_ initial: ClusterState) {
@@ -166,7 +169,14 @@ struct ObservedHistory: Sendable {
         sightings.changes = nil
         if case .command(let bytes) = entry.payload, let command = table.command(bytes) {
             let (newestEpoch, level) = (state.lastEpoch, state.protocolLevel)
+            let version: ConfigurationVersion = state.version
             _ = state.apply(command)
+            if state.version > version,
+                let number: UInt64 = command.request.flatMap({ SimulatedRequests.number(of: $0.id) })
+            {
+                if !edited.insert(number).inserted { fail("S13: request \(number) is applied twice") }
+                if rejected.contains(number) { fail("S13: request \(number) is applied after it was rejected") }
+            }
             switch command.change {
             case .assign(let assignments):
                 checkColocations(of: assignments, after: newestEpoch)

@@ -1,9 +1,11 @@
+import AdminAPI
 import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 
 /// One machine of a simulated cluster: its agent, and what really runs on it whether the agent knows it or not.
 ///
@@ -12,6 +14,11 @@ final class SimulatedHost {
     /// One start of the agent.
     final class Agent {
         var core: NodeCore
+        var requests: RequestDesk
+        /// The requests of operators on this node that have no response yet, with their deadlines.
+        var unanswered: [Random128: (request: AdminRequest, deadline: Instant)] = [:]
+        /// Whether `requests` will be advanced.
+        var pollsRequests: Bool = false
         /// The newest session of each peer that this start has learned, by number of the node.
         var sessions: [Incarnation]
         /// When it last heard each node, by its number.
@@ -30,6 +37,7 @@ final class SimulatedHost {
 
         init(_ core: NodeCore, nodes: Int) {
             self.core = core
+            requests = RequestDesk(id: core.id) { _ in nil }
             sessions = [Incarnation](repeating: 0, count: nodes + 1)
             heard = [TrueTime](repeating: .min / 2, count: nodes + 1)
             beats = Array(repeating: (0, 0), count: nodes + 1)
