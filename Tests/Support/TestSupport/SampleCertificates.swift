@@ -27,12 +27,10 @@ public enum SampleCertificates {
     private static let files: [String: String] = (try? generate()) ?? [:]
 
     private static func generate() throws -> [String: String] {
-        let folder: URL = FileManager.default.temporaryDirectory.appendingPathComponent("haven-\(UUID())")
-        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(at: folder) }
+        let folder = try TemporaryDirectory()
         pclose(popen("exec 2>/dev/null; cd '\(folder.path)' || exit\n\(script)", "w"))
         return try FileManager.default.contentsOfDirectory(atPath: folder.path).reduce(into: [:]) { files, name in
-            files[name] = try String(contentsOf: folder.appendingPathComponent(name), encoding: .utf8)
+            files[name] = folder.read(name)
         }
     }
 }
