@@ -6,6 +6,7 @@ import LoadBalancerModel
 import Primitives
 import Processes
 import ProxyControl
+import TestSupport
 import Testing
 
 /// HAProxy runs a configuration and Haven its import; the same exchanges must give the same lines.
@@ -175,7 +176,7 @@ struct AccessLogComparisonTests {
     private func playQueue(_ side: Side) throws {
         let (first, before) = (try side.connect("queue"), side.origin.requests)
         try first.send(get("/hang"))
-        try waitForLog { side.origin.requests > before }
+        try #require(eventually { side.origin.requests > before })
         try side.exchange("queue", get("/waits"))
         side.origin.closeConnections()
         _ = try first.response()
@@ -190,7 +191,7 @@ struct AccessLogComparisonTests {
         let haproxy = try ChildProcess(Invocation(try #require(Invocation.find("haproxy")), ["-db", "-f", path]))
         defer { _ = try? haproxy.stop(.kill) }
         // A response, unlike a connection, shows that all of its listeners are open.
-        try waitForLog { (try? theirs.connect("web").get("/monitor").status) == 200 }
+        try #require(eventually { (try? theirs.connect("web").get("/monitor").status) == 200 })
         try play(theirs)
 
         let imported = ImportedProxies(files: [HAProxyFile(name: "haproxy.cfg", text: ours.configuration)])

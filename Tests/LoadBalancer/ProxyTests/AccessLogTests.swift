@@ -5,25 +5,21 @@ import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import TestSupport
 import Testing
 
 /// What the comparison with HAProxy does not cover: targets, JSON, escaping, counts and `haven lb log`.
 @Suite
 final class AccessLogTests {
-    private let folder: String
+    private let folder: TemporaryDirectory
     private let origin: Origin
     private let proxy: TestProxy
     private let endpoint: Endpoint
 
     init() throws {
-        origin = try Origin("s1")
-        endpoint = try TestNet.freeEndpoint()
-        proxy = try TestProxy(threads: 2)
-        folder = proxy.controlPath + ".logs"
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        (proxy, origin, endpoint) = try TestProxy.withOrigin()
+        folder = try TemporaryDirectory()
     }
-
-    deinit { try? FileManager.default.removeItem(atPath: folder) }
 
     private func apply(_ words: String..., mode: ListenerMode = .http) throws {
         var listener = Listener.test(endpoint, [origin], mode: mode) { $0.name = "web" }
@@ -167,16 +163,16 @@ final class AccessLogTests {
         try apply("log=file@\(folder)/new/a.log", "log-format=%HU")
         try get("/1")
         let first = try open("new/a.log")
-        try waitForLog { lines("new/a.log") == ["/1"] }
+        try #require(eventually { lines("new/a.log") == ["/1"] })
         #expect(truncate(first.offer.path, 0) == 0 && first.isCurrent)
         try get("/2")
-        try waitForLog { lines("new/a.log") == ["/2"] }
+        try #require(eventually { lines("new/a.log") == ["/2"] })
         #expect(rename(first.offer.path, "\(folder)/a.1") == 0 && !first.isCurrent)
         try get("/3")
-        try waitForLog { lines("a.1") == ["/2", "/3"] }
+        try #require(eventually { lines("a.1") == ["/2", "/3"] })
         try open("new/a.log")
         try get("/4")
-        try waitForLog { lines("new/a.log") == ["/4"] }
+        try #require(eventually { lines("new/a.log") == ["/4"] })
         #expect(try proxy.listener().droppedLogs == nil)
     }
 
@@ -188,7 +184,7 @@ final class AccessLogTests {
         try open(name)
         #expect(try isOpen())
         try proxy.apply([])
-        try waitForLog {
+        try waitUntil("the log file is closed") {
             try proxy.comeRound()
             return try !isOpen()
         }
@@ -228,7 +224,7 @@ final class AccessLogTests {
         for index in 0..<total {
             #expect(try client.get("/\(index)", "A: \(String(repeating: "a", count: 1000))\r\n").status == 200)
         }
-        try waitForLog { lines("a.log").count == total }
+        try #require(eventually { lines("a.log").count == total })
         try proxy.comeRound()
         let status = try proxy.listener()
         let dropped = Int(try #require(status.droppedLogs))

@@ -15,9 +15,7 @@ struct CertificateFormTests {
 
     init() throws {
         authority = try TestAuthority()
-        proxy = try TestProxy(threads: 1)
-        proxy.origins = [try Origin("s1")]
-        endpoint = try TestNet.freeEndpoint()
+        (proxy, _, endpoint) = try TestProxy.withOrigin(threads: 1)
     }
 
     /// Runs a script in the CA's folder, in which `new NAME ISSUER DAYS OPTION…` makes NAME.crt and NAME.key.

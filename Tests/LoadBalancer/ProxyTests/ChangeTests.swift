@@ -63,10 +63,7 @@ struct ChangeTests {
 
     @Test
     func `Checks decide who serves, and survive a change`() throws {
-        let origins = try ["s1", "s2"].map { try Origin($0) }
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy()
-        proxy.origins = origins
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2")
         func plan(_ weight: Int) -> PlannedListener {
             PlannedListener(
                 .test(endpoint, origins) {
@@ -102,10 +99,7 @@ struct ChangeTests {
 
     @Test
     func `A server on a lost node is left at once, and its requests go elsewhere`() throws {
-        let origins = try ["s1", "s2"].map { try Origin($0) }
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = origins
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1)
         var planned = PlannedListener(.test(endpoint, origins) { $0.cookie = CookiePersistence(name: "SRV") })
         try proxy.apply([planned])
         let hanging = try TestClient(endpoint)
@@ -127,10 +121,7 @@ struct ChangeTests {
 
     @Test
     func `A server on a standby node serves while no other can`() throws {
-        let origins = try ["s1", "s2"].map { try Origin($0) }
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = origins
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1)
         for other in [NodeCondition.available, .lost, .available, .stopped] {
             try proxy.apply([PlannedListener(.test(endpoint, origins), nodes: ["s1": .standby, "s2": other])])
             #expect(try TestClient(endpoint).get("/")["x-server"] == (other.isGone ? "s1" : "s2"))
@@ -140,10 +131,7 @@ struct ChangeTests {
 
     @Test
     func `Standby drains, and availability brings back`() throws {
-        let origins = try ["s1", "s2"].map { try Origin($0) }
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = origins
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1)
         var planned = PlannedListener(.test(endpoint, origins), nodes: ["s1": .standby])
         try proxy.apply([planned])
         for _ in 0..<3 { #expect(try TestClient(endpoint).get("/")["x-server"] == "s2") }

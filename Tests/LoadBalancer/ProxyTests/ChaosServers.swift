@@ -1,11 +1,12 @@
 import CLinux
 import Primitives
 import Synchronization
+import TestSupport
 
 /// Servers that break every rule that they can, reproducibly.
 enum BadServer {
-    /// How long one says nothing, in milliseconds; longer than the proxy waits for it.
-    private static let silence: Int32 = 400
+    /// How long one says nothing; longer than the proxy waits for it.
+    private static let silence = Duration.milliseconds(400)
 
     static func start(seed: UInt64) throws -> ScriptedServer {
         let random = Mutex(SeededGenerator(seed: seed))
@@ -43,5 +44,5 @@ enum BadServer {
         }
     }
 
-    private static func wait() { _ = haven_poll_one(-1, 0, silence) }
+    private static func wait() { letTimePass(silence) }
 }

@@ -10,10 +10,7 @@ import Testing
 struct ControlTests {
     @Test
     func `A restarted agent finds the sockets and the plan of its predecessor`() throws {
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 3)
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 3)
         #expect(proxy.client.hello.threads == 3 && proxy.client.hello.held.isEmpty)
         let planned = PlannedListener(.test(endpoint, [origin]))
         try proxy.apply([planned])
@@ -64,10 +61,7 @@ struct ControlTests {
 
     @Test
     func `Every plan is taken over and answered, however fast they follow each other`() throws {
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy()
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin()
         let planned = PlannedListener(.test(endpoint, [origin]))
         try proxy.apply([planned])
         // Two agents at once, as for a moment after a restart: plans meet in every place on their way to the loops.
@@ -122,10 +116,7 @@ struct ControlTests {
 
     @Test
     func `A plan beyond the limits is refused whole, and the old one goes on`() throws {
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy()
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin()
         try proxy.apply([PlannedListener(.test(endpoint, [origin]))])
         let bad: [(inout Listener) -> Void] = [
             { $0.servers[0].weight = 257 }, { $0.servers.append($0.servers[0]) }, { $0.retries = 101 },

@@ -17,10 +17,7 @@ struct CookieModeTests {
             _ cookie: (inout CookiePersistence) -> Void = { _ in },
             listener change: (inout Listener) -> Void = { _ in }
         ) throws {
-            origins = [try Origin("A"), try Origin("B")]
-            endpoint = try TestNet.freeEndpoint()
-            proxy = try TestProxy(threads: 1)
-            proxy.origins = origins
+            (proxy, origins, endpoint) = try TestProxy.withOrigins("A", "B", threads: 1)
             var persistence = CookiePersistence(name: "SRV")
             cookie(&persistence)
             let listener = Listener.test(endpoint, origins) {
@@ -165,10 +162,7 @@ struct CookieModeTests {
 
     @Test
     func `With persist a client whose server is lost with its node goes elsewhere`() throws {
-        let origins = [try Origin("A"), try Origin("B")]
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = origins
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("A", "B", threads: 1)
         let listener = Listener.test(endpoint, origins) {
             $0.cookie = CookiePersistence(name: "SRV")
             $0.persist = true

@@ -10,12 +10,7 @@ struct DrainTests {
     private let proxy: TestProxy
     private let endpoint: Endpoint
 
-    init() throws {
-        origins = [try Origin("s1"), try Origin("s2")]
-        endpoint = try TestNet.freeEndpoint()
-        proxy = try TestProxy(threads: 2)
-        proxy.origins = origins
-    }
+    init() throws { (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 2) }
 
     private func planned(_ state: ServerAdminState, cuts: Bool = false, mode: ListenerMode = .http) -> PlannedListener {
         PlannedListener(

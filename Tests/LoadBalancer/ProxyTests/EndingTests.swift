@@ -84,6 +84,7 @@ private struct Chooser {
                 let end = request.count * piece / pieces
                 try client.send(Array(request[at..<end]))
                 at = end
+                // Varies the interleaving.
                 for _ in 0..<yields { sched_yield() }
             }
             if finishes { client.finish() }

@@ -4,6 +4,7 @@ import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import TestSupport
 import Testing
 
 /// What the proxy tells about its latest exchanges.
@@ -137,7 +138,7 @@ struct ExchangeTests {
             } catch { failures.add("\(error)") }
         }
         var seen = 0
-        while seen < 1000 {
+        try waitUntil("1000 exchanges", within: .seconds(600), every: TestProxy.pollInterval) {
             let query = ExchangeQuery(listener: nil, last: 5000)
             let told = try setup.proxy.client.exchanges(query, deadline: TestProxy.soon).exchanges
             seen = told.count
@@ -146,8 +147,7 @@ struct ExchangeTests {
             }
             #expect(isWhole)
             #expect(zip(told, told.dropFirst()).allSatisfy { $0.ago >= $1.ago })
-            guard isWhole, failures.all.isEmpty else { break }
-            _ = haven_poll_one(-1, 0, 2)
+            return seen >= 1000 || !isWhole || !failures.all.isEmpty
         }
         asking.join()
         #expect(seen == PlanLimits.exchanges)

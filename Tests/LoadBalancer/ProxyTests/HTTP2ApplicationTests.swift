@@ -7,6 +7,7 @@ import Primitives
 import Processes
 import ProxyControl
 import RuleLanguage
+import TestSupport
 import Testing
 
 /// HTTP/2 with Chromium, and with etcd and etcdctl.
@@ -140,10 +141,10 @@ struct HTTP2ApplicationTests {
         (planned.listener.servers, planned.listener.httpCheck) = ([server], HTTPCheck(method: "GET", uri: "/health"))
         planned.serverTLS = ["secure": PlannedServerTLS(authority: try authority.own)]
         try proxy.apply([planned])
-        let deadline = Clock.monotonic() + Self.timeout
-        while try !proxy.eventually({ $0.listeners[0].servers.allSatisfy(Self.hasPassed) }) {
-            let servers = try proxy.listener().servers
-            try #require(Clock.monotonic() < deadline, "\(servers)")
+        var servers = try proxy.listener().servers
+        try waitUntil("the checks pass: \(servers)", within: Self.timeout) {
+            servers = try proxy.listener().servers
+            return servers.allSatisfy(Self.hasPassed)
         }
 
         let options =

@@ -63,10 +63,7 @@ struct HealthEventTests {
         _ layer: Observation.Layer,
         limit: Int
     ) throws -> (TestProxy, Endpoint, Origin) {
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 2)
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 2)
         let plan = PlannedListener(
             .test(endpoint, [origin]) {
                 Self.checkedOnce(&$0.servers[0])
@@ -99,10 +96,7 @@ struct HealthEventTests {
 
     @Test(arguments: ["/garbage", "/drop", "/hang", "/refused"])
     func `Whatever goes wrong with a server counts at layer 7`(path: String) throws {
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 2)
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 2)
         let plan = PlannedListener(
             .test(endpoint, [origin]) {
                 Self.checkedOnce(&$0.servers[0])
@@ -181,10 +175,7 @@ struct HealthEventTests {
 
     @Test
     func `With fastinter errors only bring the next check forward`() throws {
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 1)
         let plan = PlannedListener(
             .test(endpoint, [origin]) {
                 Self.checkedOnce(&$0.servers[0])
@@ -249,10 +240,7 @@ struct HealthEventTests {
 
     @Test
     func `Maintenance ends sessions as well, and a request that may be sent twice goes on elsewhere`() throws {
-        let origins = try ["s1", "s2"].map { try Origin($0) }
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = origins
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1)
         func plan(_ state: ServerAdminState) -> PlannedListener {
             PlannedListener(
                 .test(endpoint, origins) {

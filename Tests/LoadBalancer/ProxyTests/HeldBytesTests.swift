@@ -4,6 +4,7 @@ import LoadBalancerModel
 import Primitives
 import Processes
 import ProxyControl
+import TestSupport
 import Testing
 
 /// Bytes that come at a moment in which they cannot be passed on, and of which no later event tells.
@@ -101,9 +102,10 @@ struct HeldBytesTests {
 
     @Test
     func `The last words of a server at a Unix socket that has stopped listening wait for a slow client`() throws {
-        let path = "/tmp/haven-held-\(getpid()).sock"
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/held.sock"
         let listening = try StreamSocket.listenUnix(path: path, mode: 0o600).release()
-        defer { _ = (haven_close(listening), unlink(path)) }
+        defer { _ = haven_close(listening) }
         let (proxy, endpoint) = (try TestProxy(threads: 1), try TestNet.freeEndpoint())
         let listener = Listener.test(endpoint, [], mode: .tcp) { $0.servers = [Server(name: "s", path: path)] }
         try proxy.apply([PlannedListener(listener)])

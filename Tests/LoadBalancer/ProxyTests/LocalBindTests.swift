@@ -3,12 +3,16 @@ import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import TestSupport
 import Testing
 
 /// Listeners at Unix sockets, as curl reaches them.
 @Suite
 struct LocalBindTests {
-    private let path = "/tmp/haven-bind-\(getpid())-\(UInt32.random(in: 0..<(.max))).sock"
+    private let directory: TemporaryDirectory
+    private var path: String { "\(directory)/local.sock" }
+
+    init() throws { directory = try TemporaryDirectory() }
 
     private func listener(_ change: (inout Listener) -> Void = { _ in }) -> Listener {
         var listener = Listener(name: "local", binds: [], mode: .http)
@@ -63,7 +67,6 @@ struct LocalBindTests {
 
     @Test
     func `What a client of a stream has said before it closed waits for its server`() throws {
-        defer { unlink(path) }
         let origin = try Origin("s1")
         let proxy = try TestProxy(threads: 1)
         proxy.origins = [origin]
@@ -89,7 +92,6 @@ struct LocalBindTests {
 
     @Test
     func `Another process takes the socket over`() throws {
-        defer { unlink(path) }
         let origin = try Origin("s1")
         let planned = PlannedListener(listener { $0.servers = [Server(name: "s1", endpoint: origin.endpoint)] })
         let (old, new) = (try TestProxy(), try TestProxy())
@@ -110,7 +112,6 @@ struct LocalBindTests {
 
     @Test
     func `A file that is no socket stays, and so does a name that nobody has`() throws {
-        defer { unlink(path) }
         try TestAuthority.run("/usr/bin/touch", [path])
         let proxy = try TestProxy()
         func refusal(_ change: (inout Listener) -> Void = { _ in }) throws -> String {
@@ -127,11 +128,7 @@ struct LocalBindTests {
 
     @Test(arguments: [ProxyHeaderVersion.v1, .v2])
     func `Servers are told that the client has no address`(version: ProxyHeaderVersion) throws {
-        defer { unlink(path) }
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy()
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin()
         var server = Server(name: "back", endpoint: endpoint)
         server.sendProxy = version
         let back = PlannedListener(.test(endpoint, [origin]) { $0.acceptsProxy = true })

@@ -3,12 +3,16 @@ import CLinux
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import TestSupport
 import Testing
 
 /// Servers at Unix sockets.
 @Suite
 struct LocalServerTests {
-    private let path = "/tmp/haven-local-\(getpid())-\(UInt32.random(in: 0..<(.max))).sock"
+    private let directory: TemporaryDirectory
+    private var path: String { "\(directory)/local.sock" }
+
+    init() throws { directory = try TemporaryDirectory() }
 
     private func listener(_ endpoint: Endpoint, _ mode: ListenerMode) -> Listener {
         var listener = Listener.test(endpoint, [], mode: mode)
@@ -22,7 +26,6 @@ struct LocalServerTests {
 
     @Test(arguments: [ListenerMode.http, .tcp])
     func `Requests and streams of all sizes pass`(mode: ListenerMode) throws {
-        defer { unlink(path) }
         let proxy = try TestProxy(threads: 1)
         proxy.origins = [try Origin("local", path: path)]
         let endpoint = try TestNet.freeEndpoint()
@@ -39,7 +42,6 @@ struct LocalServerTests {
 
     @Test
     func `Its socket is checked, and a server that comes back is served again`() throws {
-        defer { unlink(path) }
         let proxy = try TestProxy(threads: 1)
         let endpoint = try TestNet.freeEndpoint()
         var listener = listener(endpoint, .http)

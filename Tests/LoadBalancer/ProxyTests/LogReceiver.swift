@@ -34,12 +34,3 @@ final class LogReceiver {
         return String(decoding: bytes[..<(count - 1)], as: UTF8.self)
     }
 }
-
-/// Polls until a condition holds, for a limited time.
-func waitForLog(_ condition: () throws -> Bool) throws {
-    let end = TestProxy.soon
-    while try !condition() {
-        try #require(Clock.monotonic() < end, "the condition never held")
-        _ = haven_poll_one(-1, 0, 2)
-    }
-}

@@ -12,10 +12,7 @@ struct PersistenceTests {
         let endpoint: Endpoint
 
         init(_ change: (inout Listener) -> Void = { _ in }) throws {
-            origins = [try Origin("A"), try Origin("B")]
-            endpoint = try TestNet.freeEndpoint()
-            proxy = try TestProxy(threads: 1)
-            proxy.origins = origins
+            (proxy, origins, endpoint) = try TestProxy.withOrigins("A", "B", threads: 1)
             try apply(change)
         }
 

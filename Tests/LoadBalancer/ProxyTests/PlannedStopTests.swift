@@ -13,12 +13,7 @@ struct PlannedStopTests {
     private let proxy: TestProxy
     private let endpoint: Endpoint
 
-    init() throws {
-        origins = [try Origin("s1"), try Origin("s2")]
-        endpoint = try TestNet.freeEndpoint()
-        proxy = try TestProxy(threads: 2)
-        proxy.origins = origins
-    }
+    init() throws { (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 2) }
 
     private func ask(_ change: (inout DrainQuery) -> Void) throws -> DrainReport {
         var query = DrainQuery()

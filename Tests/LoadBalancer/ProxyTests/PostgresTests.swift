@@ -6,6 +6,7 @@ import LoadBalancerModel
 import Primitives
 import Processes
 import ProxyControl
+import TestSupport
 import Testing
 
 /// A PostgreSQL server of this machine's, in a directory of its own; it trusts everybody but one.
@@ -18,15 +19,15 @@ private final class PostgresServer {
     }()
 
     let endpoint: Endpoint
-    private let directory: String
+    private let directory: TemporaryDirectory
     private let process: ChildProcess
 
     init(_ programs: String) throws {
         endpoint = try TestNet.freeEndpoint()
-        directory = "/tmp/haven-postgres-\(getpid())"
+        directory = try TemporaryDirectory()
         // The server refuses to run as root.
         let script = """
-            set -e; as=; mkdir -p "$1"
+            set -e; as=
             if [ $(id -u) = 0 ]; then
                 chown postgres "$1"; as='setpriv --reuid=postgres --regid=postgres --clear-groups'
             fi
@@ -35,20 +36,18 @@ private final class PostgresServer {
             exec $as "$2/postgres" -D "$1/data" -h "$3" -p "$4" -k "$1" -c fsync=off -c log_connections=on \
                 -c log_disconnections=on >"$1/log" 2>&1
             """
-        let words = ["-c", script, "sh", directory, programs, "\(endpoint.address)", "\(endpoint.port)"]
+        let words = ["-c", script, "sh", directory.path, programs, "\(endpoint.address)", "\(endpoint.port)"]
         var call = Invocation("/bin/sh", words)
         (call.output, call.errors) = (.discard, .discard)
         process = try ChildProcess(call)
     }
 
-    var log: String { (try? String(contentsOfFile: "\(directory)/log", encoding: .utf8)) ?? "" }
+    var log: String { directory.read("log") }
 
-    /// Ends it with all that it wrote.
     func stop() {
         // Immediate shutdown.
         process.signalGroup(SIGQUIT)
         _ = try? process.stop(.terminate(grace: .seconds(20)))
-        try? FileManager.default.removeItem(atPath: directory)
     }
 }
 
@@ -70,11 +69,10 @@ struct PostgresTests {
             return PlannedListener(listener)
         }
         try proxy.apply([plan("refused")])
-        let end = Clock.monotonic() + .seconds(60)
         var report: CheckReport?
-        while Clock.monotonic() < end, report?.info?.contains("refused") != true {
+        try waitUntil("the role is refused: \(server.log)") {
             report = try proxy.listener("db").servers[0].lastCheck
-            _ = haven_poll_one(-1, 0, 20)
+            return report?.info?.contains("refused") == true
         }
         #expect(report?.info?.hasPrefix("FATAL: pg_hba.conf rejects connection") == true, "\(server.log)")
         #expect(report?.result == .wrongStatus)

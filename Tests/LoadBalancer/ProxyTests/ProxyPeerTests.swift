@@ -5,23 +5,22 @@ import LoadBalancerModel
 import Primitives
 import Processes
 import ProxyControl
+import TestSupport
 import Testing
 
 /// A program of this machine with a configuration of its own, until the test is over.
 final class PeerProgram {
     private let process: ChildProcess
-    private let directory: String
+    private let directory: TemporaryDirectory
 
     static func isThere(_ path: String) -> Bool { access(path, X_OK) == 0 }
 
     /// Starts it; `@@` in the arguments and in the configuration stands for a directory of its own, where `file` is written.
     init(_ path: String, _ arguments: [String], file: String, _ configuration: String) throws {
-        directory = "/tmp/haven-peer-\(getpid())-\(UInt32.random(in: 0..<(.max)))"
-        let directory = directory
-        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-        let text = configuration.replacingOccurrences(of: "@@", with: directory)
-        try text.write(toFile: "\(directory)/\(file)", atomically: false, encoding: .utf8)
-        let words = arguments.map { $0.replacingOccurrences(of: "@@", with: directory) }
+        let directory = try TemporaryDirectory()
+        self.directory = directory
+        try directory.write(file, configuration.replacingOccurrences(of: "@@", with: directory.path))
+        let words = arguments.map { $0.replacingOccurrences(of: "@@", with: directory.path) }
         var call = Invocation(path, words)
         (call.output, call.errors) = (.discard, .discard)
         process = try ChildProcess(call)
@@ -30,18 +29,14 @@ final class PeerProgram {
     deinit {
         // It may have inherited from this process that it hears no other signal.
         _ = try? process.stop(.kill)
-        try? FileManager.default.removeItem(atPath: directory)
     }
 
     /// Waits until somebody listens there.
     func listens(on endpoint: Endpoint) -> Bool {
-        let end = TestProxy.soon
-        while Clock.monotonic() < end, process.exit == nil {
+        eventually {
             process.progress()
-            if (try? TestClient(endpoint)) != nil { return true }
-            _ = haven_poll_one(-1, 0, 10)
-        }
-        return false
+            return process.exit != nil || (try? TestClient(endpoint)) != nil
+        } && process.exit == nil
     }
 }
 
@@ -60,10 +55,7 @@ struct ProxyPeerTests {
 
     @Test(.enabled(if: PeerProgram.isThere(haproxy), "needs HAProxy on this machine"))
     func `HAProxy as the sender, with its checks`() throws {
-        let origin = try Origin("s1")
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = [origin]
-        let endpoint = try TestNet.freeEndpoint()
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 1)
         try proxy.apply([PlannedListener(.test(endpoint, [origin]) { $0.acceptsProxy = true })])
         for word in ["send-proxy", "send-proxy-v2", "send-proxy-v2 proxy-v2-options crc32c,unique-id"] {
             let front = try TestNet.freeEndpoint()
@@ -123,8 +115,8 @@ struct ProxyPeerTests {
     @Test(.enabled(if: PeerProgram.isThere(nginx), "needs nginx on this machine"))
     func `nginx as the receiver`() throws {
         let back = try TestNet.freeEndpoint()
-        let path = "/tmp/haven-nginx-\(getpid()).sock"
-        defer { unlink(path) }
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/nginx.sock"
         let peer = try PeerProgram(
             Self.nginx,
             ["-e", "@@/log", "-p", "@@", "-c", "@@/c"],
@@ -163,10 +155,7 @@ struct ProxyPeerTests {
 
     @Test(.enabled(if: PeerProgram.isThere(curl), "needs curl on this machine"))
     func `curl as the sender`() throws {
-        let origin = try Origin("s1")
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = [origin]
-        let endpoint = try TestNet.freeEndpoint()
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 1)
         try proxy.apply([PlannedListener(.test(endpoint, [origin]) { $0.acceptsProxy = true })])
         let call = Invocation(Self.curl, ["-s", "--haproxy-protocol", "http://\(endpoint)/x"])
         let run = try ChildProcess.run(call, timeout: .seconds(30))

@@ -13,12 +13,7 @@ struct QueueTests {
     private let proxy: TestProxy
     private let endpoint: Endpoint
 
-    init() throws {
-        origins = [try Origin("s1"), try Origin("s2")]
-        endpoint = try TestNet.freeEndpoint()
-        proxy = try TestProxy(threads: 3)
-        proxy.origins = origins
-    }
+    init() throws { (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 3) }
 
     /// A listener whose first server serves one at a time; the second one as many, if it is there.
     private func planned(

@@ -13,9 +13,7 @@ struct RateLimitTests {
         var listener: Listener
 
         init(mode: ListenerMode = .http, size: Int = 100, _ change: (inout ListenerRules) -> Void) throws {
-            proxy = try TestProxy(threads: 2)
-            proxy.origins = [try Origin("a")]
-            endpoint = try TestNet.freeEndpoint()
+            (proxy, _, endpoint) = try TestProxy.withOrigins("a", threads: 2)
             listener = .test(endpoint, proxy.origins, mode: mode) { $0.name = "web" }
             listener.timeouts.connect = 10_000
             var rules = ListenerRules()

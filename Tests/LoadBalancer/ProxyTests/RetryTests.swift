@@ -15,10 +15,7 @@ struct RetryTests {
         let endpoint: Endpoint
 
         init(_ change: (inout Listener) -> Void) throws {
-            origins = [try Origin("s1"), try Origin("s2")]
-            endpoint = try TestNet.freeEndpoint()
-            proxy = try TestProxy(threads: 1)
-            proxy.origins = origins
+            (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1)
             let listener = Listener.test(endpoint, origins, change)
             try proxy.apply([PlannedListener(listener)])
         }
@@ -154,12 +151,7 @@ struct ReuseTests {
     private let proxy: TestProxy
     private let endpoint: Endpoint
 
-    init() throws {
-        origin = try Origin("s1")
-        endpoint = try TestNet.freeEndpoint()
-        proxy = try TestProxy(threads: 1)
-        proxy.origins = [origin]
-    }
+    init() throws { (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 1) }
 
     /// How many connections the server has got after each of the requests of these clients, who stay connected.
     private func connections(_ mode: ReuseMode?, _ clients: [Int]) throws -> [Int] {

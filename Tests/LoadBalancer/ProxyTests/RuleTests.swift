@@ -16,9 +16,7 @@ struct RuleTests {
         var plan: [PlannedListener]
 
         init(mode: ListenerMode = .http, _ change: (inout ListenerRules) -> Void) throws {
-            proxy = try TestProxy(threads: 1)
-            proxy.origins = try ["own", "a", "b"].map { try Origin($0) }
-            endpoint = try TestNet.freeEndpoint()
+            (proxy, _, endpoint) = try TestProxy.withOrigins("own", "a", "b", threads: 1)
             plan = []
             for origin in proxy.origins {
                 var listener = Listener.test(endpoint, [origin], mode: mode)

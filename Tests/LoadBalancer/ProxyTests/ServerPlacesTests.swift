@@ -216,10 +216,11 @@ struct ServerPlacesTests {
                 round += 1
                 if round % 1024 == 0 {
                     guard Clock.monotonic() < end else { return failures.add("\(waiting.count) wait for ever") }
+                    // Varies the interleaving.
                     _ = sched_yield()
                 }
                 takeHanded(failures)
-                // Places may have been handed to threads that do not run now.
+                // Places may have been handed to threads that do not run now. Varies the interleaving.
                 if waiting.count == clients.count { _ = sched_yield() }
                 let client = clients[Int(random.next() % UInt64(clients.count))]
                 if client.pointee.flags.contains(.holdsPlace) {

@@ -239,10 +239,7 @@ struct ServerTLSTests {
     func `What cannot be used is named, and the server not reached without it`() throws {
         var settings = named("back.test")
         settings.authority = "/gone.pem"
-        let origin = try Origin("s1")
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = [origin]
-        let endpoint = try TestNet.freeEndpoint()
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 1)
         var listener = Listener.test(endpoint, [origin]) { $0.retries = 0 }
         listener.servers[0].tls = settings
         var planned = PlannedListener(listener)

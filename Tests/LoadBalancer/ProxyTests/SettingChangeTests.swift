@@ -6,9 +6,7 @@ import Testing
 
 @Test
 func `A kept connection is treated like a new one after a change`() throws {
-    let endpoint = try TestNet.freeEndpoint()
-    let proxy = try TestProxy()
-    proxy.origins = try ["s1", "s2", "s3"].map { try Origin($0) }
+    let (proxy, _, endpoint) = try TestProxy.withOrigins("s1", "s2", "s3")
     try proxy.apply([PlannedListener(.test(endpoint, proxy.origins) { $0.forwardFor = false })])
     let sources = try (1...8).map { try #require(IPAddress(bytes: [127, 9, 0, $0])) }
     let kept = try sources.map { try TestClient(endpoint, from: $0) }
@@ -23,9 +21,7 @@ func `A kept connection is treated like a new one after a change`() throws {
 
 @Test
 func `A connection in clear text is not told as encrypted when its listener has become so`() throws {
-    let endpoint = try TestNet.freeEndpoint()
-    let proxy = try TestProxy()
-    proxy.origins = [try Origin("s1")]
+    let (proxy, _, endpoint) = try TestProxy.withOrigin()
     var planned = PlannedListener(.test(endpoint, proxy.origins))
     try proxy.apply([planned])
     let client = try TestClient(endpoint)
@@ -42,9 +38,7 @@ func `A connection in clear text is not told as encrypted when its listener has 
 func `A connection under way is given up when its server is gone or reached in another way`(isGone: Bool) throws {
     let hole = try BlackHole()
     defer { withExtendedLifetime(hole) {} }
-    let endpoint = try TestNet.freeEndpoint()
-    let proxy = try TestProxy(threads: 1)
-    proxy.origins = [try Origin("s1")]
+    let (proxy, _, endpoint) = try TestProxy.withOrigin(threads: 1)
     var listener = Listener.test(endpoint, []) {
         $0.servers = [Server(name: "s", endpoint: hole.endpoint)]
         $0.redispatch = false
@@ -64,10 +58,7 @@ func `A connection under way is given up when its server is gone or reached in a
 struct SettingChangeTests {
     @Test
     func `Time-outs and a server's address change under load, and nobody notices`() throws {
-        let origins = try ["s1", "s2", "s2"].map { try Origin($0) }
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy()
-        proxy.origins = origins
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", "s2")
         var configuration = ClusterConfiguration(name: "c", nodes: [])
         configuration.listeners = [.test(endpoint, Array(origins[..<2]))]
         func apply(_ edit: ConfigurationEdit) throws {

@@ -3,6 +3,7 @@ import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import TestSupport
 import Testing
 
 /// `slowstart`: how a server's share grows after it came up again.
@@ -12,12 +13,7 @@ struct SlowStartTests {
     private let proxy: TestProxy
     private let endpoint: Endpoint
 
-    init() throws {
-        origins = [try Origin("s1"), try Origin("s2")]
-        endpoint = try TestNet.freeEndpoint()
-        proxy = try TestProxy(threads: 1)
-        proxy.origins = origins
-    }
+    init() throws { (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1) }
 
     private func planned(_ time: Milliseconds, _ balance: BalanceAlgorithm = .roundRobin) -> PlannedListener {
         PlannedListener(
@@ -66,8 +62,7 @@ struct SlowStartTests {
     func `The share grows to the whole weight`() throws {
         try proxy.apply([planned(400)])
         try failAndRecover()
-        let end = TestProxy.soon
-        while try share(16) != 8 { try #require(Clock.monotonic() < end) }
+        #expect(try eventually { try share(16) == 8 })
     }
 
     @Test

@@ -7,6 +7,7 @@ import Processes
 import ProxyControl
 import RuleLanguage
 import Statistics
+import TestSupport
 import Testing
 
 /// HAProxy and Haven get the same configuration and traffic, and must report the same.
@@ -133,9 +134,9 @@ struct StatisticsComparisonTests {
     func `The CSV and the metrics agree with HAProxy's`() throws {
         let (ours, theirs) = (try Self.endpoints(), try Self.endpoints())
         let stats = try TestNet.freeEndpoint()
-        let path = "/tmp/haven-statistics-\(getpid()).cfg"
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/haproxy.cfg"
         try Data(haproxyFile(theirs, stats: stats).utf8).write(to: URL(filePath: path))
-        defer { unlink(path) }
         let haproxy = try ChildProcess(Invocation(try #require(Invocation.find("haproxy")), ["-db", "-f", path]))
         defer { _ = try? haproxy.stop(.kill) }
         let proxy = try TestProxy(threads: 1)

@@ -5,6 +5,7 @@ import LoadBalancerModel
 import Primitives
 import ProxyControl
 import Statistics
+import TestSupport
 import Testing
 
 /// The counters behind HAProxy's statistics, over time and across threads.
@@ -14,12 +15,7 @@ struct StatisticsTests {
     private let proxy: TestProxy
     private let endpoint: Endpoint
 
-    init() throws {
-        origins = [try Origin("s1"), try Origin("s2")]
-        endpoint = try TestNet.freeEndpoint()
-        proxy = try TestProxy(threads: 3)
-        proxy.origins = origins
-    }
+    init() throws { (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 3) }
 
     @Test
     func `Sessions, queues and their maxima are counted across threads`() throws {
@@ -134,20 +130,17 @@ extension TestProxy {
     /// The first snapshot that satisfies the condition.
     @discardableResult
     func statistics(
-        sourceLocation: SourceLocation = #_sourceLocation,
+        file: String = #fileID,
+        line: Int = #line,
         when condition: (ProxyStatistics) -> Bool = { _ in true }
     ) throws -> ProxyStatistics {
-        let end = Self.soon
-        while true {
-            let snapshot = try #require(try client.statistics(deadline: Self.soon))
-            if condition(snapshot) { return snapshot }
-            let isInTime = Clock.monotonic() < end
-            try #require(
-                isInTime,
-                "\(String(decoding: snapshot.table(), as: UTF8.self))",
-                sourceLocation: sourceLocation
-            )
-            _ = haven_poll_one(-1, 0, 2)
+        var last: ProxyStatistics?
+        func table() -> String { last.map { String(decoding: $0.table(), as: UTF8.self) } ?? "" }
+        try waitUntil("other statistics than\n\(table())", within: WaitLimit.proxy, file: file, line: line) {
+            let snapshot: ProxyStatistics = try #require(try client.statistics(deadline: Self.soon))
+            last = snapshot
+            return condition(snapshot)
         }
+        return try #require(last)
     }
 }

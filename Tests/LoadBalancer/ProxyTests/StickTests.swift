@@ -5,6 +5,7 @@ import LoadBalancerModel
 import Primitives
 import ProxyControl
 import Synchronization
+import TestSupport
 import Testing
 
 /// `stick on src` and `stick on dst` on real connections.
@@ -36,10 +37,7 @@ struct StickTests {
         threads: Int = 2,
         _ change: @escaping (inout Listener) -> Void = { _ in }
     ) throws -> Setup {
-        let origins = try ["s1", "s2", "s3"].map { try Origin($0) }
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: threads)
-        proxy.origins = origins
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", "s3", threads: threads)
         let planned = PlannedListener(
             .test(endpoint, origins, mode: mode) {
                 $0.stick = Stickiness(key)
@@ -201,8 +199,7 @@ struct StickTests {
         let held = try TestClient(setup.endpoint)
         #expect(try held.get("/x")["x-server"] == "s2")
         // Nothing can be asked meanwhile, because every question is a use.
-        let isOver = Clock.monotonic() + .milliseconds(60)
-        while Clock.monotonic() < isOver { _ = sched_yield() }
+        letTimePass(.milliseconds(60))
         var changed = setup.planned
         changed.listener.stick?.size = 50
         try setup.proxy.apply([changed])

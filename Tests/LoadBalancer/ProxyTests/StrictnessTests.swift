@@ -64,10 +64,7 @@ struct StrictnessTests {
 
     /// Sends a file's requests; only those in `deliberate` may reach the server in another form than through HAProxy.
     private func send(_ file: String, deliberate: Set<String>) throws {
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 1)
         try proxy.apply([
             PlannedListener(
                 .test(endpoint, [origin]) {

@@ -19,9 +19,7 @@ struct SuspectServerTests {
         private static var now: Int64 { Clock.monotonic().nanoseconds / 1_000_000 }
 
         init(mode: ListenerMode = .http, _ change: (inout Listener) -> Void = { _ in }) throws {
-            proxy = try TestProxy(threads: 1)
-            proxy.origins = [try Origin("s1"), try Origin("s2")]
-            endpoint = try TestNet.freeEndpoint()
+            (proxy, _, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1)
             planned = PlannedListener(.test(endpoint, [proxy.origins[0]], mode: mode))
             try proxy.apply([planned])
             #expect(try TestClient(endpoint).get("/")["x-server"] == "s1")

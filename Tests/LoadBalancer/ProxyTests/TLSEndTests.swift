@@ -15,9 +15,7 @@ struct TLSEndTests {
 
     init() throws {
         authority = try TestAuthority()
-        proxy = try TestProxy(threads: 1)
-        proxy.origins = [try Origin("s1")]
-        endpoint = try TestNet.freeEndpoint()
+        (proxy, _, endpoint) = try TestProxy.withOrigin(threads: 1)
     }
 
     private func listen(_ mode: ListenerMode, verifies: Bool = false) throws {

@@ -22,10 +22,7 @@ struct TLSTests {
         threads: Int = 1,
         _ change: (inout Listener) -> Void = { _ in }
     ) throws -> (proxy: TestProxy, endpoint: Endpoint, planned: PlannedListener) {
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: threads)
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: threads)
         proxies.keep(proxy)
         var listener = Listener.test(endpoint, [origin], mode: mode)
         listener.tls = ListenerTLS(certificates: certificates.map(\.path))
@@ -372,10 +369,7 @@ struct TLSTests {
             PlannedFile(path: "/half.pem", content: String(file.content.exposed.prefix(400))), mixed,
             PlannedFile(path: "/nokey.pem", content: certificate(of: file)),
         ]
-        let endpoint = try TestNet.freeEndpoint()
-        let origin = try Origin("s1")
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 1)
         var listener = Listener.test(endpoint, [origin])
         listener.tls = ListenerTLS(certificates: ["/x"])
         for file in bad {

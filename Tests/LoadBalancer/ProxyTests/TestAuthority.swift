@@ -5,23 +5,21 @@ import Primitives
 import Processes
 import ProxyControl
 import Synchronization
+import TestSupport
 import Testing
 
 /// An authority with certificates of its own, made by the openssl program in a folder that goes with it.
 final class TestAuthority {
-    private let folder: String
+    private let folder: TemporaryDirectory
     private static let serial = Atomic<Int>(0)
 
     init() throws {
-        folder = "/tmp/haven-tls-\(getpid())-\(Self.serial.add(1, ordering: .relaxed).newValue)"
-        try Self.run("/bin/mkdir", ["-p", "-m", "700", folder])
+        folder = try TemporaryDirectory(mode: 0o700)
         try openssl(
             ["req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"]
                 + ["-subj", "/CN=Test authority", "-keyout", path("ca.key"), "-out", path("ca.pem")]
         )
     }
-
-    deinit { _ = try? Self.run("/bin/rm", ["-rf", folder]) }
 
     func path(_ name: String) -> String { "\(folder)/\(name)" }
 

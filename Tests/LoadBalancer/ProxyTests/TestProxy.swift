@@ -8,10 +8,12 @@ import Processes
 import Proxy
 import ProxyControl
 import Synchronization
+import TestSupport
 import Testing
 
 /// A whole proxy, driven through its control socket as the agent does it: on a thread of this process, or as a program.
 final class TestProxy {
+    private let directory: TemporaryDirectory
     let controlPath: String
     let leasePath: String?
     let lease: LeaseWord?
@@ -25,12 +27,11 @@ final class TestProxy {
     /// What was applied last.
     private(set) var listeners: [PlannedListener] = []
     private var generation: UInt64 = 0
-    private static let serial = Atomic<Int>(0)
 
     init(threads: Int = 2, withLease: Bool = false) throws {
-        let id = "\(getpid())-\(Self.serial.add(1, ordering: .relaxed).newValue)"
-        controlPath = "/tmp/haven-proxy-test-\(id).sock"
-        leasePath = withLease ? "/tmp/haven-proxy-test-\(id).lease" : nil
+        let directory = try TemporaryDirectory()
+        (self.directory, controlPath) = (directory, "\(directory)/control")
+        leasePath = withLease ? "\(directory)/lease" : nil
         lease = try leasePath.map { try LeaseWord.create(path: $0) }
         lease?.end = Clock.monotonic() + .seconds(3600)
         var options = ProxyOptions()
@@ -52,13 +53,15 @@ final class TestProxy {
                 Issue.record("proxy: \(error)")
             }
         }
-        while shared.value == nil { _ = sched_yield() }
+        try waitUntil("the proxy has started", every: Self.pollInterval) { shared.value != nil }
         client = try ProxyClient(path: controlPath, deadline: Self.soon)
     }
 
     /// The program beside these tests, in a process that may have so many descriptors, and so many bytes of data.
     init(programWith descriptors: Int, threads: Int = 2, dataBytes: Int? = nil, opensslConf: String? = nil) throws {
-        controlPath = "/tmp/haven-proxy-test-\(getpid())-\(Self.serial.add(1, ordering: .relaxed).newValue).sock"
+        let directory = try TemporaryDirectory()
+        let control = "\(directory)/control"
+        (self.directory, controlPath) = (directory, control)
         (leasePath, lease, stopper, thread) = (nil, nil, nil, nil)
         let own = try TestAuthority.run("/usr/bin/readlink", ["/proc/\(getpid())/exe"])
         let path = own.split(separator: "/").dropLast().prefix { !$0.hasSuffix(".xctest") }.joined(separator: "/")
@@ -70,28 +73,38 @@ final class TestProxy {
         call.errors = .captureEnd(limit: 1 << 16)
         let program = try ChildProcess(call)
         self.program = program
-        let end = Self.soon
-        while true {
-            do {
-                client = try ProxyClient(path: controlPath, deadline: end)
-                return
-            } catch {
-                program.progress()
-                guard program.exit == nil, Clock.monotonic() < end else { throw error }
-                _ = haven_poll_one(-1, 0, 5)
-            }
+        var connected: ProxyClient?
+        try waitUntil("the proxy listens or exits", every: Self.pollInterval) {
+            program.progress()
+            connected = try? ProxyClient(path: control, deadline: Self.soon)
+            return connected != nil || program.exit != nil
         }
+        client = try connected ?? ProxyClient(path: control, deadline: Self.soon)
     }
 
     deinit {
         stopper?.stop()
         thread?.join()
         program?.signalGroup(SIGKILL)
-        unlink(controlPath)
-        if let leasePath { unlink(leasePath) }
     }
 
-    static var soon: Instant { Clock.monotonic() + .seconds(30) }
+    /// A proxy, the servers that it keeps alive, and a free endpoint for a listener.
+    static func withOrigins(_ names: String..., threads: Int = 2) throws -> (TestProxy, [Origin], Endpoint) {
+        let (origins, endpoint) = (try names.map { try Origin($0) }, try TestNet.freeEndpoint())
+        let proxy = try TestProxy(threads: threads)
+        proxy.origins = origins
+        return (proxy, origins, endpoint)
+    }
+
+    /// The same with the one server `s1`.
+    static func withOrigin(threads: Int = 2) throws -> (TestProxy, Origin, Endpoint) {
+        let (proxy, origins, endpoint) = try withOrigins("s1", threads: threads)
+        return (proxy, origins[0], endpoint)
+    }
+
+    /// Short, since some states last only one check interval.
+    static let pollInterval = Duration.milliseconds(2)
+    static var soon: Instant { Clock.monotonic() + WaitLimit.proxy * WaitLimit.scale }
     /// For a timeout that one request of a test must reach while others must not, even on a busy machine.
     static let briefTimeout: Milliseconds = 2000
 
@@ -129,14 +142,19 @@ final class TestProxy {
     }
 
     /// The exchanges so far, once there are so many: a client may have its answer before its end is noted.
-    func exchanges(_ count: Int, of listener: String? = nil) throws -> [Exchange] {
-        let end = Self.soon
+    func exchanges(
+        _ count: Int,
+        of listener: String? = nil,
+        file: String = #fileID,
+        line: Int = #line
+    ) throws -> [Exchange] {
         let query = ExchangeQuery(listener: listener, last: max(1, count))
-        while true {
-            let report = try client.exchanges(query, deadline: Self.soon)
-            if report.exchanges.count >= count || Clock.monotonic() >= end { return report.exchanges }
-            _ = haven_poll_one(-1, 0, 2)
+        var found: [Exchange] = []
+        try waitUntil("\(count) exchanges, not \(found)", within: WaitLimit.proxy, file: file, line: line) {
+            found = try client.exchanges(query, deadline: Self.soon).exchanges
+            return found.count >= count
         }
+        return found
     }
 
     /// Where the clients of a listener's exchanges came from, whatever there was so far.
@@ -146,13 +164,7 @@ final class TestProxy {
 
     /// Asks for the status until it is as wanted, for a limited time.
     func eventually(_ condition: (ProxyStatus) -> Bool) throws -> Bool {
-        let end = Self.soon
-        while Clock.monotonic() < end {
-            if condition(try status()) { return true }
-            // Nobody tells us of a change; let others run.
-            _ = haven_poll_one(-1, 0, 2)
-        }
-        return false
+        try TestSupport.eventually(within: WaitLimit.proxy, every: Self.pollInterval) { condition(try status()) }
     }
 }
 

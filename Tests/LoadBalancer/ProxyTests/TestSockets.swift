@@ -3,6 +3,7 @@ import CTLS
 import LinuxIO
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 
 /// Runs a closure on a thread of its own; `join` waits for it.
@@ -137,7 +138,7 @@ final class TestClient {
         case malformed(String)
     }
 
-    static let patience: Int32 = 30_000
+    static let patience = Int32(30_000 * WaitLimit.scale)
     let number: Int32
     private var buffer: [UInt8] = []
     private var isEnded = false

@@ -75,10 +75,7 @@ struct TunnelTests {
 
     @Test
     func `Silence ends a connection`() throws {
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 1)
         try proxy.apply([PlannedListener(.test(endpoint, [origin], mode: .tcp) { $0.timeouts.client = 100 })])
         #expect(try TestClient(endpoint).isClosed())
     }

@@ -8,10 +8,7 @@ import Testing
 @Suite
 struct UpgradeTests {
     private func start(_ change: (inout Listener) -> Void = { _ in }) throws -> (TestProxy, Endpoint) {
-        let origin = try Origin("s1")
-        let endpoint = try TestNet.freeEndpoint()
-        let proxy = try TestProxy(threads: 1)
-        proxy.origins = [origin]
+        let (proxy, origin, endpoint) = try TestProxy.withOrigin(threads: 1)
         try proxy.apply([PlannedListener(.test(endpoint, [origin], change))])
         return (proxy, endpoint)
     }

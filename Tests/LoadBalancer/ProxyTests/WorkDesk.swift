@@ -1,5 +1,6 @@
 import CLinux
 import Synchronization
+import TestSupport
 
 /// What an origin does for requests that take a while: it counts how many there are at once, and lets the test decide when
 /// each ends.
@@ -41,7 +42,7 @@ final class WorkDesk: Sendable {
         let now = busy.add(1, ordering: .relaxed).newValue
         most.max(now, ordering: .relaxed)
         seen.withLock { $0.append(String(path.drop { $0 != "?" }.dropFirst())) }
-        if path.hasPrefix("/hold") { waitForEnd() } else { _ = haven_poll_one(-1, 0, 1) }
+        if path.hasPrefix("/hold") { waitForEnd() } else { letTimePass(.milliseconds(1)) }
         busy.subtract(1, ordering: .relaxed)
     }
 
