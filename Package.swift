@@ -118,11 +118,11 @@ targets += group(
         // The daemons' own log lines.
         shell("ProgramLog", ["CLinux", "LinuxIO", "Primitives"]),
         tests("ProgramLogTests", ["CLinux", "LinuxIO", "ProgramLog"]),
-        tests("LinuxIOTests", ["CLinux", "LinuxIO", "Primitives"]),
+        tests("LinuxIOTests", ["CLinux", "LinuxIO", "Primitives", "TestSupport"]),
         tests("CryptographyTests", ["Bytes", "Cryptography"]),
         tests("StoreTests", ["Store", "TestSupport", grdb]),
-        tests("NetlinkTests", ["Bytes", "CLinux", "LinuxIO", "Netlink", "Primitives"]),
-        tests("ProcessesTests", ["CLinux", "LinuxIO", "Primitives", "Processes"]),
+        tests("NetlinkTests", ["Bytes", "CLinux", "LinuxIO", "Netlink", "Primitives", "TestSupport"]),
+        tests("ProcessesTests", ["CLinux", "LinuxIO", "Primitives", "Processes", "TestSupport"]),
     ]
 )
 
@@ -469,7 +469,7 @@ targets += group(
             "AdminAPITests",
             [
                 "AdminAPI", "AdminIO", "CLinux", "ClusterModel", "LinuxIO", "LoadBalancerModel", "Placement",
-                "Primitives", "ReplicatedState",
+                "Primitives", "ReplicatedState", "TestSupport",
             ]
         ),
         tests(

@@ -4,6 +4,7 @@ import ClusterModel
 import LinuxIO
 import LoadBalancerModel
 import Primitives
+import TestSupport
 import Testing
 
 @testable import HavenCommands
@@ -99,9 +100,9 @@ struct FailoverTestTests {
 
     @Test
     func `The probe has closed its connections when it ends`() throws {
-        let path = "/tmp/haven-probe-\(getpid()).sock"
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/probe.sock"
         let listening = try StreamSocket.listenUnix(path: path, mode: 0o600)
-        defer { unlink(path) }
         let probe = OutageProbe([ProbeTarget(socket: .local(path), request: .http(HTTPCheck()))], interval: .seconds(1))
         probe.begin()
         let isConnected = haven_poll_one(listening.number, Int16(POLLIN), 60_000) > 0

@@ -4,6 +4,7 @@ import ClusterConfig
 import FoundationEssentials
 import HavenCommands
 import Primitives
+import TestSupport
 import Testing
 
 /// The inputs of commands, as other systems and editors save them.
@@ -61,8 +62,8 @@ struct SavedInputTests {
 
     @Test
     func `Files and passwords are read in every encoding, and invalid bytes are named`() throws {
-        let path = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString).path
-        defer { try? FileManager.default.removeItem(atPath: path) }
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/input"
         func write(_ bytes: [UInt8]) throws {
             try #require(FileManager.default.createFile(atPath: path, contents: Data(bytes)))
             try FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: path)

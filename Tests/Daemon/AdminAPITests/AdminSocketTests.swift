@@ -4,6 +4,7 @@ import Dispatch
 import Glibc
 import LinuxIO
 import Primitives
+import TestSupport
 import Testing
 
 @testable import AdminAPI
@@ -19,10 +20,8 @@ struct AdminSocketTests {
         _ handler: @escaping AdminServer.Handler,
         _ body: @Sendable (AdminClient) async throws -> Void
     ) async throws {
-        var template = Array("/tmp/haven-admin-XXXXXX".utf8CString)
-        let directory = try #require(mkdtemp(&template).map { String(cString: $0) })
-        defer { rmdir(directory) }
-        let path = directory + "/socket"
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/socket"
         let server = try AdminServer(path: path, handler: handler)
         let running = Task { try await server.run() }
         try await body(AdminClient(path: path, timeoutSeconds: 20))
@@ -119,7 +118,7 @@ struct AdminSocketTests {
 
     @Test
     func `Without an agent the client says so`() {
-        let client = AdminClient(path: "/tmp/haven-no-such-directory/socket")
+        let client = AdminClient(path: "/haven-no-such-directory/socket")
         #expect(throws: AdminClientError.agentDown(path: client.path)) { try client.send(.status) }
     }
 

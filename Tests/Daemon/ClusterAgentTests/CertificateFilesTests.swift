@@ -5,6 +5,7 @@ import LoadBalancerModel
 import Primitives
 import ProxyControl
 import ReplicatedState
+import TestSupport
 import Testing
 
 @testable import ClusterAgent
@@ -12,20 +13,9 @@ import Testing
 /// Certificates as they lie on a node.
 @Suite
 struct CertificateFilesTests {
-    private final class Folder {
-        let path = NSTemporaryDirectory() + "haven-certificates-\(getpid())-\(UInt32.random(in: 0 ... .max))"
+    private let folder: TemporaryDirectory
 
-        init() throws { try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true) }
-        deinit { try? FileManager.default.removeItem(atPath: path) }
-
-        func write(_ name: String, _ text: String) throws {
-            try Data(text.utf8).write(to: URL(fileURLWithPath: "\(path)/\(name)"))
-        }
-    }
-
-    private let folder: Folder
-
-    init() throws { folder = try Folder() }
+    init() throws { folder = try TemporaryDirectory() }
 
     private func planned(_ paths: [String], _ files: inout CertificateFiles) -> [PlannedFile] {
         var listener = Listener(name: "web", binds: [], mode: .http)

@@ -7,6 +7,7 @@ import NodeCore
 import Placement
 import Primitives
 import ReplicatedState
+import TestSupport
 import Testing
 
 @testable import ClusterAgent
@@ -14,9 +15,10 @@ import Testing
 /// What a node remembers of its own decisions.
 @Suite
 final class DecisionStoreTests {
-    private let directory = "\(FileManager.default.temporaryDirectory.path)/haven-decisions-\(UUID().uuidString)"
+    private let scratch: TemporaryDirectory
+    private var directory: String { "\(scratch)/decisions" }
 
-    deinit { try? FileManager.default.removeItem(atPath: directory) }
+    init() throws { scratch = try TemporaryDirectory() }
 
     private func decision(_ place: UInt64) -> DecisionFile {
         let nodes = [Node(id: NodeID(1), name: "ctl1", addresses: [])]

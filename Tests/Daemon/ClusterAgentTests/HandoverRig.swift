@@ -9,6 +9,7 @@ import Processes
 import ProxyControl
 import ReplicatedState
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ClusterAgent
@@ -42,6 +43,7 @@ final class HandoverRig {
         func end() { for number in [client, server] { shutdown(number, Int32(SHUT_RDWR)) } }
     }
 
+    private let scratch: TemporaryDirectory
     let directory: String
     let endpoint: Endpoint
     let planned: PlannedListener
@@ -54,10 +56,8 @@ final class HandoverRig {
     var controlPath: String { directory + "/proxy.sock" }
 
     init(servers count: Int = 1, _ change: (inout Listener) -> Void = { _ in }) throws {
-        directory = "/tmp/haven-handover-\(getpid())-\(UInt32.random(in: 0 ... .max))"
-        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-        // The proxy looks for its lease as another user.
-        chmod(directory, 0o755)
+        scratch = try TemporaryDirectory()
+        directory = scratch.path
         lease = try LeaseWord.create(path: directory + "/lease")
         lease.end = Clock.monotonic() + .seconds(3600)
         let address = try #require(IPAddress(bytes: [127, 98, UInt8(getpid() / 250 % 250), UInt8(getpid() % 250)]))
@@ -108,20 +108,10 @@ final class HandoverRig {
         supervisor?.shutDown()
         if let peer, !peer.waitForEnd(deadline: Clock.monotonic() + .seconds(8)) { peer.signal(SIGKILL) }
         for number in servers { _ = haven_close(number) }
-        try? FileManager.default.removeItem(atPath: directory)
     }
 
     var process: Int32? { try? ProxyPeer(path: controlPath).process }
     var warnings: [String] { supervisor?.warnings ?? [] }
-
-    static func eventually(_ condition: () -> Bool) -> Bool {
-        let end = Clock.monotonic() + .seconds(30)
-        while Clock.monotonic() < end {
-            if condition() { return true }
-            _ = haven_poll_one(-1, 0, 10)
-        }
-        return false
-    }
 
     /// A connection through the proxy; nil while nobody listens.
     func connect() -> Pair? {

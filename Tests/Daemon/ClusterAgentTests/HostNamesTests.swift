@@ -6,6 +6,7 @@ import LoadBalancerModel
 import Primitives
 import ProxyControl
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ClusterAgent
@@ -60,8 +61,8 @@ struct HostNamesTests {
 
     @Test
     func `Names are asked for in the background, and an agent that starts anew knows the last answers`() throws {
-        let path = "/tmp/haven-names-\(getpid())-\(UInt32.random(in: 0..<(.max)))"
-        defer { unlink(path) }
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/names"
         let news = DispatchSemaphore(value: 0)
         let answer = addresses("10.0.0.7")
         let names = try HostNames(

@@ -6,6 +6,7 @@ import LoadBalancerModel
 import Primitives
 import Processes
 import ProxyControl
+import TestSupport
 import Testing
 
 @testable import ClusterAgent
@@ -16,7 +17,7 @@ struct LateHandoverTests {
     /// The first connection, once the proxy listens.
     private func first(_ rig: HandoverRig) throws -> HandoverRig.Pair {
         var found: HandoverRig.Pair?
-        _ = HandoverRig.eventually {
+        try waitUntil("the proxy listens") {
             found = rig.connect()
             return found != nil
         }
@@ -27,7 +28,7 @@ struct LateHandoverTests {
     private func replace(_ rig: HandoverRig) throws -> ProxyPeer {
         let old = try ProxyPeer(path: rig.controlPath)
         try rig.install()
-        #expect(HandoverRig.eventually { rig.process != nil && rig.process != old.process })
+        #expect(eventually { rig.process != nil && rig.process != old.process })
         return old
     }
 
@@ -50,7 +51,7 @@ struct LateHandoverTests {
         try rig.install("#!/bin/sh\n" + script.replacing("PROGRAM", with: built) + "\n")
         var isServed = true
         #expect(
-            HandoverRig.eventually {
+            eventually {
                 isServed = isServed && rig.connect()?.isWhole == true
                 return !rig.warnings.isEmpty
             }
@@ -62,7 +63,7 @@ struct LateHandoverTests {
         )
         #expect(isServed && kept.isWhole && rig.process == old)
         if let text = try? String(contentsOfFile: rig.program + ".pid", encoding: .utf8) {
-            #expect(HandoverRig.eventually { ProgramFile(path: "/proc/\(text.dropLast())/exe") == nil }, "it is left")
+            #expect(eventually { ProgramFile(path: "/proc/\(text.dropLast())/exe") == nil }, "it is left")
         }
         _ = try replace(rig)
         #expect(kept.isWhole && rig.connect() != nil)
@@ -70,8 +71,8 @@ struct LateHandoverTests {
 
     @Test
     func `A new program waits while the old one serves with a certificate that is no longer there`() throws {
-        let path = "/tmp/haven-handover-\(getpid()).pem"
-        defer { unlink(path) }
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/a.pem"
         func renew() throws {
             let make =
                 "openssl req -x509 -newkey ed25519 -nodes -days 90 -subj /CN=a.test -keyout - >$0.new && mv $0.new $0"
@@ -81,19 +82,19 @@ struct LateHandoverTests {
         let rig = try HandoverRig { $0.tls = ListenerTLS(certificates: [path]) }
         try rig.start()
         #expect(
-            HandoverRig.eventually {
+            eventually {
                 (try? ProxyClient(path: rig.controlPath, deadline: Clock.monotonic() + .seconds(5)))?.hello.generation
                     ?? 0 > 0
             }
         )
         let old = try #require(rig.process)
         unlink(path)
-        #expect(HandoverRig.eventually { rig.warnings.contains { $0.contains("keeps its previous certificates") } })
+        #expect(eventually { rig.warnings.contains { $0.contains("keeps its previous certificates") } })
         try rig.install()
-        #expect(HandoverRig.eventually { rig.process != old || rig.warnings.count == 2 })
+        #expect(eventually { rig.process != old || rig.warnings.count == 2 })
         #expect(rig.process == old && rig.warnings.last?.hasPrefix("the new haven-proxy waits") == true)
         try renew()
-        #expect(HandoverRig.eventually { rig.process != nil && rig.process != old && rig.warnings.isEmpty })
+        #expect(eventually { rig.process != nil && rig.process != old && rig.warnings.isEmpty })
     }
 
     @Test
@@ -104,7 +105,7 @@ struct LateHandoverTests {
         var former: [ProxyPeer] = []
         for count in 1...2 {
             former.append(try replace(rig))
-            #expect(HandoverRig.eventually { rig.supervisor?.finishing == count })
+            #expect(eventually { rig.supervisor?.finishing == count })
             kept.append(try #require(rig.connect()))
             #expect(kept.allSatisfy { $0.isWhole })
         }
@@ -117,7 +118,7 @@ struct LateHandoverTests {
         #expect(kept.dropFirst().allSatisfy { $0.isWhole } && rig.connect()?.isWhole == true)
         for pair in kept { pair.end() }
         for peer in former { #expect(peer.waitForEnd(deadline: Clock.monotonic() + .seconds(20))) }
-        #expect(HandoverRig.eventually { rig.supervisor?.finishing == nil && rig.warnings.isEmpty })
+        #expect(eventually { rig.supervisor?.finishing == nil && rig.warnings.isEmpty })
     }
 
     @Test(arguments: StickinessKey.allCases)
@@ -133,7 +134,7 @@ struct LateHandoverTests {
             try rig.install()
             // Some of them come while both processes are there.
             #expect(
-                HandoverRig.eventually {
+                eventually {
                     if let pair = rig.connect() { pairs.append(pair) }
                     return rig.process != old.process
                 }

@@ -5,6 +5,7 @@ import LinuxIO
 import Logging
 import NodeChecks
 import Primitives
+import TestSupport
 import Testing
 
 @testable import ClusterAgent
@@ -18,11 +19,6 @@ struct NodeCheckRunnerTests {
     }
 
     private func at(_ milliseconds: Int) -> Instant { Instant(nanoseconds: Int64(milliseconds) * 1_000_000) }
-
-    private func wait(until condition: () -> Bool) {
-        let end = Clock.monotonic() + .seconds(60)
-        while !condition(), Clock.monotonic() < end { Pause.until(Clock.monotonic() + .milliseconds(10)) }
-    }
 
     @Test(arguments: [
         ("fall=3", "+--+---", "+??+??-"), ("rise=3", "---++-+++", "??-??-??+"), ("reverse=true", "-+++", "+??-"),
@@ -87,23 +83,23 @@ struct NodeCheckRunnerTests {
         cluster.checks = try cases.enumerated().map {
             try check("interval=200ms", "timeout=30s", name: "\($0)").applying($1.0)
         }
-        let path = NSTemporaryDirectory() + "/notify-\(UUID())"
-        defer { unlink(path) }
+        let directory = try TemporaryDirectory()
         cluster.notifyScripts = [
-            try NotifyScript(name: "VI", resources: ["VIP"]).applying(["command=sh -c 'echo $3 >>$0' \(path)"])
+            try NotifyScript(name: "VI", resources: ["VIP"]).applying([
+                "command=sh -c 'echo $3 >>$0' \(directory)/notify"
+            ])
         ]
         let (service, configuration) = (try NodeCheckService(node: NodeID(1), log: Logger(label: "test")), cluster)
         service.follow(configuration, version: 1) { _ in .master }
         let expected = Dictionary(uniqueKeysWithValues: cases.enumerated().map { ("\($0)", $1.1) })
-        wait { service.states == expected }
+        #expect(eventually { service.states == expected })
         #expect(service.states == expected)
-        func written() -> String { (try? String(contentsOfFile: path, encoding: .utf8)) ?? "" }
         service.follow(configuration, version: 2) { _ in .backup }
-        wait { written().contains("FAULT") }
+        #expect(eventually { directory.read("notify").contains("FAULT") })
         #expect(service.states == expected)
         service.shutDown(hasLeft: true)
-        wait { written().contains("STOP") }
-        #expect(written() == "MASTER\nFAULT\nSTOP\n")
+        #expect(eventually { directory.read("notify").contains("STOP") })
+        #expect(directory.read("notify") == "MASTER\nFAULT\nSTOP\n")
         _ = consume listener
     }
 }

@@ -7,6 +7,7 @@ import Primitives
 import Processes
 import ProxyControl
 import Statistics
+import TestSupport
 import Testing
 
 @testable import ClusterAgent
@@ -20,7 +21,7 @@ struct ProxyHandoverTests {
         try rig.start()
         var found: HandoverRig.Pair?
         #expect(
-            HandoverRig.eventually {
+            eventually {
                 found = rig.connect()
                 return found != nil
             }
@@ -28,8 +29,8 @@ struct ProxyHandoverTests {
         let kept = try #require(found)
         let old = try ProxyPeer(path: rig.controlPath)
         try rig.install()
-        #expect(HandoverRig.eventually { rig.process != nil && rig.process != old.process })
-        #expect(HandoverRig.eventually { rig.supervisor?.finishing == 1 })
+        #expect(eventually { rig.process != nil && rig.process != old.process })
+        #expect(eventually { rig.supervisor?.finishing == 1 })
         #expect(rig.warnings == ["an earlier haven-proxy is still draining 1 connection"])
         #expect(kept.isWhole)
         let fresh = try #require(rig.connect())
@@ -40,7 +41,7 @@ struct ProxyHandoverTests {
         #expect(!old.waitForEnd(deadline: Clock.monotonic()))
         kept.end()
         #expect(old.waitForEnd(deadline: Clock.monotonic() + .seconds(20)))
-        #expect(HandoverRig.eventually { rig.supervisor?.finishing == nil && rig.warnings.isEmpty })
+        #expect(eventually { rig.supervisor?.finishing == nil && rig.warnings.isEmpty })
         #expect(fresh.isWhole)
     }
 
@@ -51,17 +52,17 @@ struct ProxyHandoverTests {
     ) throws {
         let rig = try HandoverRig()
         try rig.start()
-        #expect(HandoverRig.eventually { rig.connect() != nil })
+        #expect(eventually { rig.connect() != nil })
         let kept = try #require(rig.connect())
         let old = try #require(rig.process)
         try rig.install(text)
-        #expect(HandoverRig.eventually { !rig.warnings.isEmpty })
+        #expect(eventually { !rig.warnings.isEmpty })
         let warning = try #require(rig.warnings.first)
         #expect(warning.hasPrefix("the new haven-proxy did not take over: \(reason)"), "\(warning)")
         #expect(rig.process == old && kept.isWhole && rig.connect() != nil)
         try rig.install()
-        #expect(HandoverRig.eventually { rig.process != nil && rig.process != old })
-        #expect(HandoverRig.eventually { rig.supervisor?.finishing == 1 && rig.warnings.count == 1 })
+        #expect(eventually { rig.process != nil && rig.process != old })
+        #expect(eventually { rig.supervisor?.finishing == 1 && rig.warnings.count == 1 })
         #expect(kept.isWhole)
     }
 
@@ -69,7 +70,7 @@ struct ProxyHandoverTests {
     func `Connections that do not end are ended with the time for them`() throws {
         let rig = try HandoverRig()
         try rig.start(hardStop: .milliseconds(300))
-        #expect(HandoverRig.eventually { rig.connect() != nil })
+        #expect(eventually { rig.connect() != nil })
         let kept = try #require(rig.connect())
         let old = try ProxyPeer(path: rig.controlPath)
         try rig.install()
@@ -86,7 +87,7 @@ struct ProxyHandoverTests {
             let child = try ChildProcess(Invocation(rig.program, ["--control", path, "--threads", "1"]))
             var client: ProxyClient?
             #expect(
-                HandoverRig.eventually {
+                eventually {
                     client = try? ProxyClient(path: path, deadline: Clock.monotonic() + .seconds(5))
                     return client != nil
                 }
@@ -105,13 +106,13 @@ struct ProxyHandoverTests {
         }
         try rig.start()
         let (stays, goes) = isListening ? (next.child, old.child) : (old.child, next.child)
-        #expect(HandoverRig.eventually { rig.process == stays.pid && rig.supervisor?.isRunning == true })
+        #expect(eventually { rig.process == stays.pid && rig.supervisor?.isRunning == true })
         #expect(kept.isWhole && rig.connect() != nil)
         kept.end()
         #expect(try goes.wait(until: deadline) { $0.exit != nil })
         stays.progress()
         #expect(stays.exit == nil)
         let files = FileManager.default
-        #expect(HandoverRig.eventually { (try? files.contentsOfDirectory(atPath: rig.directory).count) == 3 })
+        #expect(eventually { (try? files.contentsOfDirectory(atPath: rig.directory).count) == 3 })
     }
 }

@@ -25,17 +25,19 @@ enum BuiltProxy {
 struct ProxySupervisorTests {
     /// A supervisor with a proxy under it, and one listener whose port a client can ask.
     private final class Rig {
-        /// Another one for each rig: a supervisor ends whoever is at its path when its thread ends, which may be late.
-        static var controlPath: String { "/tmp/haven-supervised-\(getpid())-\(ended.load(ordering: .relaxed)).sock" }
-        private static let ended = Atomic<Int>(0)
-        static let leasePath = "/tmp/haven-supervised-\(getpid()).lease"
+        /// One for each rig: a supervisor ends whoever is at its path when its thread ends, which may be late.
+        let directory: TemporaryDirectory
+        let controlPath: String
         let supervisor: ProxySupervisor
         let endpoint: Endpoint
         let sticks = StickDesk()
         private let lease: LeaseWord
 
-        init() throws {
-            lease = try LeaseWord.create(path: Self.leasePath)
+        init(in shared: TemporaryDirectory? = nil) throws {
+            directory = try shared ?? TemporaryDirectory()
+            controlPath = "\(directory)/control"
+            let leasePath = "\(directory)/lease"
+            lease = try LeaseWord.create(path: leasePath)
             lease.end = Clock.monotonic() + .seconds(3600)
             let address = try #require(IPAddress(bytes: [127, 99, UInt8(getpid() / 250 % 250), UInt8(getpid() % 250)]))
             endpoint = Endpoint(address: address, port: 8080)
@@ -44,8 +46,8 @@ struct ProxySupervisorTests {
             let program = BuiltProxy.program
             supervisor = try ProxySupervisor(
                 program: program,
-                controlPath: Self.controlPath,
-                leasePath: Self.leasePath,
+                controlPath: controlPath,
+                leasePath: leasePath,
                 sticks: sticks,
                 log: log
             )
@@ -54,22 +56,9 @@ struct ProxySupervisorTests {
         }
 
         deinit {
-            let peer = try? ProxyPeer(path: Self.controlPath)
+            let peer = try? ProxyPeer(path: controlPath)
             supervisor.shutDown()
             if let peer, !peer.waitForEnd(deadline: Clock.monotonic() + .seconds(8)) { peer.signal(SIGKILL) }
-            unlink(Self.controlPath)
-            unlink(Self.leasePath)
-            Self.ended.add(1, ordering: .relaxed)
-        }
-
-        /// Asks until it is so, for a limited time.
-        static func eventually(_ condition: () -> Bool) -> Bool {
-            let end = Clock.monotonic() + .seconds(20)
-            while Clock.monotonic() < end {
-                if condition() { return true }
-                _ = haven_poll_one(-1, 0, 10)
-            }
-            return false
         }
 
         /// Whether somebody answers on the port; nothing is there to serve, so the answer is 503.
@@ -88,15 +77,15 @@ struct ProxySupervisorTests {
     @Test
     func `A proxy that hangs is killed and started again, and the operator is told`() throws {
         let rig = try Rig()
-        #expect(Rig.eventually { rig.answers() })
+        #expect(eventually { rig.answers() })
         #expect(rig.supervisor.warnings.isEmpty)
-        let hung = try ProxyPeer(path: Rig.controlPath)
+        let hung = try ProxyPeer(path: rig.controlPath)
         hung.signal(SIGSTOP)
-        #expect(Rig.eventually { !ProcessActivity.isBusy(hung.process) })
+        #expect(eventually { !ProcessActivity.isBusy(hung.process) })
         // A process that asks is busy itself.
         #expect(ProcessActivity.isBusy(getpid()))
         #expect(hung.waitForEnd(deadline: Clock.monotonic() + .seconds(20)))
-        #expect(Rig.eventually { rig.answers() && rig.supervisor.isRunning })
+        #expect(eventually { rig.answers() && rig.supervisor.isRunning })
         #expect(
             rig.supervisor.warnings
                 == ["haven-proxy was restarted once within 10 minutes: it did not respond"]
@@ -106,10 +95,10 @@ struct ProxySupervisorTests {
     @Test
     func `A proxy that dies is started again at once`() throws {
         let rig = try Rig()
-        #expect(Rig.eventually { rig.answers() })
-        let dying = try ProxyPeer(path: Rig.controlPath)
+        #expect(eventually { rig.answers() })
+        let dying = try ProxyPeer(path: rig.controlPath)
         dying.signal(SIGKILL)
-        #expect(Rig.eventually { (try? ProxyPeer(path: Rig.controlPath).process) != dying.process && rig.answers() })
+        #expect(eventually { (try? ProxyPeer(path: rig.controlPath).process) != dying.process && rig.answers() })
         #expect(rig.supervisor.warnings.count == 1)
     }
 
@@ -128,10 +117,10 @@ struct ProxySupervisorTests {
     func `What the proxy did is asked through its supervisor, and a proxy that does not run is not waited for`() throws
     {
         let rig = try Rig()
-        #expect(Rig.eventually { rig.answers() })
+        #expect(eventually { rig.answers() })
         let reports = Reports()
-        #expect(Rig.eventually { rig.supervisor.ask(reports.question) })
-        #expect(Rig.eventually { reports.list.withLock { !$0.isEmpty } })
+        #expect(eventually { rig.supervisor.ask(reports.question) })
+        #expect(eventually { reports.list.withLock { !$0.isEmpty } })
         let answers = try #require(reports.list.withLock { $0.first } ?? nil)
         #expect(!answers.isEmpty && answers.allSatisfy { $0 == "no-server" })
         var log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
@@ -142,8 +131,8 @@ struct ProxySupervisorTests {
 
     @Test
     func `A log file is opened for the proxy, and again after it was renamed`() throws {
-        let (rig, path) = (try Rig(), Rig.controlPath + ".log")
-        defer { for name in [path, path + ".1"] { unlink(name) } }
+        let rig = try Rig()
+        let path = "\(rig.directory)/access.log"
         var listener = Listener(name: "web", binds: [rig.endpoint], mode: .http)
         listener.accessLog = AccessLogSettings()
         listener.accessLog?.targets = [LogTarget(.file(path: path))]
@@ -151,20 +140,20 @@ struct ProxySupervisorTests {
         func isLogged() -> Bool {
             rig.answers() && (try? String(contentsOfFile: path, encoding: .utf8))?.contains(" web web/<NOSRV> ") == true
         }
-        #expect(Rig.eventually(isLogged))
+        #expect(eventually { isLogged() })
         #expect(rename(path, path + ".1") == 0)
-        #expect(Rig.eventually(isLogged))
+        #expect(eventually { isLogged() })
     }
 
     @Test
     func `A question to a proxy that hangs is answered with nothing`() throws {
         let rig = try Rig()
-        #expect(Rig.eventually { rig.answers() && rig.supervisor.isRunning })
-        let hung = try ProxyPeer(path: Rig.controlPath)
+        #expect(eventually { rig.answers() && rig.supervisor.isRunning })
+        let hung = try ProxyPeer(path: rig.controlPath)
         hung.signal(SIGSTOP)
         let reports = Reports()
         #expect(rig.supervisor.ask(reports.question))
-        #expect(Rig.eventually { reports.list.withLock { $0.contains(nil) } })
+        #expect(eventually { reports.list.withLock { $0.contains(nil) } })
     }
 
     @Test
@@ -184,13 +173,13 @@ struct ProxySupervisorTests {
             return (server.health.rawValue, server.reason)
         }
         rig.supervisor.update(ProxyView(listeners: [PlannedListener(listener)]))
-        #expect(Rig.eventually { view() == ("down", "L4CON") })
+        #expect(eventually { view() == ("down", "L4CON") })
         let back = try StreamSocket.listen(on: place, StreamSocket.ListenOptions())
-        let dying = try ProxyPeer(path: Rig.controlPath)
+        let dying = try ProxyPeer(path: rig.controlPath)
         dying.signal(SIGKILL)
         // It passed one check of the two that it needs; a process without memory would take it for up.
-        #expect(Rig.eventually { view() == ("down", "L4OK") })
-        #expect(try ProxyPeer(path: Rig.controlPath).process != dying.process)
+        #expect(eventually { view() == ("down", "L4OK") })
+        #expect(try ProxyPeer(path: rig.controlPath).process != dying.process)
         #expect(back.number >= 0)
     }
 
@@ -222,9 +211,9 @@ struct ProxySupervisorTests {
         planned.nodes = ["s1": .lost]
         rig.sticks.follow([planned])
         rig.supervisor.update(ProxyView(listeners: [planned]))
-        #expect(Rig.eventually { (try? picked()) == 2 })
-        #expect(Rig.eventually { !rig.sticks.entries(of: "raw").isEmpty })
-        let dying = try ProxyPeer(path: Rig.controlPath)
+        #expect(eventually { (try? picked()) == 2 })
+        #expect(eventually { !rig.sticks.entries(of: "raw").isEmpty })
+        let dying = try ProxyPeer(path: rig.controlPath)
         planned.nodes = [:]
         rig.supervisor.update(ProxyView(listeners: [planned]))
         dying.signal(SIGKILL)
@@ -232,7 +221,7 @@ struct ProxySupervisorTests {
         // By its method alone it would be the first one.
         var next = 0
         #expect(
-            Rig.eventually {
+            eventually {
                 next = (try? picked()) ?? 0
                 return next > 0
             }
@@ -243,7 +232,7 @@ struct ProxySupervisorTests {
     @Test
     func `A new proxy is taught who is there, however many have come and gone before`() throws {
         let rig = try Rig()
-        #expect(Rig.eventually { rig.answers() })
+        #expect(eventually { rig.answers() })
         var listener = Listener(
             name: "taught",
             binds: [Endpoint(address: rig.endpoint.address, port: 8081)],
@@ -263,7 +252,7 @@ struct ProxySupervisorTests {
         }
         #expect(desk.take(StickBatch(listener: "taught", upTo: 1, records: records), now: Clock.monotonic()))
         let soon = Clock.monotonic() + .seconds(20)
-        let client = try ProxyClient(path: Rig.controlPath, deadline: soon)
+        let client = try ProxyClient(path: rig.controlPath, deadline: soon)
         try desk.teach(client, patience: .seconds(20))
         _ = try client.apply(ProxyPlan(generation: 9, listeners: [PlannedListener(listener)]), deadline: soon)
         let news = try client.exchangeSticks(StickUpdate(batches: [], wantsAll: true), deadline: soon)
@@ -275,20 +264,22 @@ struct ProxySupervisorTests {
         let rig = try HandoverRig()
         let other = try StreamSocket.listen(on: rig.endpoint, StreamSocket.ListenOptions()).release()
         try rig.start()
-        #expect(HandoverRig.eventually { rig.warnings.contains { $0.contains("cannot listen on") } })
+        #expect(eventually { rig.warnings.contains { $0.contains("cannot listen on") } })
         _ = haven_close(other)
-        #expect(HandoverRig.eventually { rig.warnings.isEmpty })
+        #expect(eventually { rig.warnings.isEmpty })
         #expect(rig.connect()?.isWhole == true)
     }
 
     @Test
     func `An agent that finds a hung proxy of its predecessor replaces it`() throws {
         let program = try #require(BuiltProxy.program)
-        let hung = try ChildProcess(Invocation(program, ["--control", Rig.controlPath, "--threads", "1"]))
-        #expect(Rig.eventually { (try? ProxyPeer(path: Rig.controlPath)) != nil })
+        let directory = try TemporaryDirectory()
+        let controlPath = "\(directory)/control"
+        let hung = try ChildProcess(Invocation(program, ["--control", controlPath, "--threads", "1"]))
+        #expect(eventually { (try? ProxyPeer(path: controlPath)) != nil })
         hung.signalGroup(SIGSTOP)
-        let rig = try Rig()
-        #expect(Rig.eventually { rig.answers() })
+        let rig = try Rig(in: directory)
+        #expect(eventually { rig.answers() })
         #expect(try hung.wait(until: Clock.monotonic() + .seconds(20)) { $0.exit != nil })
         #expect(hung.exit == .killed(signal: SIGKILL))
     }

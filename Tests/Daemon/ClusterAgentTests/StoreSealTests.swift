@@ -1,6 +1,7 @@
 import Cryptography
 import Foundation
 import Store
+import TestSupport
 import Testing
 
 @testable import ClusterAgent
@@ -9,15 +10,14 @@ import Testing
 /// What lies on the disk of a node.
 @Suite
 final class StoreSealTests {
+    private let scratch: TemporaryDirectory
     private let directory: StateDirectory
 
     init() throws {
-        let base = FileManager.default.temporaryDirectory.path
-        directory = StateDirectory(path: "\(base)/haven-seal-\(UUID().uuidString)")
+        scratch = try TemporaryDirectory()
+        directory = StateDirectory(path: "\(scratch)/state")
         try directory.create()
     }
-
-    deinit { try? FileManager.default.removeItem(atPath: directory.path) }
 
     private let secret = Array("{\"password\":\"hunter2\"}".utf8)
 

@@ -3,43 +3,21 @@ import ClusterModel
 import LinuxIO
 import Primitives
 import Processes
+import TestSupport
 
 @testable import FenceRunner
-
-/// A directory of a test's own, removed with it.
-final class Scratch: Sendable {
-    let path: String
-
-    init() throws {
-        path = "/tmp/haven-fence-\(getpid())-\(try SystemRandom.random128())"
-        guard mkdir(path, 0o700) == 0 else { throw SystemError(call: "mkdir", subject: path, code: haven_errno()) }
-    }
-
-    deinit { _ = try? ChildProcess.run(Invocation("/bin/rm", ["-rf", path]), timeout: .seconds(20)) }
-
-    func write(_ name: String, _ text: String, mode: mode_t = 0o600) throws {
-        let file = try Descriptor.open("\(path)/\(name)", O_WRONLY | O_CREAT | O_TRUNC, mode: mode)
-        try file.writeAll(Array(text.utf8))
-    }
-
-    func read(_ name: String) -> String {
-        guard let file = try? Descriptor.open("\(path)/\(name)", O_RDONLY), let bytes = try? file.read(upTo: 1 << 20)
-        else { return "" }
-        return String(decoding: bytes, as: UTF8.self)
-    }
-}
 
 /// A fence agent written by a test: keeps its power in a file, writes down what it was asked, and misbehaves on demand.
 enum ScriptedAgent {
     static let name = "fence_scripted"
 
-    static func install(in scratch: Scratch) throws {
+    static func install(in scratch: TemporaryDirectory) throws {
         try scratch.write(name, script, mode: 0o700)
         try scratch.write("power", "on")
     }
 
     static func device(
-        _ scratch: Scratch,
+        _ scratch: TemporaryDirectory,
         name: String = "dev",
         fault: String = "none",
         password: String = "s3cret-Pw"

@@ -4,6 +4,7 @@ import FenceProtocol
 import LinuxIO
 import OCF
 import Processes
+import TestSupport
 import Testing
 
 @testable import FenceRunner
@@ -59,7 +60,7 @@ enum StonithAdmin {
         && (try? run(["--version"]).isSuccess) == true
 
     static func run(_ words: [String]) throws -> RunResult {
-        let scratch = try Scratch()
+        let scratch = try TemporaryDirectory()
         let script = """
             mount --bind /usr/sbin '\(scratch.path)'; mount -t tmpfs tmpfs /usr/sbin
             cp '\(AgentProgram.directory)/fence_haven_ipmi' '\(AgentProgram.directory)/fence_haven_redfish' /usr/sbin

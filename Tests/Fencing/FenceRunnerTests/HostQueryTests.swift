@@ -2,6 +2,7 @@ import ClusterModel
 import FenceProtocol
 import OCF
 import Primitives
+import TestSupport
 import Testing
 
 @testable import FenceRunner
@@ -9,7 +10,7 @@ import Testing
 /// Which nodes a device without a host list turns out to control.
 @Suite(.timeLimit(.minutes(1)))
 struct HostQueryTests {
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
     private let stand: Stand
 
     /// `list` prints the file of that name, and `status` knows the plugs in the file `plugs`, or with `*` any.
@@ -32,7 +33,7 @@ struct HostQueryTests {
     }
 
     init() throws {
-        scratch = try Scratch()
+        scratch = try TemporaryDirectory()
         try scratch.write("fence_list", Self.agent(actions: "list"), mode: 0o700)
         try scratch.write("fence_status", Self.agent(actions: ""), mode: 0o700)
         stand = try Stand(searchPath: [scratch.path, "/usr/sbin"])

@@ -3,6 +3,7 @@ import ClusterModel
 import LinuxIO
 import Primitives
 import Processes
+import TestSupport
 import Testing
 
 @testable import FenceRunner
@@ -10,10 +11,10 @@ import Testing
 /// OpenIPMI's simulator as the management controller of a machine whose power is a file.
 final class SimulatedController {
     let port: UInt16
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
     private let process: ChildProcess
 
-    init(_ scratch: Scratch) throws {
+    init(_ scratch: TemporaryDirectory) throws {
         self.scratch = scratch
         port = try freePort()
         try scratch.write("chassis", Self.chassis, mode: 0o700)
@@ -91,18 +92,11 @@ func waitForController(at port: UInt16) throws {
     let ping: [UInt8] = [0x06, 0x00, 0xFF, 0x06, 0x00, 0x00, 0x11, 0xBE, 0x80, 0x00, 0x00, 0x00]
     let loopback = try #require(IPAddress("127.0.0.1"))
     let socket = try DatagramSocket(binding: loopback, port: 0)
-    var poller = try Poller()
-    try poller.add(socket.descriptor.number, .read, token: 0)
     var buffer = [UInt8](repeating: 0, count: DatagramSocket.largest)
-    let end = Clock.monotonic() + .seconds(20)
-    while Clock.monotonic() < end {
+    try waitUntil("port \(port) answers a presence ping", every: .milliseconds(50)) {
         socket.send(ping, to: SocketAddress(loopback, port: port))
-        var events: [Poller.Event] = []
-        let now = Clock.monotonic()
-        try poller.wait(until: now + .milliseconds(50), now: now, into: &events)
-        if socket.receive(into: &buffer) != nil { return }
+        return socket.receive(into: &buffer) != nil
     }
-    throw SystemError(call: "presence ping", subject: "port \(port)", code: ETIMEDOUT)
 }
 
 /// Whether there is a simulator, and something to compare with.
@@ -110,11 +104,11 @@ let isInstalled = access("/usr/bin/ipmi_sim", X_OK) == 0 && access("/usr/sbin/fe
 
 @Suite(.enabled(if: isInstalled, "ipmi_sim or fence_ipmilan is not installed"), .timeLimit(.minutes(1)))
 struct IPMISimTests {
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
     private let stand: Stand
 
     init() throws {
-        scratch = try Scratch()
+        scratch = try TemporaryDirectory()
         stand = try Stand(searchPath: FenceRunner.standardSearchPath)
     }
 

@@ -61,8 +61,8 @@ struct NativeAgentTests {
 
     @Test
     func `A password is taken from standard input, a file or a program, and from no command line`() throws {
-        let scratch = try Scratch()
-        try scratch.write("password", "s3cret\n")
+        let scratch = try TemporaryDirectory()
+        try scratch.write("password", "s3cret\n", mode: 0o600)
         try scratch.write("script", "#!/bin/sh\necho s3cret\n", mode: 0o700)
         let port = try #require(server.endpoint?.port)
         let words = ["-ostatus", "--ip=127.0.0.1", "-u\(port)", "--username", "fence", "-C", "3", "--lanplus", "-v"]
@@ -157,7 +157,7 @@ struct NativeAgentTests {
 struct NativeInteroperationTests {
     @Test
     func `Off, proven, and on again`() throws {
-        let scratch = try Scratch()
+        let scratch = try TemporaryDirectory()
         let controller = try SimulatedController(scratch)
         let address = try #require(Endpoint("127.0.0.1:\(controller.port)"))
         let device = try NativeDevice.ipmi(address)
@@ -176,7 +176,7 @@ struct NativeInteroperationTests {
 
     @Test(.enabled(if: AgentProgram.areBuilt, AgentProgram.condition))
     func `Exit codes are those of fence_ipmilan`() throws {
-        let scratch = try Scratch()
+        let scratch = try TemporaryDirectory()
         let controller = try SimulatedController(scratch)
         let lines = [
             "ip=127.0.0.1", "ipport=\(controller.port)", "username=fence", "password=s3cret", "lanplus=1", "cipher=3",

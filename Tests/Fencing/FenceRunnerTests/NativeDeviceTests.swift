@@ -4,6 +4,7 @@ import LinuxIO
 import Primitives
 import RMCPPlus
 import SimulatedBMC
+import TestSupport
 import Testing
 
 @testable import FenceRunner
@@ -46,13 +47,7 @@ struct NativeDeviceTests {
         #expect(try device.perform(.on).isOn == true)
         #expect(server.withController { $0.carriedOut } == [[2, 0], [2, 1]])
         // The good-bye is not waited for, and arrives.
-        var looks = 0
-        while server.withController({ $0.sessionCount }) > 0, looks < 1000 {
-            // Bounded poll: the server reads it at its own pace.
-            try await Task.sleep(for: .milliseconds(5))
-            looks += 1
-        }
-        #expect(server.withController { $0.sessionCount } == 0)
+        #expect(try await eventually { server.withController { $0.sessionCount } == 0 })
     }
 
     @Test
@@ -206,7 +201,7 @@ struct NativeFenceTests {
     func `A controller is known again after a restart, unless the device has another address or takes any`()
         async throws
     {
-        let scratch = try Scratch()
+        let scratch = try TemporaryDirectory()
         let file = "\(scratch.path)/controllers"
         let (server, device) = try serve()
         func check(_ device: FenceDevice) async throws -> FenceFailure? {
@@ -214,12 +209,7 @@ struct NativeFenceTests {
             if case .failure(let failure) = await stand.check(device) { return failure } else { return nil }
         }
         #expect(try await check(device) == nil)
-        var looks = 0
-        while scratch.read("controllers").isEmpty, looks < 1000 {
-            // Bounded poll: the file is written behind the runner's back.
-            try await Task.sleep(for: .milliseconds(5))
-            looks += 1
-        }
+        #expect(try await eventually { !scratch.read("controllers").isEmpty })
         let port = try #require(server.endpoint?.port)
         #expect(scratch.read("controllers") == "bmc 127.0.0.1:\(port) 00112233445566778899aabbccddeeff\n")
         server.withController { $0.guid[15] = 0 }
@@ -285,12 +275,10 @@ struct NativeFenceTests {
         let all = try (0..<32).map { try serve([.silent], name: "bmc\($0)") }
         let count = await withTaskGroup(of: Duration?.self) { group in
             for (_, device) in all { group.addTask { try? await stand.check(device).get().took } }
-            var looks = 0
             // None answers before all were asked: one after the other they never would be.
-            while all.contains(where: { server, _ in server.withController { $0.heard.isEmpty } }), looks < 800 {
-                // Bounded poll: as long as the first one waits.
-                try? await Task.sleep(for: .milliseconds(5))
-                looks += 1
+            // The bound is as long as the first one waits.
+            _ = try? await eventually(within: .seconds(5)) {
+                all.allSatisfy { server, _ in server.withController { !$0.heard.isEmpty } }
             }
             for (server, _) in all { server.withController { _ = $0.faults.remove(.silent) } }
             return await group.reduce(into: 0) { count, took in if took != nil { count += 1 } }

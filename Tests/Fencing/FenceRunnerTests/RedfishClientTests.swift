@@ -6,11 +6,12 @@ import Processes
 import Redfish
 import SimulatedRedfish
 import Supervision
+import TestSupport
 import Testing
 
 @testable import FenceRunner
 
-extension Scratch {
+extension TemporaryDirectory {
     /// Makes a certificate that signs itself, and its key; the file `identity` holds both.
     func makeIdentity(for names: String) throws {
         let words =
@@ -28,11 +29,11 @@ final class ServiceStand: Sendable {
     let server: SimulatedRedfishServer
     let port: UInt16
     let address: String
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
 
     /// Starts it; its certificate is made for that name, or for the address.
     init(_ faults: Set<ServiceFault> = [], at address: String = "127.0.0.1", name: String? = nil) throws {
-        scratch = try Scratch()
+        scratch = try TemporaryDirectory()
         self.address = address
         try scratch.makeIdentity(for: name ?? "IP:\(address)")
         server = try SimulatedRedfishServer(

@@ -3,17 +3,18 @@ import ClusterModel
 import FenceProtocol
 import OCF
 import Primitives
+import TestSupport
 import Testing
 
 @testable import FenceRunner
 
 @Suite(.timeLimit(.minutes(1)))
 struct ScriptedAgentTests {
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
     private let stand: Stand
 
     init() throws {
-        scratch = try Scratch()
+        scratch = try TemporaryDirectory()
         try ScriptedAgent.install(in: scratch)
         stand = try Stand(searchPath: ["/nonexistent", scratch.path])
     }
@@ -41,13 +42,7 @@ struct ScriptedAgentTests {
         let reason = try #require(events.failure)
         #expect(reason.contains("off got no answer within"))
         let orphan = try #require(Int32(scratch.read("orphan").dropLast()))
-        var looks = 0
-        while !isGone(orphan), looks < 1000 {
-            // Bounded poll: killed with the rest of the group, each at its own pace.
-            try await Task.sleep(for: .milliseconds(10))
-            looks += 1
-        }
-        #expect(isGone(orphan))
+        #expect(try await eventually { isGone(orphan) })
     }
 
     @Test
@@ -134,12 +129,7 @@ struct ScriptedAgentTests {
         var good = device
         good.parameters["fault"] = "none"
         async let check = stand.check(device)
-        var looks = 0
-        while scratch.read("monitors").isEmpty, looks < 1000 {
-            // Bounded poll: the agent has to run first.
-            try await Task.sleep(for: .milliseconds(10))
-            looks += 1
-        }
+        #expect(try await eventually { !scratch.read("monitors").isEmpty })
         #expect(await stand.fence([good]).verifiedBy == "dev")
         guard case .failure(let failure) = await check else { return #expect(Bool(false)) }
         #expect(failure.kind == .gaveWay)

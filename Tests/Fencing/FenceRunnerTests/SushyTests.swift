@@ -3,6 +3,7 @@ import FenceProtocol
 import LinuxIO
 import Primitives
 import Processes
+import TestSupport
 import Testing
 
 @testable import FenceRunner
@@ -17,11 +18,11 @@ final class SushyEmulator {
         ?? Invocation.find("sushy-emulator")
 
     let port: UInt16
-    let scratch: Scratch
+    let scratch: TemporaryDirectory
     private let process: ChildProcess
 
     init() throws {
-        scratch = try Scratch()
+        scratch = try TemporaryDirectory()
         try scratch.makeIdentity(for: "IP:127.0.0.1")
         let loopback = try #require(IPAddress("127.0.0.1"))
         let free = try StreamSocket.listen(on: Endpoint(address: loopback, port: 0), StreamSocket.ListenOptions())

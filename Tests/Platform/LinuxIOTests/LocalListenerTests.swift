@@ -1,13 +1,13 @@
 import CLinux
 import LinuxIO
+import TestSupport
 import Testing
 
 struct LocalListenerTests {
     @Test
     func `Rights are given only to a socket, never through a link or to another file`() throws {
-        let file = "/tmp/haven-rights-\(getpid())"
-        let link = file + ".link"
-        defer { for path in [file, link] { unlink(path) } }
+        let directory = try TemporaryDirectory()
+        let (file, link) = ("\(directory)/file", "\(directory)/link")
         _ = try Descriptor.open(file, O_WRONLY | O_CREAT | O_EXCL, mode: 0o600)
         try #require(symlink(file, link) == 0)
         for path in [link, file] {

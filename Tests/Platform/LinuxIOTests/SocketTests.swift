@@ -1,6 +1,7 @@
 import CLinux
 import LinuxIO
 import Primitives
+import TestSupport
 import Testing
 
 @Suite
@@ -52,8 +53,8 @@ struct SocketTests {
 
     @Test
     func `A file is written whole, never over another, and replaced in one step`() throws {
-        let path = "/tmp/haven-file-\(Clock.monotonic().nanoseconds)"
-        defer { unlink(path) }
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/file"
         try DurableFile.create(path, content: [1, 2], mode: 0o600)
         #expect(throws: SystemError.self) { try DurableFile.create(path, content: [3], mode: 0o600) }
         #expect(try Descriptor.open(path, O_RDONLY).read(upTo: 10) == [1, 2])
@@ -91,9 +92,9 @@ struct SocketTests {
 
     @Test
     func `A reader of the lease word sees what its writer set`() throws {
-        let path = "/tmp/haven-lease-\(Clock.monotonic().nanoseconds)"
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/lease"
         let writer = try LeaseWord.create(path: path)
-        defer { unlink(path) }
         let reader = try LeaseWord.open(path: path)
         #expect(reader.end == nil)
         writer.end = Instant(nanoseconds: 77)

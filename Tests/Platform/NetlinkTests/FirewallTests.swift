@@ -2,6 +2,7 @@ import CLinux
 import Foundation
 import LinuxIO
 import Primitives
+import TestSupport
 import Testing
 
 @testable import Netlink
@@ -16,10 +17,9 @@ struct FirewallTests {
     }
 
     private static func load(_ rules: String, options: String = "") throws {
-        let path = FileManager.default.temporaryDirectory.appendingPathComponent("haven-\(UUID()).nft").path
-        try rules.write(toFile: path, atomically: false, encoding: .utf8)
-        defer { unlink(path) }
-        try nft("\(options) -f \(path)")
+        let directory = try TemporaryDirectory()
+        try directory.write("rules.nft", rules)
+        try nft("\(options) -f \(directory)/rules.nft")
     }
 
     private static func generation() throws -> UInt64 {
@@ -194,7 +194,7 @@ struct FirewallTests {
                 try Self.hold(addresses, &lease)
                 let end = Clock.monotonic() + rest
                 try lease.write(virtual: addresses, held: addresses, until: end)
-                while Clock.monotonic() < end { Pause.until(end) }
+                letTimePass(end - Clock.monotonic())
                 try LeaseTests.expect(false, addresses, by: neighbour, "after the new end")
             }
         }

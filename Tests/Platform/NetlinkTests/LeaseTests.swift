@@ -2,6 +2,7 @@ import Bytes
 import CLinux
 import LinuxIO
 import Primitives
+import TestSupport
 import Testing
 
 @testable import Netlink
@@ -93,7 +94,7 @@ struct LeaseTests {
     func `A renewal that is held up between the clock and the kernel is refused`() async throws {
         try await Self.run { addresses, neighbour in
             var lease = try AddressLease()
-            let late = { Pause.until(Clock.monotonic() + AddressLease.margin * 2) }
+            let late = { letTimePass(AddressLease.margin * 2) }
             let all = addresses
             let held = try lease.write(virtual: all, isWhole: true, held: all, until: Self.inTenSeconds(), gap: late)
             #expect(!held)

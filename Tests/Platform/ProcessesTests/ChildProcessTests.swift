@@ -2,6 +2,7 @@ import CLinux
 import LinuxIO
 import Primitives
 import Processes
+import TestSupport
 import Testing
 
 /// Far longer than anything here takes; reached only by a failing test.
@@ -153,8 +154,8 @@ struct ChildProcessTests {
 
     @Test
     func `Output can be appended to a file that only the owner reads`() throws {
-        let path = "/tmp/haven-processes-\(Clock.monotonic().nanoseconds)"
-        defer { unlink(path) }
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/output"
         for word in ["one", "two"] {
             var call = Invocation("/bin/echo", [word])
             call.output = .append(path: path)

@@ -18,7 +18,7 @@ private enum Child {
 struct CrashTests {
     @Test
     func `A process killed at any moment loses nothing that it acknowledged`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         try { _ = try DurableStore.create(in: scratch.state) }()
         for _ in 0..<6 {
             let kept = try Self.killWhileAppending(scratch, after: Int.random(in: 1...40))
@@ -32,7 +32,7 @@ struct CrashTests {
 
     /// Starts a child that appends entry after entry, and kills it once it has acknowledged `count` of them.
     private static func killWhileAppending(
-        _ scratch: ScratchDirectory,
+        _ scratch: TemporaryDirectory,
         after count: Int
     ) throws -> (last: UInt64, incarnation: UInt64) {
         let process = Process()
@@ -65,7 +65,7 @@ struct CrashTests {
 
     @Test(.enabled(if: geteuid() == 0, "needs root for a small file system of its own"))
     func `A full disk is an error, loses nothing, and ends when there is room again`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         let process = Process()
         process.executableURL = URL(fileURLWithPath: "/usr/bin/unshare")
         let mount = "mount -t tmpfs -o size=1m,mode=700 tmpfs \"$0\" && exec \"$@\""

@@ -1,12 +1,13 @@
 import Foundation
 import Store
+import TestSupport
 import Testing
 
 @Suite
 struct DamageTests {
     /// A closed store with something in every table; closing moves all of it from the WAL into the file.
-    private static func filled() throws -> ScratchDirectory {
-        let scratch = try ScratchDirectory()
+    private static func filled() throws -> TemporaryDirectory {
+        let scratch = try TemporaryDirectory(mode: 0o700)
         let store = try DurableStore.create(in: scratch.state)
         var batch = DurableBatch()
         batch.vote = StoredVote(term: 5, votedFor: 2)
@@ -21,7 +22,7 @@ struct DamageTests {
         return scratch
     }
 
-    private static func open(_ scratch: ScratchDirectory) throws -> RecoveredState {
+    private static func open(_ scratch: TemporaryDirectory) throws -> RecoveredState {
         try DurableStore.open(in: scratch.state).recover()
     }
 

@@ -1,17 +1,10 @@
 import Foundation
 import Store
+import TestSupport
 import Testing
 
-/// A directory that goes with the value.
-final class ScratchDirectory {
-    let state: StateDirectory
-
-    init() throws {
-        state = StateDirectory(path: "/tmp/haven-store-\(UUID().uuidString)")
-        try state.create()
-    }
-
-    deinit { try? FileManager.default.removeItem(atPath: state.path) }
+extension TemporaryDirectory {
+    var state: StateDirectory { StateDirectory(path: path) }
 }
 
 func entries(_ indices: ClosedRange<UInt64>, term: UInt64 = 1) -> [StoredEntry] {
@@ -20,7 +13,7 @@ func entries(_ indices: ClosedRange<UInt64>, term: UInt64 = 1) -> [StoredEntry] 
 
 @Suite
 struct DurableStoreTests {
-    private static func reopen(_ scratch: ScratchDirectory) throws -> RecoveredState {
+    private static func reopen(_ scratch: TemporaryDirectory) throws -> RecoveredState {
         try DurableStore.open(in: scratch.state).recover()
     }
 
@@ -31,7 +24,7 @@ struct DurableStoreTests {
 
     @Test
     func `A fresh store holds nothing, and its files are closed to others`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         try {
             let store = try DurableStore.create(in: scratch.state)
             #expect(try store.recover() == RecoveredState())
@@ -45,7 +38,7 @@ struct DurableStoreTests {
 
     @Test
     func `Vote, log, snapshot and facts come back after a restart`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         var batch = DurableBatch()
         batch.vote = StoredVote(term: 7, votedFor: 3)
         batch.entries = entries(1...10)
@@ -70,7 +63,7 @@ struct DurableStoreTests {
 
     @Test
     func `A snapshot ahead of the log replaces all of it and the log goes on behind it`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         try {
             let store = try DurableStore.create(in: scratch.state)
             var batch = DurableBatch()
@@ -88,7 +81,7 @@ struct DurableStoreTests {
 
     @Test
     func `The incarnation rises with every start, above any floor`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         try {
             let store = try DurableStore.create(in: scratch.state)
             #expect(try store.beginIncarnation() == 1)
@@ -103,7 +96,7 @@ struct DurableStoreTests {
 
     @Test
     func `A gap, a repeated entry or a cut into the snapshot is refused, and nothing of that batch is kept`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         let store = try DurableStore.create(in: scratch.state)
         var good = DurableBatch()
         good.snapshot = StoredSnapshot(index: 2, term: 1, payload: [1])
@@ -134,7 +127,7 @@ struct DurableStoreTests {
 
     @Test
     func `A second store is refused while one is open`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         let store = try DurableStore.create(in: scratch.state)
         #expect(throws: StoreError.inUse(path: store.path)) { _ = try DurableStore.open(in: scratch.state) }
         #expect(try store.recover() == RecoveredState())
@@ -142,7 +135,7 @@ struct DurableStoreTests {
 
     @Test
     func `A store that is gone is missing, never begun anew by opening`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         let path = scratch.state.path(of: .state)
         #expect(throws: StoreError.missing(path: path)) { _ = try DurableStore.open(in: scratch.state) }
         _ = try DurableStore.create(in: scratch.state)

@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import TestSupport
 import Testing
 
 @testable import Store
@@ -12,12 +13,12 @@ struct MigrationTests {
     }
     private static let third: StoreFormat.Step = { try $0.execute(sql: "INSERT INTO step VALUES ('third')") }
 
-    private let scratch: ScratchDirectory
+    private let scratch: TemporaryDirectory
     private let before: RecoveredState
     private var path: String { scratch.state.path(of: .state) }
 
     init() throws {
-        scratch = try ScratchDirectory()
+        scratch = try TemporaryDirectory(mode: 0o700)
         let store = try DurableStore.create(in: scratch.state, format: StoreFormat(steps: []))
         var batch = DurableBatch()
         (batch.vote, batch.entries) = (StoredVote(term: 5, votedFor: 2), entries(1...20))
@@ -36,7 +37,7 @@ struct MigrationTests {
 
     @Test
     func `A new store has the format that aee1648 reads`() throws {
-        let fresh = try ScratchDirectory()
+        let fresh = try TemporaryDirectory(mode: 0o700)
         _ = try DurableStore.create(in: fresh.state)
         #expect(try query("PRAGMA user_version", in: fresh.state) == ["1"])
     }
@@ -51,7 +52,7 @@ struct MigrationTests {
 
     @Test
     func `A new store takes every step`() throws {
-        let fresh = try ScratchDirectory()
+        let fresh = try TemporaryDirectory(mode: 0o700)
         _ = try DurableStore.create(in: fresh.state, format: StoreFormat(steps: [Self.second, Self.third]))
         #expect(try query("SELECT name FROM step ORDER BY rowid", in: fresh.state) == ["second", "third"])
         #expect(try query("PRAGMA user_version", in: fresh.state) == ["3"])
@@ -70,7 +71,7 @@ struct MigrationTests {
 
     @Test
     func `A crash in the middle leaves the old format, and the next start migrates`() throws {
-        let crashed = try ScratchDirectory()
+        let crashed = try TemporaryDirectory(mode: 0o700)
         let (source, target) = (path, crashed.state.path(of: .state))
         _ = try open(
             Self.second,

@@ -8,7 +8,7 @@ import Testing
 /// The store needs nothing newer than SQLite 3.34; these tests hold with any library.
 @Suite
 struct OldSQLiteTests {
-    private func definitions(_ scratch: ScratchDirectory) throws -> [String] {
+    private func definitions(_ scratch: TemporaryDirectory) throws -> [String] {
         try DatabaseQueue(path: scratch.state.path(of: .state)).inDatabase {
             try String.fetchAll($0, sql: "SELECT sql FROM sqlite_master WHERE type = 'table' ORDER BY name")
         }
@@ -16,7 +16,7 @@ struct OldSQLiteTests {
 
     @Test
     func `No table is STRICT`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         _ = try DurableStore.create(in: scratch.state)
         #expect(try definitions(scratch).map { $0.contains("STRICT") } == Array(repeating: false, count: 5))
     }
@@ -27,7 +27,7 @@ struct OldSQLiteTests {
         "INSERT INTO fact VALUES (x'01', x'01', 0)", "INSERT INTO fact VALUES ('name', x'01', 'sum')",
     ])
     func `A value of the wrong type is refused, and is damage if it is there`(statement: String) throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         _ = try DurableStore.create(in: scratch.state)
         try DatabaseQueue(path: scratch.state.path(of: .state)).inDatabase { database in
             let error = #expect(throws: DatabaseError.self) { try database.execute(sql: statement) }
@@ -40,7 +40,10 @@ struct OldSQLiteTests {
 
     @Test
     func `The STRICT tables of aee1648 are replaced, and the content stays`() throws {
-        let (original, replaced, fresh) = (try ScratchDirectory(), try ScratchDirectory(), try ScratchDirectory())
+        let (original, replaced, fresh) = (
+            try TemporaryDirectory(mode: 0o700), try TemporaryDirectory(mode: 0o700),
+            try TemporaryDirectory(mode: 0o700)
+        )
         for scratch in [original, replaced] {
             try Fixture.first.unpack(into: scratch.state.path, ["--strip-components=3", "var/lib/haven"])
         }

@@ -1,12 +1,13 @@
 import Foundation
 import Store
+import TestSupport
 import Testing
 
 @Suite
 struct StateDirectoryTests {
     @Test
     func `A small file is replaced as a whole and closed to others`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         #expect(try scratch.state.read(.identity) == nil)
         try scratch.state.write([1, 2, 3], to: .identity)
         try scratch.state.write([4], to: .identity)
@@ -16,7 +17,7 @@ struct StateDirectoryTests {
 
     @Test
     func `A secret that others may read is refused by name`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         try scratch.state.write([1], to: .identity)
         let path = scratch.state.path(of: .identity)
         try FileManager.default.setAttributes([.posixPermissions: 0o640], ofItemAtPath: path)
@@ -25,7 +26,7 @@ struct StateDirectoryTests {
 
     @Test
     func `Removing takes everything and may be repeated`() throws {
-        let scratch = try ScratchDirectory()
+        let scratch = try TemporaryDirectory(mode: 0o700)
         try scratch.state.write([1], to: .identity)
         _ = try DurableStore.create(in: scratch.state)
         try scratch.state.remove()

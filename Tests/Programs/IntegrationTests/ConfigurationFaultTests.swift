@@ -7,6 +7,7 @@ import LinuxIO
 import Primitives
 import Processes
 import Synchronization
+import TestSupport
 import Testing
 
 extension IntegrationTests {
@@ -131,7 +132,7 @@ final class Operator: Sendable {
                 notes.add(seen)
                 change(seen)
             }
-            Pause.until(Clock.monotonic() + Self.pause)
+            letTimePass(Self.pause)
         }
         notes.operatorEnded()
     }

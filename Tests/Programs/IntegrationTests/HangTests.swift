@@ -10,6 +10,7 @@ extension IntegrationTests {
     struct HangTests {
         private static let address = TestCluster.virtualAddress
         private static let address6 = "fd00:99::30"
+        /// A file on each lab host.
         private static let log = "/tmp/owners.log"
 
         private func createAddresses(_ cluster: TestCluster) throws {

@@ -63,6 +63,7 @@ extension IntegrationTests {
             let line = try #require(lines.first { $0.contains(loss) })
             #expect(line.hasSuffix(": \(leader) is lost"))
             let number = try #require(line.split(separator: " ").first.map(String.init))
+            // The file is on the lab host.
             try cluster.haven(leader, "history", "show", number, "--save", "/tmp/decision.json")
             let replayed = try cluster.shell(leader, "HAVEN_SOCKET=/none haven replay /tmp/decision.json")
             #expect(replayed.contains(loss) && replayed.contains("\(leader): -INFINITY - is lost"))

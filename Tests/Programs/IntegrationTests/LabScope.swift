@@ -30,21 +30,14 @@ struct LabScope: SuiteTrait, TestScoping {
             fenceAgents: LabSpecification.fenceAgentsDirectory(above: Self.haven)
         )
         if hasSystemd { specification.systemdUnit = try LabSpecification.systemdUnit(above: Self.haven) }
-        let shared = Self.sharedDirectory(of: name)
-        try FileManager.default.createDirectory(atPath: shared, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(atPath: shared) }
-        try specification.share(shared)
+        let shared = try TemporaryDirectory()
+        try specification.share(shared.path)
         // A run that was killed in the middle may have left one.
         try Lab.down(name)
         let cluster = TestCluster(lab: try Lab.up(specification))
         defer { try? Lab.down(name) }
         if isSetUp { try cluster.setUp() }
         try await TestCluster.$inScope.withValue(cluster) { try await function() }
-    }
-
-    /// The directory that the test and all hosts of a lab can write to.
-    static func sharedDirectory(of lab: String) -> String {
-        "\(FileManager.default.temporaryDirectory.path)/haven-shared-\(lab)"
     }
 
     /// The `haven` that was built beside these tests.

@@ -112,11 +112,12 @@ extension IntegrationTests {
             let before = try processes(cluster)
             let request = try cluster.lab.client.start(["curl", "--silent", "http://\(Self.address)/hang"])
             defer { _ = try? request.stop(.kill) }
-            let busy = try #require(
-                try TestCluster.poll {
-                    try cluster.lab.hosts.first { try $0.run(["test", "-e", "/run/hanging"]).isSuccess }?.name
-                }
-            )
+            var hanging: String?
+            try cluster.wait("a server has the request") {
+                hanging = try cluster.lab.hosts.first { try $0.run(["test", "-e", "/run/hanging"]).isSuccess }?.name
+                return hanging != nil
+            }
+            let busy = try #require(hanging)
             #expect(
                 try cluster.run("ctl1", ["haven", "resource", "restart", "API", busy, "--wait", "1"]).isSuccess == false
             )

@@ -139,10 +139,9 @@ private struct Prometheus {
 
     func wait(for query: String, is expected: Int) throws {
         var last: [JSONValue]?
-        let found = try TestCluster.poll {
+        try cluster.wait("\(query) is \(expected), not \(last as Any)") {
             last = try values(of: query)
-            return last == [.string("\(expected)")] ? true : nil
+            return last == [.string("\(expected)")]
         }
-        try #require(found == true, "\(query) is \(last as Any), not \(expected)\(cluster.logs())")
     }
 }

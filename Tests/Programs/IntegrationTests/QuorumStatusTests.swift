@@ -262,11 +262,11 @@ extension TestCluster {
     @discardableResult
     fileprivate func waitUntilSaid(_ parts: [String], by host: String) throws -> String {
         var last = ""
-        let found = try Self.poll {
+        try wait("\(host) says \(parts), not:\n\(last)") {
             last = try quorumStatus(host)
-            return parts.allSatisfy { last.contains($0) } ? last : nil
+            return parts.allSatisfy { last.contains($0) }
         }
-        return try #require(found, "\(host) does not say \(parts), but:\n\(last)\(logs())")
+        return last
     }
 
     /// All of them are online, and vote as they run.

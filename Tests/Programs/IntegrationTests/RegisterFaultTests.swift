@@ -3,6 +3,7 @@ import Foundation
 import Lab
 import LinuxIO
 import Processes
+import TestSupport
 import Testing
 
 @testable import Tour
@@ -24,7 +25,7 @@ extension IntegrationTests {
         @Test
         func `Where nothing is fenced, a node that hangs makes it run twice, and the judge sees it`() throws {
             let cluster = try TestCluster.current()
-            let directory = try SharedDirectory()
+            let directory = try cluster.makeSharedDirectory()
             try installScript(cluster)
             try cluster.haven("ctl1", "property", "set", "stonith-enabled=false")
             let command = "/usr/bin/python3 \(Self.script) \(directory.path)/loose \(RegisterProgram.port + 1)"
@@ -48,7 +49,7 @@ extension IntegrationTests {
         func `What must never run twice never does, whatever happens to the hosts`() throws {
             let cluster = try TestCluster.current()
             let settings = FaultSettings(name: "register")
-            let directory = try SharedDirectory()
+            let directory = try cluster.makeSharedDirectory()
             try configure(cluster, directory)
             let watch = OwnerWatch(cluster.lab, address: Self.address)
             watch.begin()
@@ -84,7 +85,7 @@ extension IntegrationTests {
         ///
         /// The one that goes with the fenced work is not even configured on two hosts; the other one may be, where an
         /// agent hangs, but then the kernel keeps silent.
-        private func checkOwners(_ watch: OwnerWatch, _ directory: SharedDirectory, _ settings: FaultSettings) {
+        private func checkOwners(_ watch: OwnerWatch, _ directory: TemporaryDirectory, _ settings: FaultSettings) {
             #expect(watch.overlaps.isEmpty, "\(settings)")
             for address in [Self.address, Self.freeAddress] {
                 let answers = directory.read("arp-\(address)").split(separator: "\n")
@@ -120,7 +121,7 @@ extension IntegrationTests {
             }
         }
 
-        private func configure(_ cluster: TestCluster, _ directory: SharedDirectory) throws {
+        private func configure(_ cluster: TestCluster, _ directory: TemporaryDirectory) throws {
             try installScript(cluster)
             try cluster.createOutlets()
             for (name, address) in [("VirtualIP", Self.address), ("Free", Self.freeAddress)] {
@@ -143,7 +144,7 @@ extension IntegrationTests {
             }
         }
 
-        private func startClients(_ cluster: TestCluster, _ directory: SharedDirectory) throws -> [ChildProcess] {
+        private func startClients(_ cluster: TestCluster, _ directory: TemporaryDirectory) throws -> [ChildProcess] {
             let questions = try [Self.address, Self.freeAddress].map { address in
                 var question = try cluster.lab.client.invocation(["haven", "lab", "owners", address])
                 question.output = .append(path: "\(directory.path)/arp-\(address)")
@@ -160,8 +161,10 @@ extension IntegrationTests {
             return writers + questions
         }
 
-        private func readAcknowledged(_ client: String, _ directory: SharedDirectory) -> [RegisterHistory.Acknowledged]
-        {
+        private func readAcknowledged(
+            _ client: String,
+            _ directory: TemporaryDirectory
+        ) -> [RegisterHistory.Acknowledged] {
             directory.read(client).split(separator: "\n").compactMap { line in
                 let words = line.split(separator: " ")
                 guard words.count == 2, let epoch = Int(words[1]) else { return nil }
@@ -212,19 +215,9 @@ struct FaultSettings: CustomStringConvertible {
     }
 }
 
-/// A directory that all hosts see as the same one; it goes with its value.
-final class SharedDirectory {
-    let path: String
-
-    init() throws {
-        path = LabScope.sharedDirectory(of: try TestCluster.current().lab.specification.name) + "/\(UUID().uuidString)"
-        try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: false)
-    }
-
-    deinit { try? FileManager.default.removeItem(atPath: path) }
-
-    /// The text of a file; empty when there is none.
-    func read(_ name: String) -> String {
-        FileManager.default.contents(atPath: "\(path)/\(name)").map { String(decoding: $0, as: UTF8.self) } ?? ""
+extension TestCluster {
+    /// A directory that the test and all hosts see as the same one.
+    func makeSharedDirectory() throws -> TemporaryDirectory {
+        try TemporaryDirectory(in: #require(lab.specification.sharedDirectories?.first))
     }
 }

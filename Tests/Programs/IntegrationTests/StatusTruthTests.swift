@@ -54,21 +54,19 @@ extension IntegrationTests {
 
         private func expect(_ cluster: TestCluster, _ command: [String], _ parts: String...) throws {
             var text = ""
-            let found = try TestCluster.poll {
+            try cluster.wait("\(parts) in: \(text)") {
                 text = try cluster.run("ctl1", ["haven"] + command).output.text
-                return parts.allSatisfy(text.contains) ? true : nil
+                return parts.allSatisfy(text.contains)
             }
-            try #require(found == true, "\(parts) not in: \(text)")
         }
 
         private func expectCheck(_ cluster: TestCluster, _ code: Int32, _ part: String) throws {
             var text = ""
-            let found = try TestCluster.poll {
+            try cluster.wait("\(code) with \(part): \(text)") {
                 let result = try cluster.run("ctl1", ["haven", "status", "--check"])
                 text = result.output.text
-                return result.exit == .exited(code: code) && text.contains(part) ? true : nil
+                return result.exit == .exited(code: code) && text.contains(part)
             }
-            try #require(found == true, "not \(code) with \(part): \(text)")
         }
     }
 }

@@ -6,6 +6,7 @@ import LinuxIO
 import Primitives
 import Processes
 import ReplicatedState
+import TestSupport
 import Testing
 
 /// The cluster on a lab's hosts, as an operator and a client see it.
@@ -18,9 +19,9 @@ struct TestCluster: Sendable {
     static func current() throws -> TestCluster { try #require(inScope, "the suite has no lab") }
 
     /// Far longer than anything here takes; reached only by a failing test.
-    static let patience = Duration.seconds(90)
+    static let patience = WaitLimit.lab
     /// The time between two looks at what somebody else does.
-    private static let lookInterval = Duration.milliseconds(50)
+    static let lookInterval = Duration.milliseconds(50)
 
     static let virtualAddress = "10.99.0.30"
 
@@ -95,31 +96,34 @@ struct TestCluster: Sendable {
         _ what: String,
         on host: String,
         within limit: Duration = patience,
+        file: String = #fileID,
+        line: Int = #line,
         _ condition: (StatusView) -> Bool
     ) throws -> StatusView {
         var last: StatusView?
-        let found = try? Self.poll(within: limit) {
+        try wait("\(what)\n\(text(last))", within: limit, file: file, line: line) {
             last = status(host) ?? last
-            return last.map(condition) == true ? last : nil
+            return last.map(condition) == true
         }
-        return try #require(found, "not within \(limit): \(what)\n\(text(last))\(logs())")
+        return try #require(last)
     }
 
-    /// Waits until something is there.
-    static func poll<Found>(within limit: Duration = patience, _ look: () throws -> Found?) throws -> Found? {
-        let deadline = Clock.monotonic() + limit
-        while true {
-            if let found = try look() { return found }
-            let now = Clock.monotonic()
-            if now > deadline { return nil }
-            Pause.until(now + lookInterval)
-        }
-    }
-
-    /// Waits until a condition holds.
-    func wait(_ what: String, within limit: Duration = patience, _ condition: () throws -> Bool) throws {
-        let found = try Self.poll(within: limit) { try condition() ? true : nil }
-        try #require(found != nil, "not within \(limit): \(what)\(logs())")
+    /// Waits until a condition holds; a failure shows the agents' logs.
+    func wait(
+        _ what: @autoclosure () -> String,
+        within limit: Duration = patience,
+        file: String = #fileID,
+        line: Int = #line,
+        _ condition: () throws -> Bool
+    ) throws {
+        try TestSupport.waitUntil(
+            what() + logs(),
+            within: limit,
+            every: Self.lookInterval,
+            file: file,
+            line: line,
+            condition
+        )
     }
 
     /// A virtual IP of the service network, as a resource of that name.

@@ -10,11 +10,9 @@ extension Checkout {
 
     /// Runs a script in an empty directory, with the repository in `$root` and the programs in `$programs`.
     static func run(_ script: String) throws -> RunResult {
-        let directory = FileManager.default.temporaryDirectory.appending(path: "haven-packaging-\(UUID())").path()
-        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(atPath: directory) }
+        let directory = try TemporaryDirectory()
         var call = Invocation("/bin/sh", ["-euc", script])
-        call.directory = directory
+        call.directory = directory.path
         call.environment = [
             "PATH": Invocation.searchPath, "LC_ALL": "C", "root": root, "programs": BuiltPrograms.directory,
         ]

@@ -18,6 +18,7 @@ final class Resorts: Sendable {
 
 /// A node with a lease word, a list, an address and processes, all real; the address is in a network of its own.
 final class Node {
+    private let scratch: TemporaryDirectory
     let directory: String
     let word: LeaseWord
     var list: GuardList
@@ -32,15 +33,13 @@ final class Node {
 
     init() throws {
         name = "guard-\(try SystemRandom.random128())"
-        directory = "/tmp/\(name)"
-        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: false)
+        scratch = try TemporaryDirectory()
+        directory = scratch.path
         word = try LeaseWord.create(path: directory + "/lease")
         let own = try #require(ProcessIdentity(runningAs: getpid()))
         list = GuardList(session: Self.session, agent: own)
         try list.write(path)
     }
-
-    deinit { try? FileManager.default.removeItem(atPath: directory) }
 
     /// Runs on a thread in a network namespace of its own, where 10.7.7.7 is an address.
     static func run(_ body: @escaping @Sendable (Node) throws -> Void) async throws {
@@ -84,14 +83,6 @@ final class Node {
 
 @Suite(.enabled(if: Node.isPossible, "needs root for a network namespace of its own"), .timeLimit(.minutes(1)))
 struct GuardTests {
-    private static func isGone(_ process: ProcessIdentity) -> Bool {
-        for _ in 0..<500 {
-            if !process.isRunning { return true }
-            Pause.until(Clock.monotonic() + .milliseconds(10))
-        }
-        return false
-    }
-
     @Test
     func `While the lease holds nothing is touched, and the guard wakes when it ends`() async throws {
         try await Node.run { node in
@@ -126,7 +117,7 @@ struct GuardTests {
             node.word.lastPass = now
             #expect(nodeGuard.pass(now: now) == now + NodeGuard.shortInterval)
             #expect(!node.hasAddress())
-            #expect(Self.isGone(leased))
+            #expect(eventually { !leased.isRunning })
             #expect(other.isRunning)
             // The agent goes round its loop: it stops the others in its own way.
             let later = now + NodeGuard.patience + .seconds(1)
@@ -135,7 +126,7 @@ struct GuardTests {
             #expect(other.isRunning)
             // It hangs.
             _ = nodeGuard.pass(now: later + NodeGuard.longestPass)
-            #expect(Self.isGone(other))
+            #expect(eventually { !other.isRunning })
             #expect(unrelated.isRunning)
         }
     }
@@ -159,7 +150,7 @@ struct GuardTests {
             node.word.retention = now + .seconds(1)
             #expect(nodeGuard.pass(now: now) == now + NodeGuard.shortInterval)
             #expect(node.hasAddress())
-            #expect(Self.isGone(leased))
+            #expect(eventually { !leased.isRunning })
             if let damage { try #require(system("/usr/sbin/nft '\(damage)'") == 0) }
             _ = nodeGuard.pass(now: damage == nil ? now + .seconds(1) + NodeGuard.delay : now)
             #expect(!node.hasAddress())
@@ -193,7 +184,7 @@ struct GuardTests {
             #expect(nodeGuard.pass(now: deadline - .milliseconds(1)) == deadline)
             #expect(leased.isRunning)
             _ = nodeGuard.pass(now: deadline)
-            #expect(Self.isGone(leased))
+            #expect(eventually { !leased.isRunning })
         }
     }
 
@@ -213,7 +204,7 @@ struct GuardTests {
             _ = nodeGuard.pass(now: now + NodeGuard.patience + .seconds(1))
             #expect(other.isRunning)
             _ = nodeGuard.pass(now: now + NodeGuard.patience * 2 + .seconds(1))
-            #expect(Self.isGone(other))
+            #expect(eventually { !other.isRunning })
         }
     }
 
@@ -257,7 +248,7 @@ struct GuardTests {
             try Data("haven-guard-1 cut".utf8).write(to: URL(fileURLWithPath: node.path))
             node.word.end = nil
             _ = nodeGuard.pass(now: Clock.monotonic())
-            #expect(Self.isGone(leased))
+            #expect(eventually { !leased.isRunning })
             try FileManager.default.removeItem(atPath: node.path)
             nodeGuard.run()
         }

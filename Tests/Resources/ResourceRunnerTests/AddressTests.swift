@@ -4,6 +4,7 @@ import LinuxIO
 import Primitives
 import Recovery
 import Supervision
+import TestSupport
 import Testing
 
 @testable import ResourceRunner
@@ -22,12 +23,12 @@ private func addressResource(
 
 @Suite(.enabled(if: PrivateNetwork.isPossible, "needs root for a network namespace"), .timeLimit(.minutes(1)))
 struct AddressTests {
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
     private let network: PrivateNetwork
     private let stand: Stand
 
     init() async throws {
-        let scratch = try Scratch()
+        let scratch = try TemporaryDirectory()
         self.scratch = scratch
         network = try await PrivateNetwork()
         stand = try await network.run { try Stand(scratch) }

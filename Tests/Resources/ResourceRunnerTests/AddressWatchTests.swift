@@ -3,6 +3,7 @@ import ClusterModel
 import LinuxIO
 import Primitives
 import Recovery
+import TestSupport
 import Testing
 
 @testable import ResourceRunner
@@ -10,12 +11,12 @@ import Testing
 /// Virtual IPs while their network changes, and their optional parameters.
 @Suite(.enabled(if: PrivateNetwork.isPossible, "needs root for a network namespace"), .timeLimit(.minutes(1)))
 struct AddressWatchTests {
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
     private let network: PrivateNetwork
     private let stand: Stand
 
     init() async throws {
-        let scratch = try Scratch()
+        let scratch = try TemporaryDirectory()
         self.scratch = scratch
         network = try await PrivateNetwork()
         stand = try await network.run { try Stand(scratch) }
@@ -37,10 +38,6 @@ struct AddressWatchTests {
         virtual.options = options
         #expect(stand.runner.follow(["vip": virtual], floating: []))
         return Resource(name: "vip", kind: .virtualIP(virtual))
-    }
-
-    private func until(_ condition: () async throws -> Bool) async throws {
-        while try await !condition() { try Task.checkCancellation() }
     }
 
     @Test(arguments: [false, true])
@@ -132,7 +129,7 @@ struct AddressWatchTests {
         try await network.ip("addr del 10.9.9.1/24 dev v0")
         #expect(try await stand.run(.monitor, vip) == .succeeded)
         try await network.ip("addr add 10.9.9.1/24 dev v0")
-        try await until { try await network.ip("route show dev v0").contains("src 10.9.9.1 ") }
+        try #require(try await eventually { try await network.ip("route show dev v0").contains("src 10.9.9.1 ") })
         #expect(try await stand.run(.monitor, vip) == .succeeded)
     }
 
@@ -185,11 +182,13 @@ struct AddressWatchTests {
         let other = try await otherHost(with: text + rest)
         let conflict = AddressConflict(address: try ip(text), hardwareAddress: [2, 0, 0, 0, 0, 9])
         let virtual = VirtualIP(address: try ip(text), prefixLength: 24)
-        try await until {
-            await withCheckedContinuation { continuation in
-                stand.runner.findConflicts(with: virtual) { continuation.resume(returning: $0) }
-            } == [conflict]
-        }
+        try #require(
+            try await eventually {
+                await withCheckedContinuation { continuation in
+                    stand.runner.findConflicts(with: virtual) { continuation.resume(returning: $0) }
+                } == [conflict]
+            }
+        )
         #expect(try await stand.run(.start, try configure(text)) == .succeeded)
         #expect(try await stand.sees(.conflict(conflict)))
         withExtendedLifetime(other) {}
@@ -242,8 +241,8 @@ struct AddressWatchTests {
         try await network.ip("link set v1 netns /proc/\(thread)/ns/net")
         try await other.ip("link set v1 address 02:00:00:00:00:09 up")
         try await other.ip("addr add dev v1 \(address)")
-        try await until { try await other.ip("link show v1").contains("state UP") }
-        try await until { try await network.ip("link show v0").contains("state UP") }
+        try #require(try await eventually { try await other.ip("link show v1").contains("state UP") })
+        try #require(try await eventually { try await network.ip("link show v0").contains("state UP") })
         return other
     }
 }

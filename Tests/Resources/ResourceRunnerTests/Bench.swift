@@ -5,31 +5,13 @@ import Primitives
 import Processes
 import Recovery
 import Synchronization
+import TestSupport
 
 @testable import ResourceRunner
 
-/// A directory of a test's own, removed with it; whatever still carries its resources' mark is killed.
-final class Scratch: Sendable {
-    let path: String
-
-    init() throws {
-        path = "/tmp/haven-resource-\(getpid())-\(try SystemRandom.random128())"
-        guard mkdir(path, 0o755) == 0 else { throw SystemError(call: "mkdir", subject: path, code: haven_errno()) }
-    }
-
-    deinit { _ = try? ChildProcess.run(Invocation("/bin/rm", ["-rf", path]), timeout: .seconds(20)) }
-
+extension TemporaryDirectory {
     /// A name that no other test uses, because processes are found by it.
     func resource(_ name: String) -> ResourceName { "\(name)-\(path.suffix(24))" }
-
-    func write(_ name: String, _ text: String, mode: mode_t = 0o644) throws {
-        let file = try Descriptor.open("\(path)/\(name)", O_WRONLY | O_CREAT | O_TRUNC, mode: mode)
-        try file.writeAll(Array(text.utf8))
-    }
-
-    func read(_ name: String) -> String {
-        String(decoding: readFile("\(path)/\(name)", limit: 64 << 20) ?? [], as: UTF8.self)
-    }
 }
 
 /// A runner with its events, and one operation after the other.
@@ -40,7 +22,7 @@ final class Stand: Sendable {
     private let numbers = Atomic<UInt64>(1)
 
     init(
-        _ scratch: Scratch,
+        _ scratch: TemporaryDirectory,
         ocfRoot: String? = nil,
         keeper: AddressKeeper? = nil,
         systemd: (systemctl: String, directory: String)? = nil
@@ -145,14 +127,4 @@ func shell(_ name: ResourceName, _ script: String) -> Resource { process(name, [
 
 func ocf(_ name: ResourceName, _ provider: String, _ type: String, _ parameters: [String: String] = [:]) -> Resource {
     Resource(name: name, kind: .ocf(OCFSpecification(provider: provider, type: type, parameters: parameters)))
-}
-
-/// Waits, a bounded number of short times, until a condition holds that no event tells of.
-func eventually(_ condition: () -> Bool) async throws -> Bool {
-    for _ in 0..<1000 {
-        if condition() { return true }
-        // Bounded poll: a thousand times at most.
-        try await Task.sleep(for: .milliseconds(10))
-    }
-    return false
 }

@@ -6,6 +6,7 @@ import Primitives
 import Processes
 import Recovery
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ResourceRunner
@@ -18,7 +19,7 @@ import Testing
 struct InstalledAgentTests {
     @Test
     func `The defaults and the advised times of every agent are valid`() async throws {
-        let scratch = try Scratch()
+        let scratch = try TemporaryDirectory()
         let stand = try Stand(scratch)
         let names = await withCheckedContinuation { done in stand.runner.list { done.resume(returning: $0) } }
         #expect(names.count > 50)
@@ -65,7 +66,7 @@ struct InstalledAgentTests {
 
     @Test(arguments: [shell, python])
     func `What an agent logs reaches the log and the failure`(agent: String) async throws {
-        let scratch = try Scratch()
+        let scratch = try TemporaryDirectory()
         try Directories.make("\(scratch.path)/ocf/resource.d/test", mode: 0o755)
         try scratch.write("ocf/resource.d/test/Noisy", agent, mode: 0o755)
         var settings = RunnerSettings(node: "n1", nodeNumber: NodeID(1))

@@ -5,6 +5,7 @@ import Netlink
 import Primitives
 import Recovery
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ResourceRunner
@@ -12,7 +13,7 @@ import Testing
 /// The runner with the kernel holding the lease; what the kernel does with it is looked up by its own tool.
 @Suite(.enabled(if: PrivateNetwork.isPossible, "needs root for a network namespace"), .timeLimit(.minutes(1)))
 struct KeeperTests {
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
     private let network: PrivateNetwork
     private let keeper: AddressKeeper
     private let stand: Stand
@@ -25,7 +26,7 @@ struct KeeperTests {
     }
 
     init() async throws {
-        let scratch = try Scratch()
+        let scratch = try TemporaryDirectory()
         self.scratch = scratch
         let network = try await PrivateNetwork()
         self.network = network
@@ -52,11 +53,6 @@ struct KeeperTests {
 
     private func isHere() async throws -> Bool { try await network.ip("addr show").contains(" 10.9.9.100/") }
 
-    /// Looks until it is so; the suite's time limit ends a test in which it never is.
-    private func until(_ condition: () async throws -> Bool) async throws {
-        while try await !condition() { await Task.yield() }
-    }
-
     private static func inTenSeconds() -> Instant { Clock.monotonic() + .seconds(10) }
 
     @Test
@@ -76,15 +72,15 @@ struct KeeperTests {
     @Test
     func `An address is held from its start to its stop`() async throws {
         keeper.renew(until: Self.inTenSeconds())
-        try await until { try await set("virtual4").contains("10.9.9.100") }
+        try #require(try await eventually { try await set("virtual4").contains("10.9.9.100") })
         #expect(try await !isHeld())
         #expect(try await stand.run(.start, vip) == .succeeded)
         #expect(try await isHeld())
         #expect(try await stand.run(.stop, vip) == .succeeded)
-        try await until { try await !isHeld() }
+        try #require(try await eventually { try await !isHeld() })
         #expect(try await set("virtual4").contains("10.9.9.100"))
         keeper.manage([])
-        try await until { try await !set("virtual4").contains("10.9.9.100") }
+        try #require(try await eventually { try await !set("virtual4").contains("10.9.9.100") })
     }
 
     @Test
@@ -93,17 +89,17 @@ struct KeeperTests {
         #expect(try await stand.run(.start, vip) == .succeeded)
         keeper.renew(until: Clock.monotonic() + .seconds(100))
         // Only the longest renewal leaves more than two seconds.
-        try await until { try await set("lease").contains("expires 2s") }
+        try #require(try await eventually { try await set("lease").contains("expires 2s") })
         keeper.renew(until: nil)
-        try await until { try await !isHeld() }
+        try #require(try await eventually { try await !isHeld() })
         #expect(try await !set("lease").contains("expires"))
     }
 
     @Test(arguments: ["flush ruleset", "flush table inet haven", "flush set inet haven virtual4"])
     func `A standby node repairs its tables without being prompted`(damage: String) async throws {
-        try await until { try await set("virtual4").contains("10.9.9.100") }
+        try #require(try await eventually { try await set("virtual4").contains("10.9.9.100") })
         _ = try await network.output(of: "/usr/sbin/nft", [damage])
-        try await until { remarks.texts.withLock { $0 }.contains { $0.contains("restored") } }
+        try #require(try await eventually { remarks.texts.withLock { $0 }.contains { $0.contains("restored") } })
         #expect(try await set("virtual4").contains("10.9.9.100"))
         #expect(try await network.output(of: "/usr/sbin/nft", ["list ruleset"]).contains("ip daddr @virtual4"))
     }
@@ -114,7 +110,7 @@ struct KeeperTests {
         #expect(try await stand.run(.start, vip) == .succeeded)
         keeper.releaseAll()
         keeper.manage([])
-        try await until { try await !isHeld() }
+        try #require(try await eventually { try await !isHeld() })
         #expect(try await set("virtual4").contains("10.9.9.100"))
         #expect(try await isHere())
         let ear = try await network.listen()
@@ -157,10 +153,10 @@ struct KeeperTests {
         let successor = try await network.run { try AddressKeeper(realtimePriority: nil) }
         successor.renew(until: Self.inTenSeconds())
         successor.manage([try #require(IPAddress("10.9.9.101"))])
-        try await until { try await set("virtual4").contains("10.9.9.101") }
+        try #require(try await eventually { try await set("virtual4").contains("10.9.9.101") })
         #expect(try await set("virtual4").contains("10.9.9.100"))
         successor.forgetInherited()
-        try await until { try await !set("virtual4").contains("10.9.9.100") }
+        try #require(try await eventually { try await !set("virtual4").contains("10.9.9.100") })
         try successor.end()
     }
 
@@ -170,8 +166,12 @@ struct KeeperTests {
         #expect(try await stand.run(.start, vip) == .succeeded)
         _ = try await network.output(of: "/usr/sbin/nft", ["flush", "ruleset"])
         keeper.renew(until: Self.inTenSeconds())
-        try await until { try await network.output(of: "/usr/sbin/nft", ["list", "ruleset"]).contains("10.9.9.100 ") }
-        try await until { remarks.texts.withLock { $0 }.contains { $0.contains("nftables") } }
+        try #require(
+            try await eventually {
+                try await network.output(of: "/usr/sbin/nft", ["list", "ruleset"]).contains("10.9.9.100 ")
+            }
+        )
+        try #require(try await eventually { remarks.texts.withLock { $0 }.contains { $0.contains("nftables") } })
         #expect(keeper.trouble == nil)
         try keeper.end()
         #expect(try await network.output(of: "/usr/sbin/nft", ["list", "ruleset"]).isEmpty)

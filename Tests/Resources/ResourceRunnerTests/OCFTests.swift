@@ -6,6 +6,7 @@ import Primitives
 import Processes
 import Recovery
 import ReplicatedState
+import TestSupport
 import Testing
 
 @testable import ResourceRunner
@@ -37,9 +38,9 @@ private let scripted = """
 
 @Suite(.timeLimit(.minutes(1)))
 struct OCFTests {
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
 
-    init() throws { scratch = try Scratch() }
+    init() throws { scratch = try TemporaryDirectory() }
 
     private func scriptedStand() throws -> Stand {
         try Directories.make("\(scratch.path)/ocf/resource.d/test", mode: 0o755)

@@ -1,6 +1,7 @@
 import CLinux
 import LinuxIO
 import Processes
+import TestSupport
 
 @testable import ResourceRunner
 
@@ -32,7 +33,7 @@ final class PrivateSystemd {
     }
 
     /// Boots it with these units, by name.
-    init(_ scratch: Scratch, units: [String: String]) throws {
+    init(_ scratch: TemporaryDirectory, units: [String: String]) throws {
         directory = "\(scratch.path)/run/systemd/system"
         systemctl = "\(scratch.path)/systemctl"
         group = "\(Self.groups ?? "")/haven-\(scratch.path.suffix(24))"

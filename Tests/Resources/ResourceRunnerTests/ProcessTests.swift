@@ -3,17 +3,18 @@ import ClusterModel
 import LinuxIO
 import Processes
 import Recovery
+import TestSupport
 import Testing
 
 @testable import ResourceRunner
 
 @Suite(.timeLimit(.minutes(1)))
 struct ProcessTests {
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
     private let stand: Stand
 
     init() throws {
-        scratch = try Scratch()
+        scratch = try TemporaryDirectory()
         stand = try Stand(scratch)
     }
 

@@ -1,6 +1,7 @@
 import CLinux
 import ClusterModel
 import Recovery
+import TestSupport
 import Testing
 
 @testable import ResourceRunner
@@ -10,12 +11,12 @@ import Testing
 struct SystemdTests {
     private static let plain = "[Unit]\nDefaultDependencies=no\n[Service]\n"
 
-    private let scratch: Scratch
+    private let scratch: TemporaryDirectory
     private let systemd: PrivateSystemd
     private let stand: Stand
 
     init() async throws {
-        scratch = try Scratch()
+        scratch = try TemporaryDirectory()
         let units = [
             "web.service": "ExecStart=/bin/sleep 1000\nRestart=always",
             "broken.service": "ExecStart=/bin/false\nType=oneshot\nRemainAfterExit=yes",
@@ -155,7 +156,7 @@ struct SystemdTests {
 
     @Test
     func `Without systemd nothing of it runs, and nothing can be started`() async throws {
-        let scratch = try Scratch()
+        let scratch = try TemporaryDirectory()
         let stand = try Stand(scratch, systemd: ("/bin/false", "\(scratch.path)/none"))
         #expect(try await stand.run(.probe, unit("web")) == .notRunning)
         #expect(try await stand.run(.stop, unit("web")) == .succeeded)

@@ -1,5 +1,6 @@
 import FoundationEssentials
 import Processes
+import TestSupport
 import Testing
 
 @testable import Lab
@@ -9,9 +10,9 @@ struct HostDiskTests {
     private let files = FileManager.default
 
     private func withDirectory(_ body: (String) throws -> Void) throws {
-        let path = "/tmp/haven lab \(UUID())"
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/haven lab"
         try files.createDirectory(atPath: path, withIntermediateDirectories: false)
-        defer { try? files.removeItem(atPath: path) }
         try body(path)
     }
 
@@ -85,6 +86,7 @@ struct HostDiskTests {
                 23 21 0:8 / /tmp rw - overlay haven-lab rw
                 """
         )
+        // Paths on a lab host.
         #expect(table.entries.map { "\($0.path) \($0.source)" } == ["/tmp/a b none", "/tmp haven-lab"])
         #expect(MountTable.outermost(["/var/a/b", "/var/a", "/var", "/varied"], below: "/var") == ["/var/a"])
     }

@@ -3,6 +3,7 @@ import Lab
 import LinuxIO
 import Primitives
 import Processes
+import TestSupport
 import Testing
 
 /// The lab itself: machines, wires and power, seen from inside and outside.
@@ -137,11 +138,7 @@ struct HostTests {
             // Neighbours that were out of reach for a while are asked for again only after a pause of the kernel's, and
             // ping takes the kernel's "unreachable" meanwhile for an answer.
             func reaches(_ from: String, _ to: String) throws -> Bool {
-                let end = Clock.monotonic() + LabFixture.patience
-                repeat {
-                    if try !isCut(from, to) { return true }
-                } while Clock.monotonic() < end
-                return false
+                try eventually { try !isCut(from, to) }
             }
             #expect(throws: LabError.self) { try lab.partition([["ctl1", "ctl2"]]) }
             #expect(throws: LabError.self) { try lab.partition([["ctl1"], ["nobody"]]) }

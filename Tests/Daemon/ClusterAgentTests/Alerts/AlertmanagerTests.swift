@@ -7,6 +7,7 @@ import Primitives
 import Processes
 import ReplicatedState
 import Supervision
+import TestSupport
 import Testing
 import Timeline
 
@@ -49,14 +50,8 @@ struct AlertmanagerTests {
 
     @Test(.enabled(if: Invocation.find("prometheus-alertmanager") != nil, "needs prometheus-alertmanager"))
     func `Alertmanager fires and resolves what it is sent`() throws {
-        let directory = FileManager.default.temporaryDirectory.appending(path: "haven-alerts-\(UUID())").path()
-        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(atPath: directory) }
-        try "{route: {receiver: none}, receivers: [{name: none}]}".write(
-            toFile: directory + "/config",
-            atomically: false,
-            encoding: .utf8
-        )
+        let directory = try TemporaryDirectory()
+        try directory.write("config", "{route: {receiver: none}, receivers: [{name: none}]}")
         let arguments = [
             "--config.file=\(directory)/config", "--storage.path=\(directory)", "--cluster.listen-address=",
             "--web.listen-address=127.0.0.1:0",

@@ -19,12 +19,13 @@ import Timeline
 /// The files of a node of 2f510368, with the values that Tests/Fixtures/2f510368/made-by.sh gave them.
 @Suite
 final class SecondReleaseNodeTests {
-    private let root: String = FileManager.default.temporaryDirectory.path + "/haven-node-\(UUID().uuidString)"
-    private var paths: AgentPaths { AgentPaths(state: root + "/var/lib/haven", run: root + "/run/haven") }
+    private let root: TemporaryDirectory
+    private var paths: AgentPaths { AgentPaths(state: "\(root)/var/lib/haven", run: "\(root)/run/haven") }
 
-    init() throws { try Fixture.second.unpack(into: root) }
-
-    deinit { try? FileManager.default.removeItem(atPath: root) }
+    init() throws {
+        root = try TemporaryDirectory()
+        try Fixture.second.unpack(into: root.path)
+    }
 
     @Test
     func `Snapshot and log give the cluster that the release reported`() throws {

@@ -19,13 +19,14 @@ import Testing
 /// The files of a node of aee1648, with the values that Tests/Fixtures/aee1648/made-by.sh gave them.
 @Suite
 final class StoredNodeTests {
-    private let root = FileManager.default.temporaryDirectory.path + "/haven-node-\(UUID().uuidString)"
-    private var paths: AgentPaths { AgentPaths(state: root + "/var/lib/haven", run: root + "/run/haven") }
+    private let root: TemporaryDirectory
+    private var paths: AgentPaths { AgentPaths(state: "\(root)/var/lib/haven", run: "\(root)/run/haven") }
     private var directory: StateDirectory { StateDirectory(path: paths.state) }
 
-    init() throws { try Fixture.first.unpack(into: root) }
-
-    deinit { try? FileManager.default.removeItem(atPath: root) }
+    init() throws {
+        root = try TemporaryDirectory()
+        try Fixture.first.unpack(into: root.path)
+    }
 
     private func durable() throws -> DurableState {
         let recovered = try DurableStore.open(in: directory).recover()

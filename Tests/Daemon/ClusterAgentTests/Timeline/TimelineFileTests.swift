@@ -1,6 +1,7 @@
 import Foundation
 import Primitives
 import Synchronization
+import TestSupport
 import Testing
 import Timeline
 
@@ -8,12 +9,13 @@ import Timeline
 
 @Suite
 final class TimelineFileTests {
-    private let directory = NSTemporaryDirectory() + "timeline-\(UUID())"
+    private let scratch: TemporaryDirectory
+    private var directory: String { "\(scratch)/timeline" }
     private var path: String { directory + "/cluster" }
     private var file: TimelineFile { TimelineFile(directory: directory, name: "cluster") }
     private var log = EventLog()
 
-    deinit { try? FileManager.default.removeItem(atPath: directory) }
+    init() throws { scratch = try TemporaryDirectory() }
 
     private func records(_ numbers: ClosedRange<Int>) -> [TimelineRecord] {
         numbers.map { number in

@@ -133,7 +133,12 @@ extension IntegrationTests {
         }
 
         private func holder(_ cluster: TestCluster) throws -> String {
-            try #require(try TestCluster.poll { try cluster.owners(of: Self.address).first })
+            var owner: String?
+            try cluster.wait("a host has the address") {
+                owner = try cluster.owners(of: Self.address).first
+                return owner != nil
+            }
+            return try #require(owner)
         }
 
         private func answeringNode(at url: Substring) throws -> String? {

@@ -4,6 +4,7 @@ import Lab
 import LinuxIO
 import Primitives
 import Processes
+import TestSupport
 import Testing
 
 /// One page in Chromium, driven through the DevTools protocol: JSON messages that end in NUL, on descriptors 3 and 4.
@@ -15,7 +16,7 @@ final class HeadlessBrowser {
 
     private let process: ChildProcess
     private let socket: Descriptor
-    private let profile = FileManager.default.temporaryDirectory.appending(path: "haven-browser-\(UUID())").path
+    private let profile: TemporaryDirectory
     private var poller: Poller
     private var input: [UInt8] = []
     private var lastID = 0
@@ -23,6 +24,7 @@ final class HeadlessBrowser {
 
     /// Starts the browser in the network of a lab host, so that it meets a failover as a remote browser does.
     init(onNetworkOf host: LabHost) throws {
+        profile = try TemporaryDirectory()
         var ends: [Int32] = [0, 0]
         try #require(socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0)
         socket = Descriptor(owning: ends[0])
@@ -48,10 +50,7 @@ final class HeadlessBrowser {
         try send("Log.enable")
     }
 
-    deinit {
-        _ = try? process.stop(.kill)
-        try? FileManager.default.removeItem(atPath: profile)
-    }
+    deinit { _ = try? process.stop(.kill) }
 
     func open(_ url: String) throws {
         let failure = try send("Page.navigate", ["url": url])["errorText"] as? String
@@ -69,7 +68,8 @@ final class HeadlessBrowser {
 
     /// Waits until an expression is true.
     func wait(_ condition: String) throws {
-        guard try TestCluster.poll({ try evaluate(condition) == "true" ? true : nil }) == nil else { return }
+        func isTrue() throws -> Bool { try evaluate(condition) == "true" }
+        if try eventually(within: WaitLimit.lab, every: TestCluster.lookInterval, isTrue) { return }
         let page = try evaluate("document.body.innerText")
         throw Failure(description: "never true: \(condition)\n\(errors)\n\(page)")
     }

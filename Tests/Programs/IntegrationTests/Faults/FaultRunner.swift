@@ -2,6 +2,7 @@ import Lab
 import LinuxIO
 import Primitives
 import Processes
+import TestSupport
 import Testing
 
 /// Carries a plan of faults out on the hosts of a lab, and repairs everything at its end.
@@ -53,7 +54,7 @@ final class FaultRunner {
         while Clock.monotonic() < end {
             attendOrders()
             try meanwhile()
-            Pause.until(min(end, Clock.monotonic() + .milliseconds(20)))
+            letTimePass(min(end - Clock.monotonic(), .milliseconds(20)))
         }
     }
 

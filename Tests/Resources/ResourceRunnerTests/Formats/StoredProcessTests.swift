@@ -11,10 +11,9 @@ struct StoredProcessTests {
         (.second, ProcessRecord.Identity(pid: 315, startTime: 238894)),
     ])
     func `The record of a process is read`(release: Fixture, process: ProcessRecord.Identity) throws {
-        let root = FileManager.default.temporaryDirectory.path + "/haven-node-\(UUID().uuidString)"
-        defer { try? FileManager.default.removeItem(atPath: root) }
-        try release.unpack(into: root)
-        let records = ProcessRecords(directory: root + "/run/haven/resources", kind: "process")
+        let root = try TemporaryDirectory()
+        try release.unpack(into: root.path)
+        let records = ProcessRecords(directory: "\(root)/run/haven/resources", kind: "process")
         #expect(records.find("Worker") == .record(ProcessRecord(resource: "Worker", process: process)))
     }
 }
