@@ -8,8 +8,31 @@ struct BanTests {
     }
 
     @Test
-    func `Tests do not sleep`() throws {
-        report(Ban.tests, try Repository.tests.get())
+    func `Tests sleep and make temporary files only through the kit`() throws {
+        // The ban and its test have to spell what is banned.
+        let exempt = ["TestSupport/Wait.swift", "TidyTests/Bans.swift", "TidyTests/BanTests.swift"]
+        report(Ban.tests, try Repository.tests.get().filter { file in !exempt.contains { file.path.hasSuffix($0) } })
+    }
+
+    @Test(arguments: [
+        "Thread.sleep(forTimeInterval: 1)", "try await Task.sleep(for: pause)", "try await clock.sleep(until: end)",
+        "sleep(1)", "usleep(1)", "nanosleep(&time, nil)", "Pause.until(end)", "_ = poll(nil, 0, 5)",
+        "_ = haven_poll_one(-1, 0, 2)", "select(0, nil, nil, nil, &time)", "while !isDone { sched_yield() }",
+        "await Task.yield()", "mkdtemp(&template)", "FileManager.default.temporaryDirectory.path",
+        "NSTemporaryDirectory() + name", #"let path = "/tmp/haven-\(getpid())""#,
+    ])
+    func `The ban for tests finds each spelling`(text: String) { #expect(isBannedInTests(text)) }
+
+    @Test(arguments: [
+        "letTimePass(pause)", "try TemporaryDirectory()", "haven_poll_one(socket, events, 100)", #"run("sleep(1)")"#,
+        "// On a lab host.\nlet log = \"/tmp/log\"", "// Varies the interleaving.\nsched_yield()",
+    ])
+    func `The ban for tests allows the kit, polls of descriptors and explained exceptions`(text: String) {
+        #expect(!isBannedInTests(text))
+    }
+
+    private func isBannedInTests(_ text: String) -> Bool {
+        Ban.tests.contains { !$0.lines(in: SourceFile(path: "Tests/X/X/X.swift", text: text)).isEmpty }
     }
 
     @Test

@@ -6,11 +6,13 @@ struct Ban {
     var unless: String?
     /// Allowed in a line that holds this, too.
     var with: String?
+    /// Also found in literals and comments.
+    var isLiteral = false
 
     /// The lines, counted from 1, where it stands.
     func lines(in file: SourceFile) -> [Int] {
         file.code.indices.filter { index in
-            guard contains(file.code[index]) else { return false }
+            guard contains(isLiteral ? file.lines[index] : file.code[index]) else { return false }
             if let with, file.code[index].firstRange(of: with) != nil { return false }
             guard let unless else { return true }
             return !Self.commentsAbove(index, file).contains { $0.contains(unless) }
@@ -82,15 +84,28 @@ struct Ban {
         Ban(text: "SuspendingClock", instead: "an Instant that the caller hands in"),
     ]
 
-    /// Not in tests, which wait for conditions with a limit, never for time to pass.
-    static let tests = [
-        Ban(text: "Thread.sleep", instead: "wait for the condition, with a limit"),
-        Ban(
-            text: "Task.sleep",
-            instead: "wait for the condition, or a // Bounded poll: line above; or an invented clock",
-            unless: "Bounded poll"
-        ),
-        Ban(text: "usleep(", instead: "wait for the condition, with a limit"),
-        Ban(text: "sleep(", instead: "wait for the condition, with a limit", with: "Task.sleep"),
-    ]
+    /// Not in tests, which use the kit in TestSupport.
+    static let tests: [Ban] = sleeps + yields + temporaryFiles
+
+    private static let sleeps: [Ban] = [
+        "sleep(", "usleep(", "nanosleep(", "clock_nanosleep(", "Pause.until", "asyncAfter(", "poll(nil", "ppoll(nil",
+        "select(0", "haven_poll_one(-1", "haven_wait_readable(-1",
+    ].map { Ban(text: $0, instead: "eventually or waitUntil; letTimePass if elapsed time is the input") }
+
+    private static let yields: [Ban] = ["sched_yield(", "Task.yield(", "Pause.giveWay"].map {
+        Ban(text: $0, instead: "eventually, or // Varies the interleaving. above", unless: "Varies the interleaving")
+    }
+
+    private static let temporaryFiles: [Ban] =
+        ["mkdtemp(", "mkstemp(", "temporaryDirectory", "NSTemporaryDirectory("].map {
+            Ban(text: $0, instead: "TemporaryDirectory")
+        }
+        + ["\"/tmp/", "\"/var/tmp/"].map {
+            Ban(
+                text: $0,
+                instead: "TemporaryDirectory, or a comment with “lab host” above",
+                unless: "lab host",
+                isLiteral: true
+            )
+        }
 }
