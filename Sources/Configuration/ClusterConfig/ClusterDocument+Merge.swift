@@ -42,25 +42,16 @@ extension ClusterDocument {
             // Reading the file has already applied this setting without an error.
             try? ClusterProperties.options.apply(setting, to: &result.properties, bare: .seconds)
         }
-        let resources: [Resource] = file.resources.map { following(result.properties, $0) }
-        result.resources.overlay(resources, by: \.name)
-        result.groups.overlay(file.groups, by: \.name)
-        result.clones.overlay(file.clones, by: \.name)
-        result.checks.overlay(file.checks, by: \.name)
-        result.notifyScripts.overlay(file.notifyScripts, by: \.name)
+        file.resources = file.resources.map { following(result.properties, $0) }
+        for section in ConfigurationSection.all where section.id != .nodes && section.noun != .constraint {
+            result.overlay(section, of: file)
+        }
+        if !file.listeners.isEmpty { result.listeners = result.listeners.poolsLast }
         file.resolveMembers(in: result)
         result.locations.overlay(file.locations) { [$0.resource, $0.node] }
-        result.locationRules.overlay(file.locationRules, by: \.id)
-        result.colocations.overlay(file.colocations, by: \.id)
-        result.orders.overlay(file.orders, by: \.id)
-        result.orderSets.overlay(file.orderSets, by: \.id)
-        result.colocationSets.overlay(file.colocationSets, by: \.id)
-        result.fenceDevices.overlay(file.fenceDevices, by: \.name)
-        result.fencingLevels.overlay(file.fencingLevels) { [$0.node, String($0.number)] }
-        result.listeners.overlay(file.listeners, by: \.name)
-        result.ruleFiles.overlay(file.ruleFiles, by: \.path)
-        result.userLists.overlay(file.userLists, by: \.name)
-        result.alerts.overlay(file.alerts, by: \.name)
+        for section in ConfigurationSection.constraints where section.id != .locations {
+            result.overlay(section, of: file)
+        }
         return result
     }
 
@@ -112,27 +103,15 @@ extension ClusterDocument {
 extension ClusterConfiguration {
     /// What identifies each entry of a section.
     func identifiers(in section: ConfigurationPlace.Section) -> [String] {
-        switch section {
-        case .nodes: nodes.map(\.name)
-        case .resources: resources.map(\.name)
-        case .groups: (groups ?? []).map(\.name)
-        case .clones: (clones ?? []).map(\.name)
-        case .checks: (checks ?? []).map(\.name)
-        case .notifyScripts: (notifyScripts ?? []).map(\.name)
-        case .locations: locations.map(\.id)
-        case .locationRules: (locationRules ?? []).map(\.id)
-        case .colocations: colocations.map(\.id)
-        case .orders: (orders ?? []).map(\.id)
-        case .orderSets: (orderSets ?? []).map(\.id)
-        case .colocationSets: (colocationSets ?? []).map(\.id)
-        case .fenceDevices: fenceDevices.map(\.name)
-        case .fencingLevels: (fencingLevels ?? []).map { "\($0.node) \($0.number)" }
-        case .listeners: listeners.map(\.name)
-        case .ruleFiles: (ruleFiles ?? []).map(\.path)
-        case .userLists: (userLists ?? []).map(\.name)
-        case .alerts: (alerts ?? []).map(\.name)
-        case .name, .properties: []
-        }
+        ConfigurationSection.all.first { $0.id == section }?.objects(self).map(\.name) ?? []
+    }
+
+    fileprivate mutating func overlay(_ section: ConfigurationSection, of file: ClusterConfiguration) {
+        let entries: [ConfigurationObject] = section.objects(file)
+        if entries.isEmpty { return }
+        var objects: [ConfigurationObject] = section.objects(self)
+        objects.overlay(entries, by: \.name)
+        section.store(objects, &self)
     }
 }
 
@@ -149,15 +128,5 @@ extension Array {
                 append(entry)
             }
         }
-    }
-}
-
-extension Optional {
-    fileprivate mutating func overlay<Element, Key: Hashable>(_ entries: [Element]?, by key: (Element) -> Key)
-    where Wrapped == [Element] {
-        guard let entries else { return }
-        var list: [Element] = self ?? []
-        list.overlay(entries, by: key)
-        self = list
     }
 }

@@ -1,6 +1,7 @@
 import ClusterConfig
 import ClusterModel
 import ConfigurationSchema
+import LoadBalancerModel
 import Primitives
 import Testing
 
@@ -176,5 +177,14 @@ struct DocumentTests {
         let merged = try current.merging(document.configuration)
         let problems = merged.validate().filter { $0.place.section == .locations }
         #expect(document.diagnostics(for: problems).list.map(\.position) == [SourcePosition(line: 3, column: 46)])
+    }
+
+    @Test
+    func `A merged listener goes before the pools, so that an export reads back the same`() throws {
+        let current = try ClusterDocument(yaml: minimal + "pools: [{name: p}]").configuration
+        let document = try ClusterDocument(yaml: "merge: true\nlisteners: [{name: web, bind: \"10.0.0.9:80\"}]")
+        let merged = try document.completing(document.configuration, with: current)
+        #expect(merged.listeners.map(\.name) == ["web", "p"])
+        #expect(try ClusterDocument(yaml: ClusterYAML.export(merged)).configuration.listeners == merged.listeners)
     }
 }

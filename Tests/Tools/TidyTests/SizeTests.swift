@@ -12,8 +12,8 @@ struct SizeTests {
     ///
     /// The list may only get shorter, and its numbers smaller.
     private static let largeTypes: [String: Int] = [
-        "ClusterConfig.Lowering": 1134,
-        "ClusterModel.ClusterConfiguration": 2937,
+        "ClusterConfig.Lowering": 1110,
+        "ClusterModel.ClusterConfiguration": 2866,
         "Consensus.ConsensusCore": 2644,
         "HavenCommands.ResourceCommand": 1463,
         "NodeCore.NodeCore": 1360,

@@ -2,18 +2,7 @@ import ClusterModel
 import ConfigurationSchema
 
 extension Lowering {
-    /// The node checks or the notify scripts; nil for none.
-    mutating func attachments<Attachment: ResourceAttachment>(
-        _ key: String,
-        _ reader: inout MappingReader
-    ) -> [Attachment]? {
-        var list: [Attachment] = []
-        each(key, Attachment.section, &reader) { lowering, item, index in list.append(lowering.attachment(item, index))
-        }
-        return list.isEmpty ? nil : list
-    }
-
-    private mutating func attachment<Attachment: ResourceAttachment>(_ item: SyntaxNode, _ index: Int) -> Attachment {
+    mutating func attachment<Attachment: ResourceAttachment>(_ item: SyntaxNode, _ index: Int) -> Attachment {
         let noun: String = Attachment.noun.rawValue
         var reader: MappingReader = MappingReader(item, "a \(noun)", &diagnostics)
         let name: String = requiredText("name", &reader, "the \(noun)", example: "name: api")?.text ?? ""

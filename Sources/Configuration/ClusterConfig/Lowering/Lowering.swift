@@ -37,48 +37,34 @@ struct Lowering {
             : requiredText("cluster", &reader, "the file", example: "cluster: openstack")
         var configuration = ClusterConfiguration(name: name?.text ?? "", nodes: [])
         if let name { places.note(name.position, .name) }
-        each("nodes", .nodes, &reader) { lowering, item, index in
-            configuration.nodes.append(lowering.node(item, index))
-        }
+        configuration.nodes = each("nodes", .nodes, &reader) { $0.node($1, $2) }
         if let entry = reader.take("properties") { properties(entry, &configuration.properties) }
         each("resources", .resources, &reader) { lowering, item, index in
             if let resource = lowering.resource(item, index, configuration.properties) {
                 configuration.resources.append(resource)
             }
         }
-        each("groups", .groups, &reader) { lowering, item, index in
-            configuration.groups = (configuration.groups ?? []) + [lowering.group(item, index)]
-        }
-        each("clones", .clones, &reader) { lowering, item, index in
-            configuration.clones = (configuration.clones ?? []) + [lowering.clone(item, index)]
-        }
+        configuration.groups.orEmpty = each("groups", .groups, &reader) { $0.group($1, $2) }
+        configuration.clones.orEmpty = each("clones", .clones, &reader) { $0.clone($1, $2) }
         if let entry = reader.take("constraints") { constraints(entry, &configuration) }
         configuration.resolveMembers(in: configuration)
-        configuration.checks = attachments("node-checks", &reader)
-        configuration.notifyScripts = attachments("notify-scripts", &reader)
-        each("stonith", .fenceDevices, &reader) { lowering, item, index in
-            configuration.fenceDevices.append(lowering.fenceDevice(item, index))
-        }
-        each("stonith-levels", .fencingLevels, &reader) { lowering, item, index in
-            configuration.fencingLevels = (configuration.fencingLevels ?? []) + [lowering.fencingLevel(item, index)]
+        configuration.checks.orEmpty = each("node-checks", .checks, &reader) { $0.attachment($1, $2) }
+        configuration.notifyScripts.orEmpty = each("notify-scripts", .notifyScripts, &reader) { $0.attachment($1, $2) }
+        configuration.fenceDevices = each("stonith", .fenceDevices, &reader) { $0.fenceDevice($1, $2) }
+        configuration.fencingLevels.orEmpty = each("stonith-levels", .fencingLevels, &reader) {
+            $0.fencingLevel($1, $2)
         }
         binds.ipv4Taken = root.ipv4Wildcards
-        each("listeners", .listeners, &reader) { lowering, item, index in
-            configuration.listeners.append(lowering.listener(item, index, isPool: false))
-        }
+        configuration.listeners = each("listeners", .listeners, &reader) { $0.listener($1, $2, isPool: false) }
         for item in reader.take("pools")?.value.items("\"pools\"", &diagnostics) ?? [] {
             let index: Int = configuration.listeners.count
             places.note(item.position, .listeners, index)
             configuration.listeners.append(listener(item, index, isPool: true))
         }
-        each("userlists", .userLists, &reader) { lowering, item, index in
-            configuration.userLists = (configuration.userLists ?? []) + [lowering.userList(item, index)]
-        }
-        each("alerts", .alerts, &reader) { lowering, item, index in
-            configuration.alerts = (configuration.alerts ?? []) + [lowering.alert(item, index)]
-        }
-        each("files", .ruleFiles, &reader) { lowering, item, _ in
-            configuration.ruleFiles = (configuration.ruleFiles ?? []) + [lowering.ruleFile(item)]
+        configuration.userLists.orEmpty = each("userlists", .userLists, &reader) { $0.userList($1, $2) }
+        configuration.alerts.orEmpty = each("alerts", .alerts, &reader) { $0.alert($1, $2) }
+        configuration.ruleFiles.orEmpty = each("files", .ruleFiles, &reader) { lowering, item, _ in
+            lowering.ruleFile(item)
         }
         if let entry = reader.take("agent-state") { readAgentState(entry) }
         reader.finish("the file", &diagnostics)
@@ -99,17 +85,18 @@ struct Lowering {
     }
 
     /// Lowers each item of a list; the section's place is noted.
-    mutating func each(
+    @discardableResult
+    mutating func each<Value>(
         _ key: String,
         _ section: ConfigurationPlace.Section,
         _ reader: inout MappingReader,
-        _ body: (inout Lowering, SyntaxNode, Int) -> Void
-    ) {
-        guard let entry = reader.take(key) else { return }
+        _ body: (inout Lowering, SyntaxNode, Int) -> Value
+    ) -> [Value] {
+        guard let entry = reader.take(key) else { return [] }
         places.note(entry.keyPosition, section)
-        for (index, item) in entry.value.items("\"\(key)\"", &diagnostics).enumerated() {
+        return entry.value.items("\"\(key)\"", &diagnostics).enumerated().map { index, item in
             places.note(item.position, section, index)
-            body(&self, item, index)
+            return body(&self, item, index)
         }
     }
 

@@ -139,8 +139,7 @@ public struct ExistingObject: Hashable, Sendable {
     /// Makes the edit on a configuration without constraints, which resolves groups and clones as a real one does.
     private static func constraint(_ edit: ConfigurationEdit, _ current: ClusterConfiguration) -> Self? {
         var bare: ClusterConfiguration = current
-        (bare.locations, bare.locationRules, bare.colocations) = ([], nil, [])
-        (bare.colocationSets, bare.orders, bare.orderSets) = (nil, nil, nil)
+        for section in ConfigurationSection.constraints { section.store([], &bare) }
         guard let made: ClusterConfiguration = try? bare.applying(edit) else { return nil }
         func find<Constraint: IdentifiedConstraint>(
             _ list: WritableKeyPath<ClusterConfiguration, [Constraint]>,
@@ -178,11 +177,4 @@ public struct ExistingObject: Hashable, Sendable {
 
 extension OrderSet {
     fileprivate var steps: [OrderAction] { sets.map(\.action) }
-}
-
-extension Optional where Wrapped: RangeReplaceableCollection {
-    fileprivate var orEmpty: Wrapped {
-        get { self ?? Wrapped() }
-        set { self = newValue }
-    }
 }

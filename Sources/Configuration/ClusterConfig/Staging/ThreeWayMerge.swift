@@ -13,22 +13,22 @@ public struct ThreeWayMerge: Sendable {
     /// One sentence for each object that both sides changed in different ways.
     public let conflicts: [String]
 
+    /// In the order in which conflicts are reported.
+    private static let sections: [ConfigurationSection] = ConfigurationSection.ordered(last: [
+        .locations, .colocations, .orders, .locationRules, .orderSets, .colocationSets, .fenceDevices, .fencingLevels,
+        .listeners, .ruleFiles, .userLists, .alerts,
+    ])
+
     /// Merges two configurations that both started as `base`.
     public init(base: ClusterConfiguration, staged: ClusterConfiguration, current: ClusterConfiguration) {
         let sides: MergeSides<ClusterConfiguration> = MergeSides(base: base, staged: staged, current: current)
         var merger: Merger = Merger()
         var result: ClusterConfiguration = current
-        result.nodes = merger.nodes(sides.map(\.nodes))
-        result.properties = merger.properties(sides.map(\.properties))
-        result.resources = merger.list(sides.map(\.resources)) { "resource \($0.name)" }
-        result.groups = merger.list(sides.map { $0.groups ?? [] }) { "group \($0.name)" }.orNil
-        result.clones = merger.list(sides.map { $0.clones ?? [] }) { "the clone of \($0.resource)" }.orNil
-        result.checks = merger.list(sides.map { $0.checks ?? [] }) { "node check \($0.name)" }.orNil
-        result.notifyScripts = merger.list(sides.map { $0.notifyScripts ?? [] }) { "notify script \($0.name)" }.orNil
-        merger.addConstraints(sides, to: &result)
-        merger.addFencing(sides, to: &result)
-        merger.addLoadBalancer(sides, to: &result)
-        result.alerts = merger.alerts(sides.map { $0.alerts ?? [] }).orNil
+        for section in Self.sections {
+            if section.id == .resources { result.properties = merger.properties(sides.map(\.properties)) }
+            merger.merge(section, sides, into: &result)
+        }
+        result.fencingLevels?.sort { ($0.node, $0.number) < ($1.node, $1.number) }
         if merger.conflicts.isEmpty { merger.conflicts = Self.incompatibilities(result, sides) }
         (configuration, conflicts) = (result, merger.conflicts)
     }
@@ -46,8 +46,36 @@ public struct ThreeWayMerge: Sendable {
 }
 
 extension Merger {
+    /// A section needs a case only if its objects have secrets, parts that merge separately, or another identity.
+    fileprivate mutating func merge(
+        _ section: ConfigurationSection,
+        _ sides: MergeSides<ClusterConfiguration>,
+        into result: inout ClusterConfiguration
+    ) {
+        switch section.id {
+        case .nodes: result.nodes = nodes(sides.map(\.nodes))
+        case .clones: result.clones.orEmpty = list(sides.map(\.clones.orEmpty)) { "the clone of \($0.resource)" }
+        case .locations:
+            result.locations = constraints(sides.map(\.locations)) { "the location of \($0.resource) on \($0.node)" }
+        case .colocations:
+            result.colocations = constraints(sides.map(\.colocations)) {
+                "the colocation of \($0.followerText) with \($0.primaryText)"
+            }
+        case .orders:
+            result.orders.orEmpty = constraints(sides.map(\.orders.orEmpty)) {
+                "the order \($0.steps.joined(separator: " then "))"
+            }
+        case .fenceDevices:
+            result.fenceDevices = list(sides.map(\.fenceDevices), visible: \.masked) { "fence device \($0.name)" }
+        case .listeners: result.listeners = listeners(sides.map(\.listeners)).poolsLast
+        case .userLists: result.userLists.orEmpty = userLists(sides.map(\.userLists.orEmpty))
+        case .alerts: result.alerts.orEmpty = alerts(sides.map(\.alerts.orEmpty))
+        default: section.store(list(sides.map(section.objects), label: \.label), &result)
+        }
+    }
+
     /// Nodes join and leave only in the cluster.
-    fileprivate mutating func nodes(_ sides: MergeSides<[Node]>) -> [Node] {
+    private mutating func nodes(_ sides: MergeSides<[Node]>) -> [Node] {
         let name: (Node) -> String = { "node \($0.name)" }
         return list(sides, label: name) { merger, node in
             let label: String = "of node \(node.current.name)"
@@ -81,21 +109,6 @@ extension Merger {
         return result
     }
 
-    fileprivate mutating func addConstraints(
-        _ sides: MergeSides<ClusterConfiguration>,
-        to result: inout ClusterConfiguration
-    ) {
-        result.locations = constraints(sides.map(\.locations)) { "the location of \($0.resource) on \($0.node)" }
-        result.colocations = constraints(sides.map(\.colocations)) {
-            "the colocation of \($0.followerText) with \($0.primaryText)"
-        }
-        result.orders =
-            constraints(sides.map { $0.orders ?? [] }) { "the order \($0.steps.joined(separator: " then "))" }.orNil
-        result.locationRules = list(sides.map { $0.locationRules ?? [] }) { "constraint \($0.id)" }.orNil
-        result.orderSets = list(sides.map { $0.orderSets ?? [] }) { "constraint \($0.id)" }.orNil
-        result.colocationSets = list(sides.map { $0.colocationSets ?? [] }) { "constraint \($0.id)" }.orNil
-    }
-
     /// A generated id contains the score, so two constraints about the same pair are matched by that pair.
     private mutating func constraints<Element: IdentifiedConstraint>(
         _ sides: MergeSides<[Element]>,
@@ -105,23 +118,8 @@ extension Merger {
         return list(sides) { isUnique ? subject($0) : "constraint \($0.id)" }
     }
 
-    fileprivate mutating func addFencing(
-        _ sides: MergeSides<ClusterConfiguration>,
-        to result: inout ClusterConfiguration
-    ) {
-        result.fenceDevices = list(sides.map(\.fenceDevices), visible: \.masked) { "fence device \($0.name)" }
-        result.fencingLevels =
-            list(sides.map { $0.fencingLevels ?? [] }) { "fencing level \($0.number) of \($0.node)" }
-            .sorted { ($0.node, $0.number) < ($1.node, $1.number) }.orNil
-    }
-
-    fileprivate mutating func addLoadBalancer(
-        _ sides: MergeSides<ClusterConfiguration>,
-        to result: inout ClusterConfiguration
-    ) {
-        let listeners: [Listener] = list(sides.map(\.listeners), visible: \.visible, label: \.label) {
-            merger,
-            listener in
+    private mutating func listeners(_ sides: MergeSides<[Listener]>) -> [Listener] {
+        list(sides, visible: \.visible, label: \.label) { merger, listener in
             let label: String = listener.current.label
             var result: Listener = merger.value(listener.map(\.withoutServers), label, visible: \.visible)
             result.servers = merger.list(listener.map(\.servers), visible: \.visible) {
@@ -129,21 +127,18 @@ extension Merger {
             }
             return result
         }
-        result.listeners = listeners.filter { !$0.isPool } + listeners.filter(\.isPool)
-        result.ruleFiles = list(sides.map { $0.ruleFiles ?? [] }) { "file \($0.path)" }.orNil
-        let userLists: MergeSides<[UserList]> = sides.map { $0.userLists ?? [] }
-        let listLabel: (UserList) -> String = { "user list \($0.name)" }
-        result.userLists =
-            list(userLists, visible: \.masked, label: listLabel) { merger, list in
-                let name: String = list.current.name
-                let users: [UserList.User] = merger.list(list.map(\.users), visible: \.masked) {
-                    "user \(name)/\($0.name)"
-                }
-                return UserList(name: name, users: users)
-            }.orNil
     }
 
-    fileprivate mutating func alerts(_ sides: MergeSides<[Alert]>) -> [Alert] {
+    private mutating func userLists(_ sides: MergeSides<[UserList]>) -> [UserList] {
+        let label: (UserList) -> String = { "user list \($0.name)" }
+        return list(sides, visible: \.masked, label: label) { merger, list in
+            let name: String = list.current.name
+            let users: [UserList.User] = merger.list(list.map(\.users), visible: \.masked) { "user \(name)/\($0.name)" }
+            return UserList(name: name, users: users)
+        }
+    }
+
+    private mutating func alerts(_ sides: MergeSides<[Alert]>) -> [Alert] {
         let name: (Alert) -> String = { "alert \($0.name)" }
         return list(sides, visible: \.masked, label: name) { merger, alert in
             let label: String = "alert \(alert.current.name)"
@@ -154,9 +149,4 @@ extension Merger {
             return result
         }
     }
-}
-
-extension Array {
-    /// The model stores an empty list as nil.
-    fileprivate var orNil: [Element]? { isEmpty ? nil : self }
 }

@@ -72,10 +72,4 @@ extension Listener {
         copy.servers = servers.map(\.visible)
         return copy
     }
-
-    var withoutServers: Listener {
-        var copy: Listener = self
-        copy.servers = []
-        return copy
-    }
 }

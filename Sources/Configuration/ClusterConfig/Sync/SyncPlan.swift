@@ -56,8 +56,7 @@ public struct SyncPlan: Sendable {
         }
         let all: [Listener] = Self.replace(current.listeners, with: listeners, \.name, &record.listeners, frozen)
         let isUnchanged: Bool = all.elementsEqual(current.listeners) { $0.name == $1.name && $0.isPool == $1.isPool }
-        // A cluster file has listeners before pools.
-        configuration.listeners = isUnchanged ? all : all.filter { !$0.isPool } + all.filter(\.isPool)
+        configuration.listeners = isUnchanged ? all : all.poolsLast
     }
 
     /// `disabled` takes effect when the files add or remove it; otherwise the operator's state stays.
@@ -87,20 +86,17 @@ public struct SyncPlan: Sendable {
             rules.flatMap(\.references.files),
             rules.flatMap(\.references.userLists) + outside.compactMap(\.rules?.statsAuth)
         )
-        let files: [RuleFile] =
+        configuration.ruleFiles.orEmpty =
             Self.replace(current.ruleFiles ?? [], with: wanted.ruleFiles ?? [], \.path, &record.ruleFiles, paths)
-        let lists: [UserList] =
+        configuration.userLists.orEmpty =
             Self.replace(current.userLists ?? [], with: wanted.userLists ?? [], \.name, &record.userLists, names)
-        let sockets: [String] = Self.replace(
+        configuration.properties.statsSockets.orEmpty = Self.replace(
             current.properties.statsSockets ?? [],
             with: wanted.properties.statsSockets ?? [],
             \.self,
             &record.statsSockets,
             []
         )
-        configuration.ruleFiles = files.isEmpty ? nil : files
-        configuration.userLists = lists.isEmpty ? nil : lists
-        configuration.properties.statsSockets = sockets.isEmpty ? nil : sockets
     }
 
     private mutating func recordAddresses() {

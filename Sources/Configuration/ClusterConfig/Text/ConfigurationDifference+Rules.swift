@@ -4,7 +4,7 @@ import LoadBalancerModel
 import Primitives
 import RuleLanguage
 
-/// Differences in rules, and in the files and user lists that they read.
+/// Differences in rules, and in the files that they read.
 extension ConfigurationDifference {
     /// One difference for each line; a line that has moved is removed and added.
     static func rules(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
@@ -26,35 +26,17 @@ extension ConfigurationDifference {
         return differences
     }
 
-    static func users(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
-        compare((old.userLists ?? []).flatMap(facts), (new.userLists ?? []).flatMap(facts))
-    }
-
-    static func files(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
-        let before: [RuleFile] = old.ruleFiles ?? []
-        let after: [RuleFile] = new.ruleFiles ?? []
-        var differences: [ConfigurationDifference] = before.filter { file in !after.contains { $0.path == file.path } }
-            .map { ConfigurationDifference(kind: .removed, text: "file \($0.path)") }
-        for file in after {
-            let size: String = "\(file.content.utf8.count) bytes"
-            guard let earlier: RuleFile = before.first(where: { $0.path == file.path }) else {
-                differences.append(ConfigurationDifference(kind: .added, text: "file \(file.path) (\(size))"))
-                continue
-            }
-            if earlier.content.utf8.elementsEqual(file.content.utf8) { continue }
-            let text: String = "file \(file.path): content differs (\(earlier.content.utf8.count) -> \(size))"
-            differences.append(ConfigurationDifference(kind: .changed, text: text))
-        }
-        return differences
-    }
-
-    private static func facts(_ list: UserList) -> [Facts] {
-        [Facts(label: "user list \(list.name)", settings: [])]
-            + list.users.map { user in
-                let groups: [Setting] =
-                    user.groups.isEmpty ? [] : [Setting(name: "groups", value: user.groups.joined(separator: ","))]
-                let kind: String = user.isHashed ? "password" : "insecure-password"
-                return Facts(label: "user \(list.name)/\(user.name)", kind: kind, settings: groups)
+    static func files(_ old: [RuleFile], _ new: [RuleFile]) -> [ConfigurationDifference] {
+        let comparison: ListComparison<RuleFile> = ListComparison(from: old, to: new, name: \.path)
+        return comparison.removed.map { ConfigurationDifference(kind: .removed, text: "file \($0.path)") }
+            + comparison.pairs.compactMap { earlier, file -> ConfigurationDifference? in
+                let size: String = "\(file.content.utf8.count) bytes"
+                guard let earlier else {
+                    return ConfigurationDifference(kind: .added, text: "file \(file.path) (\(size))")
+                }
+                if earlier.content.utf8.elementsEqual(file.content.utf8) { return nil }
+                let text: String = "file \(file.path): content differs (\(earlier.content.utf8.count) -> \(size))"
+                return ConfigurationDifference(kind: .changed, text: text)
             }
     }
 }

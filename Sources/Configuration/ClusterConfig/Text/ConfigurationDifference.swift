@@ -2,6 +2,7 @@ public import ClusterModel
 import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
+import RuleLanguage
 
 /// One thing that differs between two configurations.
 public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertible {
@@ -48,57 +49,40 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
         if old.name != new.name {
             differences.append(.init(kind: .changed, text: "cluster name \(old.name) -> \(new.name)"))
         }
-        differences += compare(old.nodes.map(Facts.init), new.nodes.map(Facts.init))
-        for (before, after) in zip(old.properties.listed, new.properties.listed) where before.value != after.value {
-            differences.append(
-                .init(kind: .changed, text: "property \(before.name): \(before.value) -> \(after.value)")
-            )
+        for section in ConfigurationSection.ordered(last: [.userLists, .checks, .notifyScripts, .alerts, .ruleFiles]) {
+            if section.id == .resources { differences += properties(old.properties, new.properties) }
+            if section.id == .ruleFiles {
+                differences += files(old.ruleFiles ?? [], new.ruleFiles ?? [])
+            } else if section.differs(old, new) {
+                differences += compare(section.objects(old), section.objects(new))
+                if section.id == .listeners { differences += rules(old, new) + servers(old, new) }
+            }
         }
-        differences += compare(old.resources.map(Facts.init), new.resources.map(Facts.init))
-        differences += compare((old.groups ?? []).map(Facts.init), (new.groups ?? []).map(Facts.init))
-        differences += compare((old.clones ?? []).map(Facts.init), (new.clones ?? []).map(Facts.init))
-        differences += compare(old.locations.map(Facts.init), new.locations.map(Facts.init))
-        differences += compare((old.locationRules ?? []).map(Facts.init), (new.locationRules ?? []).map(Facts.init))
-        differences += compare(old.colocations.map(Facts.init), new.colocations.map(Facts.init))
-        differences += compare((old.colocationSets ?? []).map(Facts.init), (new.colocationSets ?? []).map(Facts.init))
-        differences += compare((old.orders ?? []).map(Facts.init), (new.orders ?? []).map(Facts.init))
-        differences += compare((old.orderSets ?? []).map(Facts.init), (new.orderSets ?? []).map(Facts.init))
-        differences += compare(old.fenceDevices.map(Facts.init), new.fenceDevices.map(Facts.init))
-        differences += compare((old.fencingLevels ?? []).map(Facts.init), (new.fencingLevels ?? []).map(Facts.init))
-        differences += compare(old.listeners.map(Facts.init), new.listeners.map(Facts.init))
-        differences += rules(old, new)
-        differences += servers(old, new)
-        differences += users(old, new)
-        differences += compare(attachments(old.checks), attachments(new.checks))
-        differences += compare(attachments(old.notifyScripts), attachments(new.notifyScripts))
-        differences += alerts(old, new)
-        differences += files(old, new)
         return differences
     }
 
-    static func compare(_ old: [Facts], _ new: [Facts]) -> [ConfigurationDifference] {
-        let before = Dictionary(old.map { ($0.label, $0) }) { first, _ in first }
-        let after = Set(new.map(\.label))
-        let removed = old.filter { !after.contains($0.label) }
-        var differences = removed.map { ConfigurationDifference(kind: .removed, text: $0.text) }
-        for facts in new {
-            guard let earlier = before[facts.label] else {
-                differences.append(.init(kind: .added, text: facts.text))
-                continue
-            }
-            let changes = facts.changes(since: earlier)
-            if !changes.isEmpty {
-                differences.append(.init(kind: .changed, text: "\(facts.label): \(changes.joined(separator: ", "))"))
-            }
+    private static func properties(_ old: ClusterProperties, _ new: ClusterProperties) -> [ConfigurationDifference] {
+        zip(old.listed, new.listed).filter { $0.value != $1.value }.map { before, after in
+            ConfigurationDifference(kind: .changed, text: "property \(before.name): \(before.value) -> \(after.value)")
         }
-        return differences
+    }
+
+    private static func compare(_ old: [ConfigurationObject], _ new: [ConfigurationObject]) -> [Self] {
+        let comparison: ListComparison<Facts> =
+            ListComparison(from: old.flatMap(Facts.withParts), to: new.flatMap(Facts.withParts), name: \.label)
+        return comparison.removed.map { Self(kind: .removed, text: $0.text) }
+            + comparison.pairs.compactMap { earlier, facts -> Self? in
+                guard let earlier else { return Self(kind: .added, text: facts.text) }
+                let changes: String = facts.changes(since: earlier).joined(separator: ", ")
+                return changes.isEmpty ? nil : Self(kind: .changed, text: "\(facts.label): \(changes)")
+            }
     }
 
     private static func servers(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
         new.listeners.flatMap { listener -> [ConfigurationDifference] in
-            let earlier = old.listener(named: listener.name)?.servers ?? []
-            func facts(_ servers: [Server]) -> [Facts] { servers.map { Facts($0, listener: listener.name) } }
-            var differences = compare(facts(earlier), facts(listener.servers))
+            let known: Listener? = old.listener(named: listener.name)
+            let earlier = known?.servers ?? []
+            var differences = compare(known?.serverObjects ?? [], listener.serverObjects)
             let kept = listener.servers.map(\.name).filter { name in earlier.contains { $0.name == name } }
             let before = earlier.map(\.name).filter { kept.contains($0) }
             if kept != before {
@@ -141,8 +125,60 @@ struct Facts {
 }
 
 extension Facts {
-    init(_ node: Node) {
-        label = "node \(node.name)"
+    /// The facts of an object, followed by those of its users or recipients.
+    static func withParts(_ object: ConfigurationObject) -> [Facts] {
+        let parts: [ConfigurationObject] =
+            switch object.value {
+            case let list as UserList: list.users.map { ConfigurationObject(.user, "\(list.name)/\($0.name)", $0) }
+            case let alert as Alert:
+                alert.recipients.map { ConfigurationObject(.alert, "\(alert.name) recipient \($0.name)", $0) }
+            default: []
+            }
+        return ([object] + parts).map { Facts($0) }
+    }
+
+    private init(_ object: ConfigurationObject) {
+        self.init(label: object.label, settings: [])
+        switch object.value {
+        case let node as Node: describe(node)
+        case let resource as Resource: describe(resource)
+        case let group as ResourceGroup: add("resources", group.resources.joined(separator: ","))
+        case let clone as ResourceClone:
+            settings = [Setting(name: "resource", value: clone.resource)] + CloneWords.settings(clone)
+        case let constraint as LocationConstraint: describe(constraint)
+        case let constraint as LocationRule: describe(constraint)
+        case let constraint as ColocationConstraint: describe(constraint)
+        case let constraint as ColocationSet: describe(constraint)
+        case let order as OrderConstraint: describe(order)
+        case let order as OrderSet: describe(order)
+        case let attachment as any ResourceAttachment: settings = attachment.settings
+        case let device as FenceDevice:
+            (kind, settings) = (device.agent, FenceDeviceWords.settings(device))
+            if device.disabled != nil { add("disabled", "true") }
+        case let level as FencingLevel: add("devices", level.devices.joined(separator: ","))
+        case let listener as Listener:
+            label = listener.label
+            settings = ListenerWords.settings(listener).filter { RuleList(rawValue: $0.name) == nil }
+        case let server as Server: describe(server)
+        case is UserList: break
+        case let user as UserList.User:
+            kind = user.isHashed ? "password" : "insecure-password"
+            if !user.groups.isEmpty { add("groups", user.groups.joined(separator: ",")) }
+        case let alert as Alert:
+            kind = alert.path ?? "webhook"
+            describe(alert.settings)
+        case let recipient as AlertRecipient:
+            add("value", recipient.value)
+            describe(recipient.settings)
+        default: assertionFailure("a plan cannot describe \(object.label)")
+        }
+    }
+
+    private mutating func add(_ name: String, _ value: String?) {
+        if let value { settings.append(Setting(name: name, value: value)) }
+    }
+
+    private mutating func describe(_ node: Node) {
         let addresses = node.addresses.map(\.description).joined(separator: ",")
         settings = [
             Setting(name: "addresses", value: addresses), Setting(name: "standby", value: "\(node.standby)"),
@@ -150,13 +186,12 @@ extension Facts {
             Setting(name: "role", value: node.role.rawValue),
         ]
         for attribute in ResourceWords.sorted(node.attributes ?? [:]) {
-            settings.append(Setting(name: "attribute \(attribute.name)", value: attribute.value))
+            add("attribute \(attribute.name)", attribute.value)
         }
         settings += Self.utilization(node.utilization)
     }
 
-    init(_ resource: Resource) {
-        label = "resource \(resource.name)"
+    private mutating func describe(_ resource: Resource) {
         kind = resource.kind.agentName
         let usual = ResourceWords.operations(Resource(name: resource.name, kind: resource.kind)).flatMap(Self.flat)
         let operations = ResourceWords.operations(resource).flatMap(Self.flat).filter { !usual.contains($0) }
@@ -175,28 +210,16 @@ extension Facts {
             .map { Setting(name: "\(prefix)-\($0.name)", value: $0.value) }
     }
 
-    init(_ group: ResourceGroup) {
-        label = "group \(group.name)"
-        settings = [Setting(name: "resources", value: group.resources.joined(separator: ","))]
-    }
-
-    init(_ clone: ResourceClone) {
-        label = "clone \(clone.name)"
-        settings = [Setting(name: "resource", value: clone.resource)] + CloneWords.settings(clone)
-    }
-
-    init(_ constraint: LocationConstraint) {
+    private mutating func describe(_ constraint: LocationConstraint) {
         label = "location \(constraint.id)"
         settings = [
             Setting(name: "resource", value: constraint.resource), Setting(name: "node", value: constraint.node),
             Setting(name: "score", value: "\(constraint.score)"),
         ]
-        if let discovery = constraint.discovery {
-            settings.append(Setting(name: "resource-discovery", value: discovery.rawValue))
-        }
+        add("resource-discovery", constraint.discovery?.rawValue)
     }
 
-    init(_ constraint: LocationRule) {
+    private mutating func describe(_ constraint: LocationRule) {
         label = "location \(constraint.id)"
         settings = [
             Setting(name: "resource", value: constraint.resource),
@@ -204,24 +227,22 @@ extension Facts {
             constraint.scoreAttribute.map { Setting(name: "score-attribute", value: $0) }
                 ?? Setting(name: "score", value: "\(constraint.score)"),
         ]
-        if let role = constraint.role { settings.append(Setting(name: "role", value: role.rawValue)) }
-        if let discovery = constraint.discovery {
-            settings.append(Setting(name: "resource-discovery", value: discovery.rawValue))
-        }
+        add("role", constraint.role?.rawValue)
+        add("resource-discovery", constraint.discovery?.rawValue)
     }
 
-    init(_ constraint: ColocationConstraint) {
+    private mutating func describe(_ constraint: ColocationConstraint) {
         label = "colocation \(constraint.id)"
         settings = [
             Setting(name: "resource", value: constraint.resource), Setting(name: "with", value: constraint.with),
             Setting(name: "score", value: "\(constraint.score)"),
         ]
-        if let role = constraint.role { settings.append(Setting(name: "role", value: role.rawValue)) }
-        if let role = constraint.withRole { settings.append(Setting(name: "with-role", value: role.rawValue)) }
-        if let influence = constraint.influence { settings.append(Setting(name: "influence", value: "\(influence)")) }
+        add("role", constraint.role?.rawValue)
+        add("with-role", constraint.withRole?.rawValue)
+        if let influence = constraint.influence { add("influence", "\(influence)") }
     }
 
-    init(_ order: OrderConstraint) {
+    private mutating func describe(_ order: OrderConstraint) {
         label = "order \(order.id)"
         settings = [
             Setting(name: "first", value: order.first), Setting(name: "then", value: order.then),
@@ -229,13 +250,13 @@ extension Facts {
         ]
         for (name, action) in [("first-action", order.firstAction), ("then-action", order.thenAction)]
         where action != .start {
-            settings.append(Setting(name: name, value: action.rawValue))
+            add(name, action.rawValue)
         }
-        if order.requireAll == false { settings.append(Setting(name: "require-all", value: "false")) }
-        if !order.symmetrical { settings.append(Setting(name: "symmetrical", value: "false")) }
+        if order.requireAll == false { add("require-all", "false") }
+        if !order.symmetrical { add("symmetrical", "false") }
     }
 
-    init(_ constraint: ColocationSet) {
+    private mutating func describe(_ constraint: ColocationSet) {
         label = "colocation \(constraint.id)"
         let names = constraint.isSpread ? constraint.sets[0].resources.joined(separator: " ") : nil
         settings = [
@@ -245,48 +266,30 @@ extension Facts {
         ]
     }
 
-    init(_ order: OrderSet) {
+    private mutating func describe(_ order: OrderSet) {
         label = "order \(order.id)"
         settings = [
             Setting(name: "sets", value: SetWords.text(order.sets, ofOrder: true)),
             Setting(name: "kind", value: order.kind.rawValue),
         ]
-        if !order.symmetrical { settings.append(Setting(name: "symmetrical", value: "false")) }
+        if !order.symmetrical { add("symmetrical", "false") }
     }
 
-    init(_ device: FenceDevice) {
-        label = "fence device \(device.name)"
-        kind = device.agent
-        settings = FenceDeviceWords.settings(device)
-        if device.disabled != nil { settings.append(Setting(name: "disabled", value: "true")) }
-    }
-
-    init(_ level: FencingLevel) {
-        label = "fencing level \(level.number) of \(level.node)"
-        settings = [Setting(name: "devices", value: level.devices.joined(separator: ","))]
-    }
-
-    init(_ listener: Listener) {
-        label = "\(listener.kindName) \(listener.name)"
-        settings = ListenerWords.settings(listener).filter { RuleList(rawValue: $0.name) == nil }
-    }
-
-    init(_ server: Server, listener: String) {
-        label = "server \(listener)/\(server.name)"
+    private mutating func describe(_ server: Server) {
         let words = ServerWords.words(server)
         settings = [
             Setting(name: "words", value: words.joined(separator: " ")),
             Setting(name: "state", value: server.state.rawValue),
         ]
         if let drain: ServerDrain = server.drain, server.state == .drain {
-            settings.append(Setting(name: "within", value: "\(drain.within)"))
-            if drain.cuts { settings.append(Setting(name: "cut", value: "true")) }
+            add("within", "\(drain.within)")
+            if drain.cuts { add("cut", "true") }
         }
     }
-}
 
-extension ConfigurationDifference {
-    private static func attachments<Attachment: ResourceAttachment>(_ list: [Attachment]?) -> [Facts] {
-        (list ?? []).map { Facts(label: "\(Attachment.noun.rawValue) \($0.name)", settings: $0.settings) }
+    private mutating func describe(_ alert: AlertSettings) {
+        add("description", alert.description)
+        for option in AlertWords.options(alert) { add("option \(option.name)", option.value) }
+        settings += AlertMeta.options.settings(of: alert.meta)
     }
 }

@@ -17,27 +17,15 @@ struct ConfigurationChanges {
     private(set) var names: [String] = []
 
     init(from old: ClusterConfiguration, to new: ClusterConfiguration) {
-        compare("node", old.nodes, new.nodes, name: \.name, details: Self.details)
-        for (before, after) in zip(old.properties.listed, new.properties.listed) where before.value != after.value {
-            differences.append("property \(before.name): \(before.value) -> \(after.value)")
+        for section in ConfigurationSection.all {
+            if section.id == .resources { compareProperties(old.properties, new.properties) }
+            guard section.differs(old, new) else { continue }
+            if section.id == .listeners {
+                compareListeners(old.listeners, new.listeners)
+            } else {
+                compare(section.objects(old), section.objects(new))
+            }
         }
-        compare("resource", old.resources, new.resources, name: \.name, details: Self.details)
-        compare("group", old.groups, new.groups, name: \.name) { ["members \($1.resources.joined(separator: ", "))"] }
-        compare("clone", old.clones, new.clones, name: \.name) { Self.options(ResourceClone.options, $0, $1) }
-        compare("constraint", old.locations, new.locations, name: \.id) { Self.value("score", $0.score, $1.score) }
-        compare("constraint", old.locationRules, new.locationRules, name: \.id)
-        compare("constraint", old.colocations, new.colocations, name: \.id) { Self.value("score", $0.score, $1.score) }
-        compare("constraint", old.colocationSets, new.colocationSets, name: \.id)
-        compare("constraint", old.orders, new.orders, name: \.id)
-        compare("constraint", old.orderSets, new.orderSets, name: \.id)
-        compare("node check", old.checks, new.checks, name: \.name)
-        compare("notify script", old.notifyScripts, new.notifyScripts, name: \.name)
-        compare("fence device", old.fenceDevices, new.fenceDevices, name: \.name, details: Self.details)
-        compare("fencing level", old.fencingLevels, new.fencingLevels, name: { "\($0.number) of \($0.node)" })
-        compareListeners(old.listeners, new.listeners)
-        compare("file", old.ruleFiles, new.ruleFiles, name: \.path)
-        compare("user list", old.userLists, new.userLists, name: \.name)
-        compare("alert", old.alerts, new.alerts, name: \.name)
         if differences.isEmpty, old != new { differences = ["other settings"] }
     }
 
@@ -47,49 +35,59 @@ struct ConfigurationChanges {
         return (differences.prefix(Self.mostListed) + (rest > 0 ? ["and \(rest) more"] : [])).joined(separator: "; ")
     }
 
+    private mutating func compareProperties(_ old: ClusterProperties, _ new: ClusterProperties) {
+        for (before, after) in zip(old.listed, new.listed) where before.value != after.value {
+            differences.append("property \(before.name): \(before.value) -> \(after.value)")
+        }
+    }
+
     private mutating func compareListeners(_ old: [Listener], _ new: [Listener]) {
-        let earlier: [String: [Server]] = Dictionary(old.map { ($0.name, $0.servers) }) { first, _ in first }
-        func withoutServers(_ listener: Listener) -> Listener {
-            var listener: Listener = listener
-            listener.servers = []
-            return listener
-        }
-        for (noun, isPool) in [("listener", false), ("pool", true)] {
-            let before: [Listener] = old.filter { $0.isPool == isPool }.map(withoutServers)
-            let after: [Listener] = new.filter { $0.isPool == isPool }.map(withoutServers)
-            compare(noun, before, after, name: \.name, details: Self.details)
-        }
-        for listener in new {
-            guard let servers: [Server] = earlier[listener.name] else { continue }
-            compare("server", servers, listener.servers, name: { "\(listener.name)/\($0.name)" }, details: Self.details)
-        }
-    }
-
-    private mutating func compare<Element: Equatable>(
-        _ noun: String,
-        _ old: [Element]?,
-        _ new: [Element]?,
-        name: (Element) -> String,
-        details: (Element, Element) -> [String] = { _, _ in [] }
-    ) {
-        guard old != new else { return }
-        var remaining: [String: Element] = Dictionary((old ?? []).map { (name($0), $0) }) { first, _ in first }
-        for element in new ?? [] {
-            let label: String = "\(noun) \(name(element))"
-            if let before: Element = remaining.removeValue(forKey: name(element)) {
-                guard before != element else { continue }
-                let parts: [String] = details(before, element)
-                note(parts.isEmpty ? "\(label) changed" : "\(label): \(parts.joined(separator: ", "))", name(element))
-            } else {
-                note("\(label) added", name(element))
+        for noun in [EditError.Noun.listener, .pool] {
+            func objects(_ all: [Listener]) -> [ConfigurationObject] {
+                all.filter { $0.isPool == (noun == .pool) }.map {
+                    ConfigurationObject(noun, $0.name, $0.withoutServers)
+                }
             }
+            compare(objects(old), objects(new))
         }
-        for gone in remaining.keys.sorted() { note("\(noun) \(gone) removed", gone) }
+        for case (let before?, let after) in ListComparison(from: old, to: new, name: \.name).pairs
+        where before.servers != after.servers {
+            compare(before.serverObjects, after.serverObjects)
+        }
     }
 
-    private mutating func note(_ difference: String, _ name: String) {
-        differences.append(difference)
-        if names.count < Self.mostNames { names.append(name) }
+    private mutating func compare(_ old: [ConfigurationObject], _ new: [ConfigurationObject]) {
+        let comparison: ListComparison<ConfigurationObject> = ListComparison(from: old, to: new, name: \.name)
+        for (before, after) in comparison.pairs where before != after {
+            guard let before else {
+                note(after, " added")
+                continue
+            }
+            let parts: [String] = Self.allowedDetails(before.value, after.value)
+            note(after, parts.isEmpty ? " changed" : ": \(parts.joined(separator: ", "))")
+        }
+        for gone in comparison.removed.sorted(by: { $0.name < $1.name }) { note(gone, " removed") }
+    }
+
+    private mutating func note(_ object: ConfigurationObject, _ change: String) {
+        differences.append(object.label + change)
+        if names.count < Self.mostNames { names.append(object.name) }
+    }
+
+    /// The allow-list: an object of any other type is only named.
+    private static func allowedDetails(_ old: Any, _ new: Any) -> [String] {
+        switch (old, new) {
+        case (let old as Node, let new as Node): details(old, new)
+        case (let old as Resource, let new as Resource): details(old, new)
+        case (_, let new as ResourceGroup): ["members \(new.resources.joined(separator: ", "))"]
+        case (let old as ResourceClone, let new as ResourceClone): options(ResourceClone.options, old, new)
+        case (let old as LocationConstraint, let new as LocationConstraint): value("score", old.score, new.score)
+        case (let old as ColocationConstraint, let new as ColocationConstraint): value("score", old.score, new.score)
+        case (let old as FenceDevice, let new as FenceDevice): details(old, new)
+        case (let old as Listener, let new as Listener): details(old, new)
+        case (let old as Server, let new as Server): details(old, new)
+        default: []
+        }
     }
 
     private static func details(_ old: Node, _ new: Node) -> [String] {

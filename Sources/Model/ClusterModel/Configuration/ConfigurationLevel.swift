@@ -7,21 +7,20 @@ extension ClusterConfiguration {
     /// The lowest level of a cluster that may have this configuration.
     public var level: UInt8 {
         var level: UInt8 = ClusterProperties.options.level(of: properties, atLeast: needsSecondLevel ? 2 : 1)
-        if ruleFiles != nil || userLists != nil { level = max(level, 3) }
-        if let alerts { level = alerts.reduce(max(level, 3)) { max($0, $1.level) } }
+        for section in ConfigurationSection.all { level = max(level, section.level(self)) }
+        for alert in alerts ?? [] { level = max(level, alert.level) }
         if level < 3, fenceDevices.contains(where: \.isAskedForHosts) || hasThirdLevelOrders { level = 3 }
         for resource in resources { level = resource.level(atLeast: level) }
         for clone in clones ?? [] { level = ResourceClone.options.level(of: clone, atLeast: level) }
-        if checks != nil || notifyScripts != nil || sync != nil { level = max(level, 4) }
+        if sync != nil { level = max(level, SyncRecord.protocolLevel) }
         for listener in listeners { level = listener.level(atLeast: level) }
         return level
     }
 
     /// The parts that have no option table.
     private var needsSecondLevel: Bool {
-        fencingLevels != nil || groups != nil || orders != nil || orderSets != nil || colocationSets != nil
-            || clones != nil || locationRules != nil || locations.contains { $0.discovery != nil }
-            || colocations.contains { $0.influence != nil } || fenceDevices.contains(where: \.needsSecondLevel)
+        locations.contains { $0.discovery != nil } || colocations.contains { $0.influence != nil }
+            || fenceDevices.contains(where: \.needsSecondLevel)
             || nodes.contains { $0.watchdogFailed != nil || $0.attributes != nil || $0.utilization != nil }
     }
 }

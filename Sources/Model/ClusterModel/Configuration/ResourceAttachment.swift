@@ -3,10 +3,6 @@ public import Primitives
 
 /// A named set of options that applies to resources: a node check or a notify script.
 public protocol ResourceAttachment: Hashable, Codable, Sendable {
-    /// What messages call it.
-    static var noun: EditError.Noun { get }
-    /// Its part of the configuration, in diagnostics.
-    static var section: ConfigurationPlace.Section { get }
     /// Where the configuration stores it.
     static var list: WritableKeyPath<ClusterConfiguration, [Self]?> { get }
     /// Everything but its name.
@@ -24,6 +20,12 @@ public protocol ResourceAttachment: Hashable, Codable, Sendable {
 }
 
 extension ResourceAttachment {
+    /// What messages call it.
+    public static var noun: EditError.Noun { ConfigurationSection.holding(Self.self).noun }
+
+    /// Its part of the configuration, in diagnostics.
+    public static var section: ConfigurationPlace.Section { ConfigurationSection.holding(Self.self).id }
+
     /// Its kind and name.
     public var label: String { "\(Self.noun.rawValue) \"\(name)\"" }
 

@@ -60,6 +60,8 @@ public enum EditError: Error, Hashable, Sendable {
         case constraint
         /// Something that powers nodes off.
         case fenceDevice = "fence device"
+        /// The devices that are tried together for a node.
+        case fencingLevel = "fencing level"
         /// What clients connect to.
         case listener
         /// A server behind a listener.

@@ -1,18 +1,10 @@
 import Primitives
 
-extension Alert: NamedElement {
-    static var noun: EditError.Noun { .alert }
-}
-
 extension ClusterConfiguration {
     /// Adds an alert, or replaces the one of the same name.
     mutating func storeAlert(_ alert: Alert) throws(EditError) {
         let complete: Alert = try unmasking(alert)
-        if let index: Int = alerts?.firstIndex(where: { $0.name == alert.name }) {
-            alerts?[index] = complete
-        } else {
-            alerts = (alerts ?? []) + [complete]
-        }
+        alerts.orEmpty.store(complete, by: \.name)
     }
 
     /// Deletes alerts, and recipients of any alert.
@@ -23,7 +15,7 @@ extension ClusterConfiguration {
         for name in recipients where !known.contains(name) { throw .unknown(.recipient, name, known: known) }
         kept.removeAll { names.contains($0.name) }
         for index in kept.indices { kept[index].recipients.removeAll { recipients.contains($0.name) } }
-        alerts = kept.isEmpty ? nil : kept
+        alerts.orEmpty = kept
     }
 
     /// The alert with each masked secret replaced by the stored one.

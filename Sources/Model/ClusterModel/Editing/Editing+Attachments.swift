@@ -18,8 +18,7 @@ extension ClusterConfiguration {
         var list: [Attachment] = self[keyPath: Attachment.list] ?? []
         let names: [String] = list.map(\.name)
         switch edit {
-        case .store(let new):
-            if let index: Int = names.firstIndex(of: new.name) { list[index] = new } else { list.append(new) }
+        case .store(let new): list.store(new, by: \.name)
         case .delete(let name):
             guard let index: Int = names.firstIndex(of: name) else {
                 throw .unknown(Attachment.noun, name, known: names)

@@ -16,9 +16,4 @@ extension ClusterConfiguration {
         if rule.id.isEmpty { rule.id = freeID("location-\(rule.resource)-rule") }
         locationRules = (locationRules ?? []) + [rule]
     }
-
-    mutating func removeLocationRules(where isGone: (LocationRule) -> Bool) {
-        let left = (locationRules ?? []).filter { !isGone($0) }
-        locationRules = left.isEmpty ? nil : left
-    }
 }

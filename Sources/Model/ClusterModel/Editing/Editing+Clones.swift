@@ -8,18 +8,12 @@ extension ClusterConfiguration {
     ///   - isNew: Whether the resource is new too, so that nothing runs under its name yet.
     /// - Throws: when there is nothing of that name, or its copies would begin to differ.
     mutating func add(_ clone: ResourceClone, isNew: Bool = false) throws(EditError) {
-        var list = clones ?? []
-        let known = list.first { $0.resource == clone.resource }
+        let known = clones?.first { $0.resource == clone.resource }
         if !isNew, (clone.unique == true) != (known?.unique == true) { throw .copiesDiffer(clone.resource) }
-        if let at = list.firstIndex(where: { $0.resource == clone.resource }) {
-            list[at] = clone
-        } else {
-            if groups?.contains(where: { $0.name == clone.resource }) != true {
-                _ = try position(of: clone.resource, in: resources)
-            }
-            list.append(clone)
+        if known == nil, groups?.contains(where: { $0.name == clone.resource }) != true {
+            _ = try position(of: clone.resource, in: resources)
         }
-        clones = list
+        clones.orEmpty.store(clone, by: \.resource)
     }
 
     /// Ends a clone; the resource or the group goes on running on one node.
@@ -46,7 +40,6 @@ extension ClusterConfiguration {
 
     /// Takes the clone of a resource or a group that is deleted away.
     mutating func forgetClone(of resource: ResourceName) {
-        let left = (clones ?? []).filter { $0.resource != resource }
-        clones = left.isEmpty ? nil : left
+        clones.orEmpty.removeAll { $0.resource == resource }
     }
 }

@@ -18,12 +18,7 @@ extension ClusterConfiguration {
 
     mutating func removeFencingLevels(of node: NodeName?, _ number: Int?) throws(EditError) {
         let before = fencingLevels?.count ?? 0
-        forgetFencingLevels { (node == nil || $0.node == node) && (number == nil || $0.number == number) }
+        fencingLevels.orEmpty.removeAll { (node == nil || $0.node == node) && (number == nil || $0.number == number) }
         if fencingLevels?.count ?? 0 == before { throw .noLevel(node, number) }
-    }
-
-    mutating func forgetFencingLevels(where isGone: (FencingLevel) -> Bool) {
-        let left = (fencingLevels ?? []).filter { !isGone($0) }
-        fencingLevels = left.isEmpty ? nil : left
     }
 }

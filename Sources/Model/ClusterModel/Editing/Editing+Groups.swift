@@ -56,14 +56,11 @@ extension ClusterConfiguration {
     }
 
     private mutating func setGroups(_ list: [ResourceGroup]) {
-        let left = list.filter { !$0.resources.isEmpty }
-        groups = left.isEmpty ? nil : left
+        groups.orEmpty = list.filter { !$0.resources.isEmpty }
     }
 }
 
-extension ResourceGroup: NamedElement {
-    static var noun: EditError.Noun { .group }
-
+extension ResourceGroup {
     fileprivate func position(of member: ResourceName) throws(EditError) -> Int {
         if let at = resources.firstIndex(of: member) { return at }
         throw .unknown(.member, member, known: resources)

@@ -5,29 +5,30 @@ import RuleLanguage
 /// A part of the configuration that is found by its name.
 protocol NamedElement {
     var name: String { get }
-    static var noun: EditError.Noun { get }
 }
 
-extension Node: NamedElement {
-    static var noun: EditError.Noun { .node }
-}
+extension Node: NamedElement {}
+extension Resource: NamedElement {}
+extension ResourceGroup: NamedElement {}
+extension FenceDevice: NamedElement {}
+extension Listener: NamedElement {}
+extension Alert: NamedElement {}
 
-extension Resource: NamedElement {
-    static var noun: EditError.Noun { .resource }
-}
-
-extension FenceDevice: NamedElement {
-    static var noun: EditError.Noun { .fenceDevice }
-}
-
-extension Listener: NamedElement {
-    static var noun: EditError.Noun { .listener }
+extension Array {
+    /// Replaces the first element with the same key, or appends.
+    mutating func store(_ element: Element, by key: (Element) -> some Equatable) {
+        if let index: Int = firstIndex(where: { key($0) == key(element) }) {
+            self[index] = element
+        } else {
+            append(element)
+        }
+    }
 }
 
 extension ClusterConfiguration {
     func position<Element: NamedElement>(of name: String, in list: [Element]) throws(EditError) -> Int {
         if let at = list.firstIndex(where: { $0.name == name }) { return at }
-        throw .unknown(Element.noun, name, known: list.map(\.name))
+        throw .unknown(ConfigurationSection.holding(Element.self).noun, name, known: list.map(\.name))
     }
 
     mutating func create<Element: NamedElement>(
@@ -35,7 +36,7 @@ extension ClusterConfiguration {
         in list: WritableKeyPath<ClusterConfiguration, [Element]>
     ) throws(EditError) {
         if self[keyPath: list].contains(where: { $0.name == element.name }) {
-            throw .exists(Element.noun, element.name)
+            throw .exists(ConfigurationSection.holding(Element.self).noun, element.name)
         }
         self[keyPath: list].append(element)
     }

@@ -25,10 +25,4 @@ extension ClusterConfiguration {
         if order.id.isEmpty { order.id = order.usualID }
         orders = known + [order]
     }
-
-    /// Drops orders; without any the list is gone.
-    mutating func forgetOrders(where isGone: (OrderConstraint) -> Bool) {
-        let left = (orders ?? []).filter { !isGone($0) }
-        orders = left.isEmpty ? nil : left
-    }
 }

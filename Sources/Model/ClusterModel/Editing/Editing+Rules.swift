@@ -29,13 +29,7 @@ extension ClusterConfiguration {
     }
 
     mutating func storeFiles(_ files: [RuleFile]) {
-        for file in files {
-            if let index: Int = ruleFiles?.firstIndex(where: { $0.path == file.path }) {
-                ruleFiles?[index] = file
-            } else {
-                ruleFiles = (ruleFiles ?? []) + [file]
-            }
-        }
+        for file in files { ruleFiles.orEmpty.store(file, by: \.path) }
     }
 
     mutating func removeFile(_ path: String) throws(EditError) {
@@ -51,11 +45,7 @@ extension ClusterConfiguration {
             userLists = (userLists ?? []) + [UserList(name: name, users: [user])]
             return
         }
-        if let index: Int = userLists?[list].users.firstIndex(where: { $0.name == user.name }) {
-            userLists?[list].users[index] = user
-        } else {
-            userLists?[list].users.append(user)
-        }
+        userLists?[list].users.store(user, by: \.name)
     }
 
     /// Removes one user, or the whole list for nil.

@@ -70,17 +70,7 @@ extension ClusterConfiguration {
             constraint.sets = rest(constraint.sets)
             return constraint
         }
-        let idle =
-            (orderSets ?? []).filter(\.orders.isEmpty).map(\.id)
-            + (colocationSets ?? []).filter(\.colocations.isEmpty).map(\.id)
-        forgetSets { idle.contains($0) }
-    }
-
-    /// Drops constraints of sets by id; without any their list is gone.
-    mutating func forgetSets(where isGone: (String) -> Bool) {
-        let orders = (orderSets ?? []).filter { !isGone($0.id) }
-        orderSets = orders.isEmpty ? nil : orders
-        let colocations = (colocationSets ?? []).filter { !isGone($0.id) }
-        colocationSets = colocations.isEmpty ? nil : colocations
+        orderSets.orEmpty.removeAll(where: \.orders.isEmpty)
+        colocationSets.orEmpty.removeAll(where: \.colocations.isEmpty)
     }
 }

@@ -141,16 +141,16 @@ extension ClusterConfiguration {
         // An empty host list would turn the device into one that is asked for its nodes.
         fenceDevices.removeAll { $0.isOnlyFor(name) }
         for index in fenceDevices.indices { fenceDevices[index].targets[name] = nil }
-        forgetFencingLevels { $0.node == name }
+        fencingLevels.orEmpty.removeAll { $0.node == name }
         forgetServerNode(name)
     }
 
     private mutating func deleteResource(_ name: ResourceName) throws(EditError) {
         resources.remove(at: try position(of: name, in: resources))
         locations.removeAll { $0.resource == name }
-        removeLocationRules { $0.resource == name }
+        locationRules.orEmpty.removeAll { $0.resource == name }
         colocations.removeAll { $0.resource == name || $0.with == name }
-        forgetOrders { $0.first == name || $0.then == name }
+        orders.orEmpty.removeAll { $0.first == name || $0.then == name }
         forgetInSets(name)
         forgetMember(name)
         forgetClone(of: name)
@@ -193,11 +193,7 @@ extension ClusterConfiguration {
         let id = id ?? "location-\(resource)-\(node)-\(score)"
         var constraint = LocationConstraint(id: id, resource: resource, node: node, score: score)
         constraint.discovery = discovery
-        if let at = locations.firstIndex(where: { $0.resource == resource && $0.node == node }) {
-            locations[at] = constraint
-        } else {
-            locations.append(constraint)
-        }
+        locations.store(constraint) { [$0.resource, $0.node] }
     }
 
     private mutating func replace(_ changed: [Resource], _ clone: ResourceClone?) throws(EditError) {
@@ -228,18 +224,13 @@ extension ClusterConfiguration {
     private mutating func deleteConstraint(_ id: String) throws(EditError) {
         let known = constraintIDs
         guard known.contains(id) else { throw .unknown(.constraint, id, known: known) }
-        locations.removeAll { $0.id == id }
-        removeLocationRules { $0.id == id }
-        colocations.removeAll { $0.id == id }
-        forgetOrders { $0.id == id }
-        forgetSets { $0 == id }
+        for section in ConfigurationSection.constraints {
+            section.store(section.objects(self).filter { $0.name != id }, &self)
+        }
     }
 
     /// The ids of all constraints.
-    var constraintIDs: [String] {
-        locations.map(\.id) + (locationRules ?? []).map(\.id) + colocations.map(\.id) + (orders ?? []).map(\.id)
-            + (orderSets ?? []).map(\.id) + (colocationSets ?? []).map(\.id)
-    }
+    var constraintIDs: [String] { ConfigurationSection.constraints.flatMap { $0.objects(self).map(\.name) } }
 
     /// A name for a constraint that an operator gave none.
     func freeID(_ name: String) -> String {

@@ -2,10 +2,6 @@ public import ConfigurationSchema
 import Primitives
 
 extension NodeCheck: ResourceAttachment {
-    /// What messages call it.
-    public static var noun: EditError.Noun { .nodeCheck }
-    /// Its part of the configuration.
-    public static var section: ConfigurationPlace.Section { .checks }
     /// Where the configuration stores it.
     public static var list: WritableKeyPath<ClusterConfiguration, [NodeCheck]?> { \.checks }
     /// The options of which only one can be set.
@@ -127,10 +123,6 @@ extension NodeCheck: ResourceAttachment {
 }
 
 extension NotifyScript: ResourceAttachment {
-    /// What messages call it.
-    public static var noun: EditError.Noun { .notifyScript }
-    /// Its part of the configuration.
-    public static var section: ConfigurationPlace.Section { .notifyScripts }
     /// Where the configuration stores it.
     public static var list: WritableKeyPath<ClusterConfiguration, [NotifyScript]?> { \.notifyScripts }
     /// The options of which only one can be set.

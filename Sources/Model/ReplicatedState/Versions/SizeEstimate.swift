@@ -17,27 +17,25 @@ enum SizeEstimate {
     private static let quotes: Int = 4
 
     static func bytes(of configuration: ClusterConfiguration) -> Int {
-        var total: Int = 2 * large
-        total += sum(configuration.nodes, bytes) + sum(configuration.resources, bytes)
-        total += sum(configuration.listeners, bytes)
-        total += sum(configuration.fenceDevices) { large + texts($0.parameters) + texts($0.targets) }
-        total += sum(configuration.ruleFiles ?? []) { small + $0.content.utf8.count }
-        total += sum(configuration.userLists ?? []) { list in sum(list.users) { small + texts($0.groups) } }
-        total += configuration.sync.map { large + texts($0.listeners + $0.ruleFiles + $0.userLists) } ?? 0
-        total += sum(configuration.groups ?? []) { small + texts($0.resources) }
-        total += sum(configuration.alerts ?? []) { alert in
-            sum([alert.settings] + alert.recipients.map(\.settings)) { large + texts($0.options) }
+        let record: Int = configuration.sync.map { large + texts($0.listeners + $0.ruleFiles + $0.userLists) } ?? 0
+        return 2 * large + record + sum(ConfigurationSection.all) { sum($0.objects(configuration), bytes(ofObject:)) }
+    }
+
+    private static func bytes(ofObject object: ConfigurationObject) -> Int {
+        switch object.value {
+        case let node as Node: bytes(of: node)
+        case let resource as Resource: bytes(of: resource)
+        case let listener as Listener: bytes(of: listener)
+        case let device as FenceDevice: large + texts(device.parameters) + texts(device.targets)
+        case let file as RuleFile: small + file.content.utf8.count
+        case let list as UserList: sum(list.users) { small + texts($0.groups) }
+        case let group as ResourceGroup: small + texts(group.resources)
+        case let alert as Alert: sum([alert.settings] + alert.recipients.map(\.settings)) { large + texts($0.options) }
+        case let check as NodeCheck: large + texts(check.resources) + texts(check.command ?? [check.http ?? ""])
+        case let script as NotifyScript: large + texts(script.resources + script.commands.joined())
+        case is LocationRule, is OrderSet, is ColocationSet: large
+        default: small
         }
-        total += sum(configuration.checks ?? []) { large + texts($0.resources) + texts($0.command ?? [$0.http ?? ""]) }
-        total += sum(configuration.notifyScripts ?? []) { large + texts($0.resources + $0.commands.joined()) }
-        let smallCounts: [Int?] = [
-            configuration.clones?.count, configuration.locations.count, configuration.colocations.count,
-            configuration.orders?.count, configuration.fencingLevels?.count,
-        ]
-        let largeCounts: [Int?] = [
-            configuration.locationRules?.count, configuration.orderSets?.count, configuration.colocationSets?.count,
-        ]
-        return total + sum(smallCounts) { ($0 ?? 0) * small } + sum(largeCounts) { ($0 ?? 0) * large }
     }
 
     static func bytes(of node: Node) -> Int { small + texts(node.attributes ?? [:]) }
