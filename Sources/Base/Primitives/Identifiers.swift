@@ -54,7 +54,7 @@ public struct Random128: Hashable, Codable, Sendable, CustomStringConvertible {
     }
 
     /// 32 lower-case hexadecimal digits.
-    public var description: String { Self.hex(high) + Self.hex(low) }
+    public var description: String { high.zeroPadded(to: 16, radix: 16) + low.zeroPadded(to: 16, radix: 16) }
 
     /// Reads 32 hexadecimal digits; nil for anything else.
     public init?(_ text: String) {
@@ -63,11 +63,6 @@ public struct Random128: Hashable, Codable, Sendable, CustomStringConvertible {
             let low = UInt64(text.suffix(16), radix: 16)
         else { return nil }
         self.init(high: high, low: low)
-    }
-
-    private static func hex(_ word: UInt64) -> String {
-        let digits = String(word, radix: 16)
-        return String(repeating: "0", count: 16 - digits.utf8.count) + digits
     }
 }
 

@@ -1,3 +1,5 @@
+import Primitives
+
 /// How a command ended, by the controller's word (IPMI 2.0, table 5-2).
 public struct CompletionCode: RawRepresentable, Hashable, Sendable, CustomStringConvertible {
     /// The byte.
@@ -7,7 +9,6 @@ public struct CompletionCode: RawRepresentable, Hashable, Sendable, CustomString
 
     static let done = CompletionCode(rawValue: 0x00)
     static let duplicate = CompletionCode(rawValue: 0xCF)
-    static let updating = CompletionCode(rawValue: 0xD1)
     static let noPrivilege = CompletionCode(rawValue: 0xD4)
     static let wrongState = CompletionCode(rawValue: 0xD5)
     static let unspecified = CompletionCode(rawValue: 0xFF)
@@ -30,8 +31,7 @@ public struct CompletionCode: RawRepresentable, Hashable, Sendable, CustomString
     ]
 
     static func name(_ names: [UInt8: String], _ code: UInt8) -> String {
-        let digits = String(code, radix: 16, uppercase: true)
-        let number = (code < 16 ? "0" : "") + digits + "h"
+        let number = code.zeroPadded(to: 2, radix: 16, uppercase: true) + "h"
         return names[code].map { "\($0) (\(number))" } ?? "code \(number)"
     }
 }

@@ -24,8 +24,7 @@ public enum DynamicCookie {
     private static func value(_ message: [UInt8], _ key: String) -> String {
         let number = Random128(key)
         let hash = SipHash.hash(message, key: (number?.high ?? 0, number?.low ?? 0))
-        let digits = String(hash, radix: 16)
-        return String(repeating: "0", count: 16 - digits.count) + digits
+        return hash.zeroPadded(to: 16, radix: 16)
     }
 }
 

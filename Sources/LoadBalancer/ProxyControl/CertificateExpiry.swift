@@ -32,7 +32,7 @@ public struct CertificateExpiry: Hashable, Codable, Sendable {
     public func warning(at now: Int64) -> String? {
         guard notAfter <= now + Self.warningPeriod else { return nil }
         let date: CivilDate = CivilDate(daysSince1970: Int(notAfter / Self.day))
-        let text: String = [date.year, date.month, date.day].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: "-")
+        let text: String = [date.year, date.month, date.day].map { $0.zeroPadded(to: 2) }.joined(separator: "-")
         let subject: String = "the certificate \(commonName.isEmpty ? "" : "\"\(commonName)\" ")in \(path)"
         guard notAfter >= now else { return "\(subject) expired on \(text); \(remedy)" }
         let days: Int64 = (notAfter - now) / Self.day

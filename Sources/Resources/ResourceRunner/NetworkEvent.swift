@@ -36,5 +36,5 @@ public struct AddressConflict: Hashable, Sendable, CustomStringConvertible {
     public var description: String { "another host (\(host)) answers for \(address)" }
 
     /// The hardware address as text.
-    var host: String { hardwareAddress.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(separator: ":") }
+    var host: String { hardwareAddress.map { $0.zeroPadded(to: 2, radix: 16) }.joined(separator: ":") }
 }

@@ -46,10 +46,7 @@ enum LabDaemon {
 
     /// An address as /proc/net shows it: the four bytes backwards, then the port.
     private static func kernelForm(_ address: String, _ port: UInt16) -> String {
-        func hex(_ value: Int, _ width: Int) -> String {
-            let digits = String(value, radix: 16, uppercase: true)
-            return String(repeating: "0", count: max(0, width - digits.count)) + digits
-        }
+        func hex(_ value: Int, _ width: Int) -> String { value.zeroPadded(to: width, radix: 16, uppercase: true) }
         let bytes = address.split(separator: ".").compactMap { Int($0) }
         return bytes.reversed().map { hex($0, 2) }.joined() + ":" + hex(Int(port), 4)
     }

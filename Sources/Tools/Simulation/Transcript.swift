@@ -22,8 +22,6 @@ struct Transcript: Sendable {
     }
 
     private static func stamp(_ time: TrueTime) -> String {
-        let milliseconds = String(time / 1_000_000 % 1000)
-        let padding = String(repeating: "0", count: 3 - milliseconds.count)
-        return "\(time / 1_000_000_000).\(padding)\(milliseconds)"
+        "\(time / 1_000_000_000).\((time / 1_000_000 % 1000).zeroPadded(to: 3))"
     }
 }

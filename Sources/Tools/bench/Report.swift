@@ -1,6 +1,7 @@
 import CLinux
 import FoundationEssentials
 import LinuxIO
+import Primitives
 
 extension [Double] {
     /// 0 of nothing.
@@ -214,7 +215,6 @@ struct Report {
         let scaled = Int64((abs(value) * scale).rounded())
         let sign = value < 0 && scaled > 0 ? "-" : ""
         guard decimals > 0 else { return "\(sign)\(scaled)" }
-        let digits = "\(scaled % Int64(scale))"
-        return "\(sign)\(scaled / Int64(scale))." + String(repeating: "0", count: decimals - digits.count) + digits
+        return "\(sign)\(scaled / Int64(scale))." + (scaled % Int64(scale)).zeroPadded(to: decimals)
     }
 }

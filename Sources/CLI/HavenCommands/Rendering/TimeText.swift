@@ -22,11 +22,9 @@ enum TimeText {
         let seconds = milliseconds.quotientAndRemainder(dividingBy: 1000).quotient
         let (days, second) = (floorDivide(seconds, 86_400), seconds - floorDivide(seconds, 86_400) * 86_400)
         let date: CivilDate = CivilDate(daysSince1970: Int(days))
-        let time = [second / 3600, second / 60 % 60, second % 60].map(twoDigits).joined(separator: ":")
-        return "\(date.year)-\(twoDigits(Int64(date.month)))-\(twoDigits(Int64(date.day))) \(time) UTC"
+        let time = [second / 3600, second / 60 % 60, second % 60].map { $0.zeroPadded(to: 2) }.joined(separator: ":")
+        return "\(date.year)-\(date.month.zeroPadded(to: 2))-\(date.day.zeroPadded(to: 2)) \(time) UTC"
     }
-
-    private static func twoDigits(_ number: Int64) -> String { number < 10 ? "0\(number)" : "\(number)" }
 
     private static func floorDivide(_ left: Int64, _ right: Int64) -> Int64 {
         left >= 0 ? left / right : (left - right + 1) / right

@@ -1,4 +1,5 @@
 import Bytes
+import Primitives
 
 /// Why libyaml stopped reading.
 enum YAMLFailure {
@@ -14,8 +15,7 @@ enum YAMLFailure {
             let column: Int = String(decoding: before.last ?? [], as: UTF8.self).unicodeScalars.count + 1
             let scalar: UInt32 =
                 String(decoding: bytes.dropFirst(offset).prefix(4), as: UTF8.self).unicodeScalars.first?.value ?? 0
-            let digits: String = String(scalar, radix: 16, uppercase: true)
-            let name: String = "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
+            let name: String = "U+" + scalar.zeroPadded(to: 4, radix: 16, uppercase: true)
             return Diagnostic(
                 SourcePosition(line: before.count, column: column),
                 "invalid YAML: the control character \(name) is not allowed",

@@ -35,7 +35,7 @@ struct StatusBuilder {
             cluster: configuration.name,
             answeredBy: name(of: core.id),
             version: state.version,
-            digest: Self.hex(digest),
+            digest: digest.zeroPadded(to: 16, radix: 16),
             quorum: quorum()
         )
         view.nodes = configuration.nodes.map { node($0, ownDigest: digest) }
@@ -118,12 +118,12 @@ struct StatusBuilder {
         if node.id == core.id {
             view.incarnation = core.incarnation
             view.level = core.level
-            view.digest = Self.hex(ownDigest)
+            view.digest = ownDigest.zeroPadded(to: 16, radix: 16)
             view.leaseRemaining = core.consensus.leaseEnd.map { Milliseconds(max(0, ($0 - now).milliseconds)) }
         } else if let peer, peer.incarnation > 0 {
             view.incarnation = peer.incarnation
             view.level = core.level(with: node.id)
-            view.digest = Self.hex(peer.configurationDigest)
+            view.digest = peer.configurationDigest.zeroPadded(to: 16, radix: 16)
             view.lastHeard = peer.lastHeard.map { Milliseconds((now - $0).milliseconds) }
             if case .lost(let since) = peer.state { view.lostAt = wallClock - (now - since).milliseconds }
         }
@@ -341,11 +341,6 @@ struct StatusBuilder {
         )
         if digests.count > 1 { warnings.append("nodes currently have different configurations: compare the digests") }
         return warnings
-    }
-
-    static func hex(_ word: UInt64) -> String {
-        let digits = String(word, radix: 16)
-        return String(repeating: "0", count: 16 - digits.count) + digits
     }
 }
 

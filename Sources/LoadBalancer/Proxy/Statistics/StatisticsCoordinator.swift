@@ -81,7 +81,7 @@ final class StatisticsCoordinator {
         var (file, day): (stat, tm) = (stat(), tm())
         _ = stat("/proc/self/exe", &file)
         _ = gmtime_r(&file.st_mtim.tv_sec, &day)
-        process.releaseDate = [day.tm_year + 1900, day.tm_mon + 1, day.tm_mday].map { $0 < 10 ? "0\($0)" : "\($0)" }
+        process.releaseDate = [day.tm_year + 1900, day.tm_mon + 1, day.tm_mday].map { $0.zeroPadded(to: 2) }
             .joined(separator: "/")
         let descriptors: Int = max(0, Int(haven_raise_descriptor_limit()))
         process[.threads] = Int64(threads)

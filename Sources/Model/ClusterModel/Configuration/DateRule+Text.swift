@@ -156,7 +156,7 @@ extension RuleDate: CustomStringConvertible {
 
     /// The date as it is read back.
     public var description: String {
-        func two(_ number: Int64) -> String { number < 10 ? "0\(number)" : "\(number)" }
+        func two(_ number: Int64) -> String { number.zeroPadded(to: 2) }
         let time = CalendarTime(localSeconds: localSeconds)
         let date = "\(time.year)-\(two(Int64(time.month)))-\(two(Int64(time.day)))"
         let clock = localSeconds % CalendarTime.secondsPerDay

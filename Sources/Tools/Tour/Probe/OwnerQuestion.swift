@@ -94,7 +94,7 @@ public final class OwnerQuestion {
         guard count >= Self.frameLength, frame[..<6].elementsEqual(hardwareAddress), frame[Self.operation] == 2,
             frame[Self.senderAddress].elementsEqual(address.bytes)
         else { return "" }
-        return frame[Self.senderHardware].map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(separator: ":")
+        return frame[Self.senderHardware].map { $0.zeroPadded(to: 2, radix: 16) }.joined(separator: ":")
     }
 
     private static func text(_ path: String) throws -> String {
