@@ -1,4 +1,5 @@
 import Bytes
+import Primitives
 
 /// What a fence agent of ours takes (ClusterLabs FenceAgentAPI): its lines of standard input, its command line and its
 /// metadata, all from one table.
@@ -112,9 +113,9 @@ public struct AgentInterface: Sendable {
     public func values(input: [UInt8]) -> [String: String] {
         var result: [String: String] = [:]
         for line in ByteOrderMark.removed(from: input).split(whereSeparator: { $0 == 10 || $0 == 13 }) {
-            let text = Self.trimmed(line)
+            let text = line.trimming { $0 <= 0x20 }
             guard text.first != UInt8(ascii: "#"), let equals = text.firstIndex(of: UInt8(ascii: "=")) else { continue }
-            let word = String(decoding: Self.trimmed(text[..<equals]), as: UTF8.self)
+            let word = String(decoding: text[..<equals].trimming { $0 <= 0x20 }, as: UTF8.self)
             guard let option = options.first(where: { $0.name == word || $0.oldName == word }) else { continue }
             var value = text[(equals + 1)...]
             if value.count > 1, value.first == UInt8(ascii: "\""), value.last == UInt8(ascii: "\"") {
@@ -123,12 +124,6 @@ public struct AgentInterface: Sendable {
             result[option.name] = String(decoding: value, as: UTF8.self)
         }
         return completed(result)
-    }
-
-    private static func trimmed(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-        let start = text.drop { $0 <= 0x20 }
-        guard let last = start.lastIndex(where: { $0 > 0x20 }) else { return [] }
-        return start[...last]
     }
 
     /// Reads a command line: `--name=value`, `--name value`, `-n value` or `-nvalue`.

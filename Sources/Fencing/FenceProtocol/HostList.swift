@@ -15,7 +15,8 @@ struct HostList {
         for line in String(decoding: output, as: UTF8.self).split(whereSeparator: \.isNewline) {
             let fields: [Substring] =
                 line.contains(where: separators.contains)
-                ? line.split(omittingEmptySubsequences: false, whereSeparator: separators.contains).map(Self.trimmed)
+                ? line.split(omittingEmptySubsequences: false, whereSeparator: separators.contains)
+                    .map { $0.trimming(while: \.isWhitespace) }
                 : line.split(whereSeparator: \.isWhitespace)
             plugs.formUnion(trustsAliases ? fields[...] : fields.prefix(1))
         }
@@ -27,11 +28,5 @@ struct HostList {
     func contains(_ plug: String) -> Bool {
         let wanted: [Substring] = plug.split(separator: ",")
         return !wanted.isEmpty && wanted.allSatisfy(plugs.contains)
-    }
-
-    private static func trimmed(_ text: Substring) -> Substring {
-        var result: Substring = text.drop(while: \.isWhitespace)
-        while result.last?.isWhitespace == true { result.removeLast() }
-        return result
     }
 }

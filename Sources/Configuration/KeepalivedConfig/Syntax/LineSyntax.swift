@@ -1,3 +1,5 @@
+import Primitives
+
 /// A word or a brace.
 enum Token: Hashable {
     case word(String)
@@ -15,11 +17,7 @@ enum LineSyntax {
 
     static func text(_ bytes: Bytes) -> String { String(decoding: bytes, as: UTF8.self) }
 
-    static func trimmed(_ line: Bytes) -> Bytes {
-        var rest: Bytes = line.drop(while: isSpace)
-        while rest.last.map(isSpace) == true { rest.removeLast() }
-        return rest
-    }
+    static func trimmed(_ line: Bytes) -> Bytes { line.trimming(while: isSpace) }
 
     /// The trimmed line up to the first `#` or `!` outside quotes.
     static func removingComment(_ line: Bytes) -> Bytes {

@@ -1,3 +1,5 @@
+import Primitives
+
 /// What stands on a line of a corosync.conf.
 enum CorosyncLine: Hashable {
     /// `totem {`
@@ -37,8 +39,6 @@ enum CorosyncLine: Hashable {
     func opens(_ name: String) -> Bool { self == .open(name) }
 
     private static func trimmed(_ text: some StringProtocol) -> String {
-        let start = text.drop { $0.isWhitespace }
-        guard let last = start.lastIndex(where: { !$0.isWhitespace }) else { return "" }
-        return String(start[...last])
+        String(text.trimming(while: \.isWhitespace))
     }
 }

@@ -1,3 +1,5 @@
+import Primitives
+
 extension UInt8 {
     var isControl: Bool { self < 0x20 || self == 0x7F }
     var isBlank: Bool { self == 0x20 || self == 0x09 }
@@ -33,11 +35,7 @@ extension ArraySlice<UInt8> {
         return String(utf8: taken)
     }
 
-    var trimmingBlanks: ArraySlice<UInt8> {
-        var result: ArraySlice<UInt8> = drop(while: \.isBlank)
-        while result.last?.isBlank == true { result.removeLast() }
-        return result
-    }
+    var trimmingBlanks: ArraySlice<UInt8> { trimming(while: \.isBlank) }
 }
 
 /// Checks literal text that ends up in an HTTP message.
