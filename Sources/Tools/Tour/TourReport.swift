@@ -1,5 +1,6 @@
 internal import ClusterModel
 internal import FoundationEssentials
+internal import Primitives
 
 /// What one run of one step showed.
 public struct StepResult: Hashable, Sendable {

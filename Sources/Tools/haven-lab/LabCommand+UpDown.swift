@@ -3,6 +3,7 @@ internal import FoundationEssentials
 internal import Glibc
 internal import Lab
 internal import LinuxIO
+internal import Primitives
 
 struct LabUp: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -81,10 +82,7 @@ struct LabShowStatus: ParsableCommand {
                     + [machine.controller ?? "-"]
             )
         }
-        let widths = rows[0].indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
-        var lines = rows.map { row in
-            zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }.joined(separator: "  ")
-        }
+        var lines = [TextTable.text(rows)]
         if let partition = status.partition { lines.append("partition: \(partition)") }
         return lines.joined(separator: "\n")
     }

@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Primitives
 
 /// `haven property show --derived` as text.
 enum TimingText {
@@ -15,10 +16,7 @@ enum TimingText {
             ("clock-rate-error", "\(view.clockRateErrorPercent)%"),
             ("failover", "\(view.promisedFailover), at most \(view.longestFailover)"),
         ]
-        let width = rows.map(\.0.count).max() ?? 0
-        var lines = rows.map { name, value in
-            name + String(repeating: " ", count: width + 2 - name.count) + value
-        }
+        var lines = TextTable.trimmedLines(rows.map { [$0, $1] })
         if !view.nodesElsewhere.isEmpty {
             lines.append("not on this profile yet, or unreachable: \(view.nodesElsewhere.joined(separator: ", "))")
         }

@@ -4,13 +4,7 @@ import Primitives
 /// The output of `config log`.
 enum VersionLogText {
     static func text(_ views: [VersionView]) -> String {
-        let rows: [[String]] = [["VERSION", "TIME", "BY", "CHANGES"]] + views.map(row)
-        let widths: [Int] = (0..<3).map { column in rows.map { $0[column].count }.max() ?? 0 }
-        let lines: [String] = rows.map { row in
-            let padded: [String] = zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }
-            return (padded + [row[3]]).joined(separator: "  ")
-        }
-        return lines.joined(separator: "\n")
+        TextTable.trimmedLines([["VERSION", "TIME", "BY", "CHANGES"]] + views.map(row)).joined(separator: "\n")
     }
 
     private static func row(_ view: VersionView) -> [String] {

@@ -1,4 +1,5 @@
 internal import AdminAPI
+internal import Primitives
 
 /// What a host's programs take while nothing happens.
 public struct IdleUse: Hashable, Sendable {
@@ -89,16 +90,5 @@ public struct SoakReport: Sendable {
         guard let pauses = period.pauses else { return nil }
         let texts = pauses.map { "\($0.host) \($0.count) times, up to \($0.longest) ms" }
         return "\nagent pauses (\(period.priority.rawValue)): " + texts.joined(separator: "; ")
-    }
-}
-
-/// Columns of text.
-enum TextTable {
-    static func text(_ rows: [[String]]) -> String {
-        guard let first = rows.first else { return "" }
-        let widths = first.indices.map { column in rows.map { $0[column].count }.max() ?? 0 }
-        return rows.map { row in
-            zip(row, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }.joined(separator: "  ")
-        }.joined(separator: "\n")
     }
 }
