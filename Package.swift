@@ -116,7 +116,7 @@ targets += group(
         shell("Processes", ["CLinux", "LinuxIO", "Primitives"]),
         shell("Supervision", ["CLinux", "LinuxIO", "Primitives", "Processes"]),
         // The daemons' own log lines.
-        shell("ProgramLog", ["CLinux", "LinuxIO", "Primitives"]),
+        shell("ProgramLog", ["Bytes", "CLinux", "LinuxIO", "Primitives"]),
         tests("ProgramLogTests", ["CLinux", "LinuxIO", "ProgramLog"]),
         tests("LinuxIOTests", ["CLinux", "LinuxIO", "Primitives", "TestSupport"]),
         tests("CryptographyTests", ["Bytes", "Cryptography"]),

@@ -57,7 +57,7 @@ struct JSONWriter {
         bytes.append(UInt8(ascii: "\""))
         for byte in text.utf8 {
             if byte < 0x20 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") {
-                bytes += "\\u00\(Hex.encode(CollectionOfOne(byte)))".utf8
+                bytes += JSONEscape.numeric(Unicode.Scalar(byte)).utf8
             } else {
                 bytes.append(byte)
             }

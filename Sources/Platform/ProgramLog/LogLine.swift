@@ -1,3 +1,4 @@
+import Bytes
 import Primitives
 
 /// How urgent a log line is.
@@ -48,10 +49,13 @@ struct LogLine {
         let date: CivilDate = CivilDate(daysSince1970: Int(local / 86_400_000))
         let seconds: Int = Int(local / 1000 % 86_400)
         let minutesAhead: Int = Int(abs(utcOffset) / 60)
-        return "\(date.year)-\(Self.padded(date.month))-\(Self.padded(date.day))"
-            + "T\(Self.padded(seconds / 3600)):\(Self.padded(seconds / 60 % 60)):\(Self.padded(seconds % 60))"
-            + ".\(Self.padded(Int(local % 1000), to: 3))"
-            + "\(utcOffset < 0 ? "-" : "+")\(Self.padded(minutesAhead / 60)):\(Self.padded(minutesAhead % 60))"
+        func joined(_ numbers: [Int], by separator: String) -> String {
+            numbers.map { $0.zeroPadded(to: 2) }.joined(separator: separator)
+        }
+        let day: String = joined([date.year, date.month, date.day], by: "-")
+        let clock: String = joined([seconds / 3600, seconds / 60 % 60, seconds % 60], by: ":")
+        let zone: String = (utcOffset < 0 ? "-" : "+") + joined([minutesAhead / 60, minutesAhead % 60], by: ":")
+        return "\(day)T\(clock).\((local % 1000).zeroPadded(to: 3))\(zone)"
     }
 
     /// Messages quote servers and agents, which must not be able to start a line or control a terminal.
@@ -59,19 +63,13 @@ struct LogLine {
         var result: String = ""
         for scalar in message.unicodeScalars {
             guard result.utf8.count < Self.longestMessage else { return result + "…" }
-            switch scalar.value {
-            case 0x0A: result += "\\n"
-            case 0..<0x20, 0x7F..<0xA0:
-                result += (asJSON ? "\\u00" : "\\x") + Self.padded(Int(scalar.value), radix: 16)
-            case 0x22 where asJSON, 0x5C where asJSON: result += "\\\(scalar)"
-            default: result.unicodeScalars.append(scalar)
+            let isPrintable: Bool = scalar.value >= 0x20 && !(0x7F..<0xA0).contains(scalar.value)
+            if asJSON || scalar == "\n" {
+                result += JSONEscape.text(of: scalar, isPrintable: isPrintable)
+            } else {
+                result += isPrintable ? String(scalar) : "\\x" + scalar.value.zeroPadded(to: 2, radix: 16)
             }
         }
         return result
-    }
-
-    private static func padded(_ number: Int, to width: Int = 2, radix: Int = 10) -> String {
-        let digits: String = String(number, radix: radix)
-        return String(repeating: "0", count: max(0, width - digits.utf8.count)) + digits
     }
 }

@@ -1,3 +1,5 @@
+import Bytes
+
 /// Makes text from agents, BMCs and servers safe for a terminal, and colours the words that name a state.
 enum TerminalText {
     private enum Colour: String {
@@ -30,16 +32,7 @@ enum TerminalText {
             }
         }
         guard text.unicodeScalars.contains(where: isUnsafe) else { return text }
-        var result: String = ""
-        for scalar in text.unicodeScalars {
-            guard isUnsafe(scalar) else {
-                result.unicodeScalars.append(scalar)
-                continue
-            }
-            let digits: String = String(scalar.value, radix: 16)
-            result += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
-        }
-        return result
+        return text.unicodeScalars.map { isUnsafe($0) ? JSONEscape.numeric($0) : String($0) }.joined()
     }
 
     /// Joins lines after escaping each, so that remote text cannot forge a line.

@@ -25,17 +25,10 @@ public enum ClusterJSON {
     }
 
     private static func quoted(_ value: String) -> String {
-        var result: String = "\""
-        for scalar in value.unicodeScalars {
-            switch scalar.value {
-            case 0x22, 0x5C: result += "\\\(scalar)"
-            case 0x0A: result += "\\n"
-            // YAML takes these for line breaks or refuses them, and apply reads this output as YAML.
-            case ..<0x20, 0x7F...0x9F, 0x2028, 0x2029, 0xFEFF, 0xFFFE, 0xFFFF:
-                result += "\\u" + Hex.encode([UInt8(scalar.value >> 8), UInt8(scalar.value & 0xFF)])
-            default: result.unicodeScalars.append(scalar)
-            }
+        // The command apply reads this output as YAML, which prints fewer characters than JSON.
+        let pieces: [String] = value.unicodeScalars.map {
+            JSONEscape.text(of: $0, isPrintable: ClusterYAML.isPrintable($0))
         }
-        return result + "\""
+        return "\"\(pieces.joined())\""
     }
 }

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Yams
 
 /// Strings as YAML.
@@ -10,15 +11,9 @@ extension ClusterYAML {
         var quoted: String = "\""
         for scalar in text.unicodeScalars {
             switch scalar {
-            case "\"": quoted += "\\\""
-            case "\\": quoted += "\\\\"
-            case "\n": quoted += "\\n"
             case "\t": quoted += "\\t"
             case "\r": quoted += "\\r"
-            case _ where isPrintable(scalar): quoted.unicodeScalars.append(scalar)
-            default:
-                let digits: String = String(scalar.value, radix: 16)
-                quoted += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+            default: quoted += JSONEscape.text(of: scalar, isPrintable: isPrintable(scalar))
             }
         }
         return quoted + "\""
