@@ -334,7 +334,7 @@ targets += group(
         pure("FenceProtocol", ["Bytes", "ClusterModel", "OCF", "Primitives"]),
         // IPMI 2.0 sessions.
         pure("RMCPPlus", ["Bytes", "FenceProtocol", "Primitives"]),
-        pure("Redfish", ["FenceProtocol", "HTTP1", "Primitives"]),
+        pure("Redfish", ["Bytes", "FenceProtocol", "HTTP1", "Primitives"]),
         shell(
             "FenceRunner",
             [

@@ -17,7 +17,6 @@ public struct JoinToken: Hashable, Sendable, CustomStringConvertible {
     /// The most addresses.
     public static let endpointLimit = 8
     private static let prefix = "haven-join-1:"
-    private static let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
 
     /// Joins the parts; nil for a secret of another size, no or too many addresses, or a name longer than 64 bytes.
     public init?(secret: [UInt8], endpoints: [Endpoint], clusterName: String) {
@@ -44,13 +43,15 @@ public struct JoinToken: Hashable, Sendable, CustomStringConvertible {
         }
         writer.write(clusterName.utf8)
         writer.write(CRC32C.checksum(writer.bytes))
-        return Self.prefix + Self.encode(writer.bytes)
+        return Self.prefix + Base64.encode(writer.bytes, .url)
     }
 
     /// Reads a token, with white space around it; nil for a text that is cut or mistyped.
     public init?(text: String) {
         let trimmed = text.drop { $0.isWhitespace }.prefix { !$0.isWhitespace }
-        guard trimmed.hasPrefix(Self.prefix), let bytes = Self.decode(trimmed.dropFirst(Self.prefix.count)),
+        let digits: Substring.UTF8View = trimmed.dropFirst(Self.prefix.count).utf8
+        // No token is longer; a pipe may bring anything.
+        guard trimmed.hasPrefix(Self.prefix), digits.count <= 1024, let bytes = Base64.decode(digits, .url),
             bytes.count > Self.secretSize + 4
         else { return nil }
         let sum = bytes.suffix(4).reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
@@ -73,40 +74,5 @@ public struct JoinToken: Hashable, Sendable, CustomStringConvertible {
             let token = JoinToken(secret: secret, endpoints: endpoints, clusterName: name)
         else { throw .invalid("name") }
         return token
-    }
-
-    /// RFC 4648 §5, without padding.
-    private static func encode(_ bytes: [UInt8]) -> String {
-        var text: [UInt8] = []
-        var bits: UInt32 = 0
-        var count = 0
-        for byte in bytes {
-            bits = bits << 8 | UInt32(byte)
-            count += 8
-            while count >= 6 {
-                count -= 6
-                text.append(alphabet[Int(bits >> UInt32(count) & 63)])
-            }
-        }
-        if count > 0 { text.append(alphabet[Int(bits << UInt32(6 - count) & 63)]) }
-        return String(decoding: text, as: UTF8.self)
-    }
-
-    private static func decode(_ text: Substring) -> [UInt8]? {
-        // No token is longer; a pipe may bring anything.
-        guard text.utf8.count <= 1024 else { return nil }
-        var bytes: [UInt8] = []
-        var bits: UInt32 = 0
-        var count = 0
-        for digit in text.utf8 {
-            guard let value = alphabet.firstIndex(of: digit) else { return nil }
-            bits = bits << 6 | UInt32(value)
-            count += 6
-            if count >= 8 {
-                count -= 8
-                bytes.append(UInt8(truncatingIfNeeded: bits >> UInt32(count)))
-            }
-        }
-        return bytes
     }
 }

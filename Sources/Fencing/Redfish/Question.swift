@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Primitives
 
 /// A request to a service.
@@ -32,21 +33,4 @@ enum ResetType: String, Hashable, Sendable {
     case forceOff = "ForceOff"
     case on = "On"
     case interrupt = "Nmi"
-}
-
-/// Base64 (RFC 4648 section 4).
-enum Base64 {
-    private static let digits = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
-
-    static func encode(_ bytes: [UInt8]) -> String {
-        var text: [UInt8] = []
-        for start in stride(from: 0, to: bytes.count, by: 3) {
-            let group = bytes[start...].prefix(3)
-            let word = group.reduce(0) { $0 << 8 | Int($1) } << (8 * (3 - group.count))
-            for place in 0..<4 {
-                text.append(place <= group.count ? digits[word >> (18 - 6 * place) & 63] : UInt8(ascii: "="))
-            }
-        }
-        return String(decoding: text, as: UTF8.self)
-    }
 }

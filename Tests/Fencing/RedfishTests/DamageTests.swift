@@ -135,14 +135,6 @@ struct DamageTests {
     }
 
     @Test(arguments: [
-        ("", ""), ("f", "Zg=="), ("fo", "Zm8="), ("foo", "Zm9v"), ("foob", "Zm9vYg=="), ("fooba", "Zm9vYmE="),
-        ("foobar", "Zm9vYmFy"),
-    ])
-    func `Base64 is that of RFC 4648 section 10`(text: String, expected: String) {
-        #expect(Base64.encode(Array(text.utf8)) == expected)
-    }
-
-    @Test(arguments: [
         ("/a/b/", "/a/b/"), ("https://bmc1/a", "/a"), ("HTTPS://other.name:443/a", "/a"), ("https://[fe80::1]/a", "/a"),
         ("https://bmc1:8443/a", nil), ("http://bmc1/a", nil), ("//evil/a", nil), ("a", nil), ("https://bmc1", nil),
         ("/a b", nil), ("/a\r\nX: y", nil),

@@ -1,3 +1,5 @@
+import Bytes
+
 /// How a value is written so that it stays data at its destination.
 enum Escaping {
     /// As it is: a plain-text page, or a name to look up.
@@ -87,13 +89,14 @@ extension Arena {
 
     /// With padding (RFC 4648 §4).
     mutating func base64Encoded(_ text: Text) -> Text {
-        let digits: [UInt8] = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
         let start: Int = end
         for first in stride(from: text.lowerBound, to: text.upperBound, by: 3) {
             let count: Int = min(3, text.upperBound - first)
             var bits: Int = 0
             for offset in 0..<count { bits |= Int(self[first + offset]) << (16 - 8 * offset) }
-            for digit in 0..<4 { append(digit > count ? UInt8(ascii: "=") : digits[bits >> (18 - 6 * digit) & 63]) }
+            for digit in 0..<4 {
+                append(digit > count ? UInt8(ascii: "=") : Base64.digit(of: bits >> (18 - 6 * digit), .standard))
+            }
         }
         return start..<end
     }
@@ -106,16 +109,7 @@ extension Arena {
         var digits: Text = text
         while let last: Int = digits.last, self[last] == UInt8(ascii: "=") { digits = digits.dropLast() }
         for index in digits {
-            let byte: UInt8 = self[index]
-            let value: UInt8
-            switch byte {
-            case 0x41...0x5A: value = byte - 0x41
-            case 0x61...0x7A: value = byte - 0x61 + 26
-            case 0x30...0x39: value = byte - 0x30 + 52
-            case UInt8(ascii: "+"): value = 62
-            case UInt8(ascii: "/"): value = 63
-            default: return nil
-            }
+            guard let value: UInt8 = Base64.value(of: self[index], .standard) else { return nil }
             bits = bits << 6 | UInt32(value)
             count += 6
             guard count >= 8 else { continue }
