@@ -87,6 +87,7 @@ targets += group(
         // What --version prints. The plugin writes version and commit before every build.
         .target(name: "BuildVersion", swiftSettings: shared, plugins: ["StampVersion"]),
         tests("BytesTests", ["Bytes"]),
+        tests("XMLTests", ["XML"]),
         tests("PrimitivesTests", ["Primitives"]),
         tests("ByteRegexTests", ["ByteRegex", "Primitives"]),
     ]
@@ -331,7 +332,7 @@ targets += group(
     "Fencing",
     [
         // The fence agent API and the sequence of a verified power-off.
-        pure("FenceProtocol", ["Bytes", "ClusterModel", "OCF", "Primitives"]),
+        pure("FenceProtocol", ["Bytes", "ClusterModel", "OCF", "Primitives", "XML"]),
         // IPMI 2.0 sessions.
         pure("RMCPPlus", ["Bytes", "FenceProtocol", "Primitives"]),
         pure("Redfish", ["Bytes", "FenceProtocol", "HTTP1", "Primitives"]),

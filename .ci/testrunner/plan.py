@@ -18,7 +18,7 @@ COMPUTE_MODULES: frozenset[str] = frozenset(
     ConsensusTests CryptographyTests FenceProtocolTests FuzzingTests HAProxyConfigTests HTTP1Tests HTTP2Tests
     KeepalivedConfigTests NodeCoreTests OCFTests PacemakerCIBTests PlacementTests PrimitivesTests ProxyProtocolTests
     RecoveryTests RuleLanguageTests RulesTests ServicesTests SimulationTests StatisticsTests TidyTests TimelineTests
-    TransportCoreTests""".split()
+    TransportCoreTests XMLTests""".split()
 )
 
 # Modules that take too long for one process: each suite is a job.

@@ -1,10 +1,12 @@
+import XML
+
 extension AgentInterface {
     /// What `metadata` prints, after the schema that fence-agents brings (`metadata.rng`).
     public var metadata: String {
         let head = [
             "<?xml version=\"1.0\" ?>",
-            "<resource-agent name=\"\(Self.escaped(name))\" shortdesc=\"\(Self.escaped(summary))\">",
-            "<longdesc>\(Self.escaped(description))</longdesc>",
+            "<resource-agent name=\"\(XMLText.escaped(name))\" shortdesc=\"\(XMLText.escaped(summary))\">",
+            "<longdesc>\(XMLText.escaped(description))</longdesc>",
             "<vendor-url></vendor-url>",
             "<parameters>",
         ]
@@ -22,11 +24,11 @@ extension AgentInterface {
         let isRequired = option.isRequired && name == option.name
         let value = option.isFlag ? "" : "=[\(option.name)]"
         let short = option.letter.map { "-\($0), " } ?? ""
-        let fallback = option.defaultValue.map { " default=\"\(escaped($0))\"" } ?? ""
+        let fallback = option.defaultValue.map { " default=\"\(XMLText.escaped($0))\"" } ?? ""
         let content: String
         switch option.kind {
         case .choice(let words):
-            let choices = words.map { "<option value=\"\(escaped($0))\" />" }.joined()
+            let choices = words.map { "<option value=\"\(XMLText.escaped($0))\" />" }.joined()
             content = "<content type=\"select\"\(fallback)>\(choices)</content>"
         case .string, .secret: content = "<content type=\"string\"\(fallback) />"
         case .integer: content = "<content type=\"integer\"\(fallback) />"
@@ -36,19 +38,7 @@ extension AgentInterface {
         return [
             "<parameter name=\"\(name)\" unique=\"0\" required=\"\(isRequired ? 1 : 0)\"\(attributes)>",
             "<getopt mixed=\"\(short)\(option.flag)\(value)\" />", content,
-            "<shortdesc lang=\"en\">\(escaped(option.summary))</shortdesc>", "</parameter>",
+            "<shortdesc lang=\"en\">\(XMLText.escaped(option.summary))</shortdesc>", "</parameter>",
         ]
-    }
-
-    private static func escaped(_ text: String) -> String {
-        text.reduce(into: "") { result, character in
-            switch character {
-            case "&": result += "&amp;"
-            case "<": result += "&lt;"
-            case ">": result += "&gt;"
-            case "\"": result += "&quot;"
-            default: result.append(character)
-            }
-        }
     }
 }

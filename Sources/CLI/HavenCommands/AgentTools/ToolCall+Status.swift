@@ -2,6 +2,7 @@ import AdminAPI
 import ClusterModel
 import LinuxIO
 import Primitives
+import XML
 
 /// `crm_node`, `crm_resource` and `crm_mon`.
 extension ToolCall {
@@ -275,21 +276,7 @@ struct MonitorXML {
     }
 
     static func element(_ name: String, _ attributes: [(String, String)], isOpen: Bool = false) -> String {
-        let words = attributes.map { " \($0.0)=\"\(escaped($0.1))\"" }.joined()
+        let words = attributes.map { " \($0.0)=\"\(XMLText.escaped($0.1))\"" }.joined()
         return "<\(name)\(words)\(isOpen ? "" : "/")>"
-    }
-
-    private static func escaped(_ text: String) -> String {
-        var result = ""
-        for character in text {
-            switch character {
-            case "&": result += "&amp;"
-            case "<": result += "&lt;"
-            case ">": result += "&gt;"
-            case "\"": result += "&quot;"
-            default: result.append(character)
-            }
-        }
-        return result
     }
 }
