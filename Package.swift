@@ -112,6 +112,8 @@ targets += group(
         shell("Cryptography", ["COpenSSL"]),
         // Reads and checks X.509 certificates and their keys.
         shell("Certificates", ["Bytes", "CTLS", "Primitives"]),
+        // TLS for clients outside the proxy's event loops.
+        shell("TLSClient", ["CTLS"]),
         shell("Store", ["Bytes", "CLinux", "LinuxIO", grdb]),
         shell("Netlink", ["CLinux", "LinuxIO", "Primitives"]),
         shell("Processes", ["CLinux", "LinuxIO", "Primitives"]),
@@ -121,6 +123,7 @@ targets += group(
         tests("ProgramLogTests", ["CLinux", "LinuxIO", "ProgramLog"]),
         tests("LinuxIOTests", ["CLinux", "LinuxIO", "Primitives", "TestSupport"]),
         tests("CryptographyTests", ["Bytes", "Cryptography"]),
+        tests("TLSClientTests", ["CLinux", "CTLS", "TLSClient"]),
         tests("StoreTests", ["Store", "TestSupport", grdb]),
         tests("NetlinkTests", ["Bytes", "CLinux", "LinuxIO", "Netlink", "Primitives", "TestSupport"]),
         tests("ProcessesTests", ["CLinux", "LinuxIO", "Primitives", "Processes", "TestSupport"]),
@@ -193,7 +196,7 @@ targets += group(
             [
                 "Balancing", "BuildVersion", "Bytes", "CLinux", "CNGHTTP2", "CTLS", "CZlib", "Certificates", "HTTP1",
                 "HTTP2", "HTTP2Checks", "LinuxIO", "LoadBalancerModel", "Primitives", "ProgramLog", "ProxyControl",
-                "ProxyProtocol", "RuleLanguage", "Rules", "Services", "Statistics",
+                "ProxyProtocol", "RuleLanguage", "Rules", "Services", "Statistics", "TLSClient",
             ]
         ),
         tests(
@@ -340,7 +343,7 @@ targets += group(
             "FenceRunner",
             [
                 "Bytes", "CLinux", "CTLS", "ClusterModel", "Cryptography", "FenceProtocol", "LinuxIO", "OCF",
-                "Primitives", "Processes", "RMCPPlus", "Redfish", "Supervision",
+                "Primitives", "Processes", "RMCPPlus", "Redfish", "Supervision", "TLSClient",
             ]
         ),
         // The native clients as fence agents, for Pacemaker too.
@@ -499,7 +502,7 @@ targets += group(
                 "ClusterConfig", "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Cryptography", "FenceRunner",
                 "HAProxyConfig", "HTTP2Checks", "ImportReport", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel",
                 "PacemakerCIB", "Placement", "Primitives", "Processes", "ReplicatedState", "RuleLanguage", "Rules",
-                "Timeline", "XML",
+                "TLSClient", "Timeline", "XML",
                 argumentParser,
             ]
         ),
@@ -600,9 +603,8 @@ targets += group(
         program(
             "bench",
             [
-                "AdminAPI", "AdminIO", "Bytes", "CLinux", "CTLS", "ClusterModel", "ClusterSetup", "LinuxIO",
-                "LoadBalancerModel",
-                "Primitives", "Processes", "ProxyControl", "RuleLanguage", "Store",
+                "AdminAPI", "AdminIO", "Bytes", "CLinux", "CTLS", "ClusterModel", "ClusterSetup", "Lab", "LinuxIO",
+                "LoadBalancerModel", "Primitives", "Processes", "ProxyControl", "RuleLanguage", "Store", "TLSClient",
             ]
         ),
         program("manpages", [argumentParser]),

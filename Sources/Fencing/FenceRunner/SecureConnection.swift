@@ -4,6 +4,7 @@ internal import FenceProtocol
 internal import LinuxIO
 internal import Primitives
 internal import Supervision
+internal import TLSClient
 
 /// A connection to a service: TCP, TLS 1.2 or later, and nothing is sent before the other end has proven to be the right
 /// one.
@@ -12,8 +13,7 @@ final class SecureConnection: Wire {
     private let trust: ServiceTrust
     private let handler: (PowerInput) -> Void
     private let socket: Descriptor
-    private let wire: UnsafeMutablePointer<haven_wire>
-    private let session: OpaquePointer
+    private let session: TLSSession
     private var stage = Stage.connecting
     private var unsent: [UInt8] = []
     private var watch: EventLoop.Token?
@@ -37,23 +37,11 @@ final class SecureConnection: Wire {
         self.handler = handler
         trust = context.trust
         let socket = try StreamSocket.connect(to: address)
-        let wire = UnsafeMutablePointer<haven_wire>.allocate(capacity: 1)
-        wire.initialize(to: haven_wire(fd: socket.number, state: HAVEN_WIRE_READABLE))
-        guard let session = haven_tls_open(context.pointer, wire, 0),
-            context.serverName.map({ haven_tls_set_server_name(session, $0) == 1 }) ?? true
-        else {
-            wire.deallocate()
-            throw SystemError(call: "SSL_new", code: ENOMEM)
-        }
+        guard let session = TLSSession(context: context.pointer, socket: socket.number, serverName: context.serverName)
+        else { throw SystemError(call: "SSL_new", code: ENOMEM) }
         self.socket = socket
-        self.wire = wire
         self.session = session
         watch = try loop.watch(self.socket.number, interest) { self.ready($0) }
-    }
-
-    deinit {
-        SSL_free(session)
-        wire.deallocate()
     }
 
     /// Sends; what does not go at once follows as soon as it can.
@@ -66,7 +54,7 @@ final class SecureConnection: Wire {
 
     /// Says good-bye, and nothing more is reported.
     func close() {
-        if stage == .open { haven_tls_say_end(session) }
+        if stage == .open { session.shutDown() }
         leave()
     }
 
@@ -77,7 +65,7 @@ final class SecureConnection: Wire {
     }
 
     private func ready(_ event: Poller.Event) {
-        if event.writable { wire.pointee.state &= ~HAVEN_WIRE_WRITES }
+        if event.writable { session.noteWritable() }
         if stage == .connecting {
             let code = StreamSocket.error(of: socket.number)
             guard code == 0 else { return end(SystemError(call: "connect", code: code).reason) }
@@ -92,11 +80,10 @@ final class SecureConnection: Wire {
     }
 
     private func shakeHands() {
-        wire.pointee.state |= HAVEN_WIRE_READABLE
-        let result = haven_tls_handshake(session)
+        let result = session.handshake()
         if result == -Int(EAGAIN) { return }
         guard result == 1 else { return end("TLS connection failed: \(Self.reason(result))") }
-        if let doubt = trust.doubt(session) {
+        if let doubt = trust.doubt(session.pointer) {
             close()
             return handler(.untrusted(doubt))
         }
@@ -106,7 +93,7 @@ final class SecureConnection: Wire {
 
     private func flush() {
         while stage == .open, !unsent.isEmpty {
-            let count = haven_tls_write(session, unsent, unsent.count)
+            let count = session.write(unsent, unsent.count)
             if count == -Int(EAGAIN) { return }
             guard count > 0 else { return end(Self.reason(count)) }
             unsent.removeFirst(count)
@@ -116,9 +103,7 @@ final class SecureConnection: Wire {
     private func read() {
         var buffer = [UInt8](repeating: 0, count: Self.readSize)
         while stage == .open {
-            // The socket itself tells what there is.
-            wire.pointee.state |= HAVEN_WIRE_READABLE
-            let count = haven_tls_read(session, &buffer, buffer.count)
+            let count = session.read(&buffer, buffer.count)
             if count == -Int(EAGAIN) { return }
             guard count > 0 else { return end(count == 0 ? "the service closed the connection" : Self.reason(count)) }
             handler(.received(Array(buffer.prefix(count))))
@@ -134,7 +119,7 @@ final class SecureConnection: Wire {
     /// Waits for room only while something wants it.
     private func arm() {
         guard stage != .closed else { return }
-        let wanted = wire.pointee.state & HAVEN_WIRE_WRITES == 0 ? Poller.Interest.read : [.read, .write]
+        let wanted = session.waitsToWrite ? [.read, .write] : Poller.Interest.read
         guard wanted != interest else { return }
         interest = wanted
         loop.remove(watch)

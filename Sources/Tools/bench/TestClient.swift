@@ -2,12 +2,12 @@ import CLinux
 import CTLS
 import LinuxIO
 import Primitives
+import TLSClient
 
 /// One connection to a proxy, plain or encrypted, with one request at a time; calls wait for the answer.
 final class TestClient {
     private let socket: Descriptor
-    private let wire: UnsafeMutablePointer<haven_wire>
-    private var session: OpaquePointer?
+    private var session: TLSSession?
 
     /// The last byte of each file that the origin serves; no head has it.
     static let end = "~"
@@ -16,17 +16,11 @@ final class TestClient {
     /// Connects; `context` encrypts.
     init(port: UInt16, context: OpaquePointer?) throws {
         socket = try StreamSocket.connect(to: Configurations.loopback(port))
-        wire = .allocate(capacity: 1)
-        wire.initialize(to: haven_wire(fd: socket.number, state: HAVEN_WIRE_READABLE))
         _ = haven_poll_one(socket.number, Int16(POLLOUT), Self.patience)
         guard let context else { return }
-        session = haven_tls_open(context, wire, 0)
-        try repeatedly { Int(haven_tls_handshake($0)) }
-    }
-
-    deinit {
-        forgetSession()
-        wire.deallocate()
+        guard let session = TLSSession(context: context, socket: socket.number) else { throw Self.broken }
+        self.session = session
+        try repeatedly(session.handshake)
     }
 
     /// What encrypted clients need; they believe any certificate.
@@ -45,21 +39,11 @@ final class TestClient {
     /// Sends a request and reads all of its answer.
     func ask(_ request: [UInt8]) throws {
         var buffer = [UInt8](repeating: 0, count: 65_536)
-        if session == nil {
-            guard haven_send(socket.number, request, request.count, 0) == request.count else { throw Self.broken }
-            var last: UInt8 = 0
-            while last != Self.end.utf8.first {
-                guard haven_poll_one(socket.number, Int16(POLLIN), Self.patience) > 0 else { throw Self.broken }
-                let count = haven_recv(socket.number, &buffer, buffer.count, 0)
-                guard count > 0 else { throw Self.broken }
-                last = buffer[count - 1]
-            }
-            return
-        }
-        try repeatedly { Int(haven_tls_write($0, request, request.count)) }
+        try send(request)
         var last: UInt8 = 0
         while last != Self.end.utf8.first {
-            let count = try repeatedly { Int(haven_tls_read($0, &buffer, buffer.count)) }
+            let count: Int = try receive(into: &buffer)
+            guard count > 0 else { throw Self.broken }
             last = buffer[count - 1]
         }
     }
@@ -67,38 +51,40 @@ final class TestClient {
     /// Sends a request and returns the beginning of its response.
     func firstBytes(answering request: [UInt8]) throws -> String {
         var buffer: [UInt8] = [UInt8](repeating: 0, count: 4096)
-        let count: Int
-        if session == nil {
-            guard haven_send(socket.number, request, request.count, 0) == request.count,
-                haven_poll_one(socket.number, Int16(POLLIN), Self.patience) > 0
-            else { throw Self.broken }
-            count = haven_recv(socket.number, &buffer, buffer.count, 0)
-        } else {
-            try repeatedly { Int(haven_tls_write($0, request, request.count)) }
-            count = try repeatedly { Int(haven_tls_read($0, &buffer, buffer.count)) }
-        }
+        try send(request)
+        let count: Int = try receive(into: &buffer)
         return String(decoding: buffer.prefix(max(0, count)), as: UTF8.self)
     }
 
     /// Frees what the session takes at this end; the proxy does not hear of it.
-    func forgetSession() {
-        if let session { SSL_free(session) }
-        session = nil
-    }
+    func forgetSession() { session = nil }
 
     private static var broken: BenchmarkError { BenchmarkError("a connection broke, or an answer did not come") }
 
+    private func send(_ request: [UInt8]) throws {
+        if let session {
+            try repeatedly { session.write(request, request.count) }
+        } else if haven_send(socket.number, request, request.count, 0) != request.count {
+            throw Self.broken
+        }
+    }
+
+    private func receive(into buffer: inout [UInt8]) throws -> Int {
+        if let session { return try repeatedly { session.read(&buffer, buffer.count) } }
+        guard haven_poll_one(socket.number, Int16(POLLIN), Self.patience) > 0 else { throw Self.broken }
+        return haven_recv(socket.number, &buffer, buffer.count, 0)
+    }
+
     /// Calls `step` until it gives something, waiting for the socket in between.
     @discardableResult
-    private func repeatedly(_ step: (OpaquePointer) -> Int) throws -> Int {
-        while let session {
-            let result = step(session)
+    private func repeatedly(_ step: () -> Int) throws -> Int {
+        while true {
+            let result = step()
             if result > 0 { return result }
-            guard result == -Int(EAGAIN) else { break }
-            guard haven_poll_one(socket.number, Int16(POLLIN), Self.patience) > 0 else { break }
-            wire.pointee.state |= HAVEN_WIRE_READABLE
+            guard result == -Int(EAGAIN), haven_poll_one(socket.number, Int16(POLLIN), Self.patience) > 0 else {
+                throw Self.broken
+            }
         }
-        throw Self.broken
     }
 }
 

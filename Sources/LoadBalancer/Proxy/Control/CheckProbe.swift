@@ -5,6 +5,7 @@ import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import TLSClient
 
 /// One check under way: its connection, and what is said over it.
 struct CheckProbe: ~Copyable {
@@ -20,7 +21,7 @@ struct CheckProbe: ~Copyable {
         case ended(CheckReport, AgentReply?)
     }
 
-    private var session: CheckSession?
+    private var session: TLSSession?
     private var socket: CheckSocket
     private let encryption: CheckEncryption?
     /// The header of the PROXY protocol that is still to be sent; nil for none.
@@ -137,7 +138,7 @@ struct CheckProbe: ~Copyable {
                 case .end(let verdict, let farewell):
                     // Best effort: a service that does not take it at once does not get it.
                     hasSentFarewell = !farewell.isEmpty && write(farewell, farewell.count) > 0
-                    session?.sayEnd()
+                    session?.shutDown()
                     return .ended(report(verdict, now: now), conversation.agentReply)
                 }
             }
@@ -156,10 +157,13 @@ struct CheckProbe: ~Copyable {
         }
     }
 
+    /// Whether the server selected HTTP/2 by ALPN.
+    private var selectedHTTP2: Bool { session.map { SessionProperties(session: $0.pointer).selectedHTTP2 } ?? false }
+
     /// The next step of the conversation; nil if memory is short.
     private mutating func next(_ event: CheckEvent) -> CheckStep? {
         if case .connected = event, case .http(let check) = recipe,
-            httpProtocol.map({ $0 == .h2 }) ?? (session?.selectedHTTP2 == true)
+            httpProtocol.map({ $0 == .h2 }) ?? selectedHTTP2
         {
             var authority: String = "localhost"
             if case .network(let endpoint) = place { authority = "\(endpoint)" }
@@ -202,8 +206,8 @@ struct CheckProbe: ~Copyable {
     /// Goes on with the handshake; 1 when it is complete, or -errno.
     private mutating func secure() -> Int {
         if session == nil {
-            guard let encryption, encryption.context != nil else { return -Int(EPROTO) }
-            session = CheckSession(encryption, socket: socket.number)
+            guard let encryption, let context: TLSContext = encryption.context else { return -Int(EPROTO) }
+            session = TLSSession(context: context.pointer, socket: socket.number, serverName: encryption.serverName)
         }
         let result = session?.handshake() ?? -Int(ENOMEM)
         isSecured = result == 1

@@ -2,6 +2,7 @@ import CLinux
 import CTLS
 import LinuxIO
 import Primitives
+import TLSClient
 
 /// The socket of one request of the failover test, with TLS where the listener has it.
 final class ProbeConnection {
@@ -24,8 +25,7 @@ final class ProbeConnection {
 
     private let target: ProbeTarget
     private let socket: Descriptor
-    private let wire: UnsafeMutablePointer<haven_wire>
-    private let session: OpaquePointer?
+    private let session: TLSSession?
     private var stage: Stage = .connecting
     private var unsent: [UInt8] = []
 
@@ -43,15 +43,10 @@ final class ProbeConnection {
     /// `context` is an `SSL_CTX`.
     init(_ target: ProbeTarget, index: Int, context: OpaquePointer, now: Instant) throws(SystemError) {
         let socket: Descriptor = try StreamSocket.connect(to: target.socket)
-        let wire: UnsafeMutablePointer<haven_wire> = .allocate(capacity: 1)
-        wire.initialize(to: haven_wire(fd: socket.number, state: 0))
-        let session: OpaquePointer? = target.usesTLS ? haven_tls_open(context, wire, 0) : nil
-        guard session != nil || !target.usesTLS else {
-            wire.deallocate()
-            throw SystemError(call: "SSL_new", code: ENOMEM)
-        }
+        let session: TLSSession? =
+            target.usesTLS ? TLSSession(context: context, socket: socket.number, drainsSocket: true) : nil
+        guard session != nil || !target.usesTLS else { throw SystemError(call: "SSL_new", code: ENOMEM) }
         self.socket = socket
-        self.wire = wire
         self.session = session
         self.target = target
         self.index = index
@@ -61,13 +56,8 @@ final class ProbeConnection {
         exchange = ProbeExchange(target.request, usesTLS: target.usesTLS, authority: authority)
         // A server behind a TCP listener needs ALPN. If this fails, so does the request.
         if case .http2 = target.request, let session {
-            _ = SSL_set_alpn_protos(session, Self.http2Protocols, UInt32(Self.http2Protocols.count))
+            _ = SSL_set_alpn_protos(session.pointer, Self.http2Protocols, UInt32(Self.http2Protocols.count))
         }
-    }
-
-    deinit {
-        SSL_free(session)
-        wire.deallocate()
     }
 
     /// The outcome of a connection that could not be made.
@@ -85,8 +75,7 @@ final class ProbeConnection {
             stage = .handshake
         }
         if stage == .handshake {
-            wire.pointee.state = HAVEN_WIRE_READABLE | HAVEN_WIRE_ENDS
-            let result: Int = session.map { haven_tls_handshake($0) } ?? 1
+            let result: Int = session?.handshake() ?? 1
             if result == -Int(EAGAIN) { return nil }
             guard result == 1 else { return .failed("TLS handshake failed") }
             (stage, opened) = (.open, now)
@@ -104,7 +93,7 @@ final class ProbeConnection {
             return flush()
         case .end(let failure, let farewell):
             if !farewell.isEmpty { _ = write(farewell) }
-            if let session, failure == nil { haven_tls_say_end(session) }
+            if failure == nil { session?.shutDown() }
             return failure.map(Outcome.failed) ?? .answered
         }
     }
@@ -121,16 +110,14 @@ final class ProbeConnection {
     }
 
     private func write(_ bytes: [UInt8]) -> Int {
-        session.map { haven_tls_write($0, bytes, bytes.count) } ?? haven_send(socket.number, bytes, bytes.count, 0)
+        session?.write(bytes, bytes.count) ?? haven_send(socket.number, bytes, bytes.count, 0)
     }
 
     private func read() -> Outcome? {
         var buffer: [UInt8] = [UInt8](repeating: 0, count: Self.readSize)
         while true {
-            wire.pointee.state = HAVEN_WIRE_READABLE | HAVEN_WIRE_ENDS
             let count: Int =
-                session.map { haven_tls_read($0, &buffer, Self.readSize) }
-                ?? haven_recv(socket.number, &buffer, Self.readSize, 0)
+                session?.read(&buffer, Self.readSize) ?? haven_recv(socket.number, &buffer, Self.readSize, 0)
             if count == -Int(EAGAIN) { return nil }
             guard count >= 0 else { return .failed(Self.reason(count)) }
             guard count > 0 else {
