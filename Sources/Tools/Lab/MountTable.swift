@@ -1,19 +1,21 @@
 internal import Processes
 
 /// The mounts of a mount namespace, from its `mountinfo` file in /proc.
-struct MountTable {
+package struct MountTable {
     /// One mount.
-    struct Entry: Equatable {
-        let path: String
+    package struct Entry: Equatable {
+        package let path: String
         let options: [Substring]
-        let type: Substring
+        package let type: Substring
         let source: String
+        /// The options of the file system itself, which name the controllers of a cgroup v1 hierarchy.
+        package let superOptions: [Substring]
     }
 
     private static let mostBytes: Int = 16 << 20
 
     /// In the kernel's order; of several mounts at one path, only the last.
-    private(set) var entries: [Entry] = []
+    package private(set) var entries: [Entry] = []
 
     init(mountInfo: String) {
         for line in mountInfo.split(separator: "\n") {
@@ -21,13 +23,19 @@ struct MountTable {
             guard let dash: Int = fields.firstIndex(of: "-"), dash > 5, dash + 2 < fields.count else { continue }
             let path: String = Self.unescaped(fields[4])
             entries.removeAll { $0.path == path }
-            let options: [Substring] = fields[5].split(separator: ",")
-            entries.append(Entry(path: path, options: options, type: fields[dash + 1], source: "\(fields[dash + 2])"))
+            let entry: Entry = Entry(
+                path: path,
+                options: fields[5].split(separator: ","),
+                type: fields[dash + 1],
+                source: "\(fields[dash + 2])",
+                superOptions: fields.dropFirst(dash + 3).first?.split(separator: ",") ?? []
+            )
+            entries.append(entry)
         }
     }
 
     /// Reads the table of a process ID, or of `self`.
-    init(process: String) {
+    package init(process: String) {
         let bytes: [UInt8] = readFile("/proc/\(process)/mountinfo", limit: Self.mostBytes) ?? []
         self.init(mountInfo: String(decoding: bytes, as: UTF8.self))
     }

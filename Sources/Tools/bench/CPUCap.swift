@@ -1,5 +1,6 @@
 import CLinux
 import FoundationEssentials
+import Lab
 import LinuxIO
 
 /// A cgroup that limits a proxy to a share of one processor, so that the proxy is the bottleneck and not its peers.
@@ -47,14 +48,11 @@ final class CPUCap {
 
     /// Where the CPU controller is mounted, and whether that is cgroup v2.
     private static func hierarchy() throws -> (root: String, isUnified: Bool) {
-        let mounts: [UInt8] = try Descriptor.open("/proc/self/mounts", O_RDONLY).read(upTo: 1 << 20)
-        for line in String(decoding: mounts, as: UTF8.self).split(separator: "\n") {
-            let fields: [String] = line.split(separator: " ").map(String.init)
-            guard fields.count > 3 else { continue }
-            if fields[2] == "cgroup", fields[3].split(separator: ",").contains("cpu") { return (fields[1], false) }
-            guard fields[2] == "cgroup2" else { continue }
-            let enabled: String = try String(contentsOfFile: "\(fields[1])/cgroup.subtree_control", encoding: .utf8)
-            if enabled.split(whereSeparator: \.isWhitespace).contains("cpu") { return (fields[1], true) }
+        for mount in MountTable(process: "self").entries {
+            if mount.type == "cgroup", mount.superOptions.contains("cpu") { return (mount.path, false) }
+            guard mount.type == "cgroup2" else { continue }
+            let enabled: String = try String(contentsOfFile: "\(mount.path)/cgroup.subtree_control", encoding: .utf8)
+            if enabled.split(whereSeparator: \.isWhitespace).contains("cpu") { return (mount.path, true) }
         }
         throw BenchmarkError("the capped workloads need the cpu controller of cgroups; enable it or set WORKLOADS")
     }

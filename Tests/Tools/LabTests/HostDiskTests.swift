@@ -90,4 +90,10 @@ struct HostDiskTests {
         #expect(table.entries.map { "\($0.path) \($0.source)" } == ["/tmp/a b none", "/tmp haven-lab"])
         #expect(MountTable.outermost(["/var/a/b", "/var/a", "/var", "/varied"], below: "/var") == ["/var/a"])
     }
+
+    @Test
+    func `The mount table has the controllers of a cgroup v1 hierarchy`() {
+        let table: MountTable = MountTable(mountInfo: "30 25 0:26 / /sys/fs/cgroup/cpu rw - cgroup none rw,cpu,cpuacct")
+        #expect(table.entries.map(\.superOptions) == [["rw", "cpu", "cpuacct"]])
+    }
 }
