@@ -2,10 +2,10 @@
 public enum RuleText {
     /// Splits a line into words, and removes quotes, escapes and a comment.
     public static func words(_ line: String) throws(RuleError) -> [String] {
-        var scanner: WordScanner = WordScanner(line)
+        var lines: [WordScanner] = WordScanner.lines(Array(line.utf8))
         var words: [String] = []
-        while let word: WordScanner.Word = try scanner.nextWord() { words.append(word.text) }
-        while scanner.nextLine() {
+        while let word: Word = try lines[0].nextWord() { words.append(word.text) }
+        for var scanner in lines.dropFirst() {
             guard try scanner.nextWord() == nil else {
                 throw RuleError("the rule contains a line break", remedy: "write one rule per line")
             }
@@ -20,20 +20,20 @@ public enum RuleText {
     ///
     /// The rules keep their quoting. Comments and empty rules are dropped.
     public static func lines(_ text: String) throws(RuleError) -> [String] {
-        var scanner: WordScanner = WordScanner(text)
+        let bytes: [UInt8] = Array(text.utf8)
         var lines: [String] = []
-        repeat {
+        for var scanner in WordScanner.lines(bytes) {
             var start: Int?
             var end: Int = 0
-            while let word: WordScanner.Word = try scanner.nextWord() {
+            while let word: Word = try scanner.nextWord() {
                 let source: Range<Int> = word.source.dropLast(word.endsInSeparator ? 1 : 0)
                 if !source.isEmpty { (start, end) = (start ?? source.lowerBound, source.upperBound) }
                 guard word.endsInSeparator, let first: Int = start else { continue }
-                lines.append(String(utf8: scanner.bytes[first..<end]))
+                lines.append(String(utf8: bytes[first..<end]))
                 start = nil
             }
-            if let start { lines.append(String(utf8: scanner.bytes[start..<end])) }
-        } while scanner.nextLine()
+            if let start { lines.append(String(utf8: bytes[start..<end])) }
+        }
         return lines
     }
 
@@ -66,80 +66,46 @@ public enum RuleText {
     }
 }
 
-/// Reads the words of configuration text, line by line.
-private struct WordScanner {
-    struct Word {
-        var text: String
-        /// The word's bytes in the source, with their quotes.
-        var source: Range<Int>
-        /// The last byte is an unquoted `;`.
-        var endsInSeparator: Bool
+/// A word of a rule.
+private struct Word {
+    var text: String
+    /// The word's bytes in the source, with their quotes.
+    var source: Range<Int>
+    /// The last byte is an unquoted `;`.
+    var endsInSeparator: Bool
+}
+
+extension WordScanner {
+    /// One scanner for each line of a text; there is at least one.
+    fileprivate static func lines(_ bytes: [UInt8]) -> [WordScanner] {
+        bytes.split(omittingEmptySubsequences: false) { $0 == 0x0A || $0 == 0x0D }.map(WordScanner.init)
     }
 
-    let bytes: [UInt8]
-    private var index: Int = 0
-
-    init(_ text: String) { bytes = Array(text.utf8) }
-
-    /// The next byte; nil at the end of a line.
-    private var current: UInt8? {
-        index < bytes.count && bytes[index] != 0x0A && bytes[index] != 0x0D ? bytes[index] : nil
-    }
-
-    /// Moves past the rest of this line; false if it is the last.
-    mutating func nextLine() -> Bool {
-        while current != nil { index += 1 }
-        guard index < bytes.count else { return false }
-        index += 1
-        return true
-    }
-
-    /// The next word of this line.
-    mutating func nextWord() throws(RuleError) -> Word? {
-        while let byte: UInt8 = current, byte.isSpace { index += 1 }
-        let start: Int = index
+    /// The next word; nil at the end or at a comment.
+    fileprivate mutating func nextWord() throws(RuleError) -> Word? {
+        rest = rest.drop(while: \.isSpace)
+        let start: Int = rest.startIndex
         var word: [UInt8] = []
-        var quote: UInt8?
         var endsInSeparator: Bool = false
-        while let byte: UInt8 = current, quote != nil || !(byte.isSpace || byte == UInt8(ascii: "#")) {
-            index += 1
-            endsInSeparator = byte == UInt8(ascii: ";")
-            if byte == quote {
-                quote = nil
-            } else if quote == nil, byte.isQuote {
-                quote = byte
-            } else if byte == UInt8(ascii: "\\"), quote != UInt8(ascii: "'") {
-                word.append(try escape(isQuoted: quote != nil))
-            } else {
+        while let next: UInt8 = rest.first, quote != nil || !(next.isSpace || next == UInt8(ascii: "#")) {
+            let token: Token? = self.next()
+            endsInSeparator = token == .bare(UInt8(ascii: ";"))
+            switch token {
+            case .bare(let byte), .doubleQuoted(let byte), .literal(let byte), .hexadecimal(let byte?):
                 word.append(byte)
+            case .hexadecimal(nil):
+                throw RuleError("\\x needs two hexadecimal digits", remedy: "write \\\\ for a backslash")
+            case .backslash: word.append(dollarOrBackslash())
+            case .quote, nil: break
             }
         }
         guard quote == nil else {
             throw RuleError("a quote is not closed", remedy: "close it, or write \\\" or \\' for the character itself")
         }
-        guard index > start else { return nil }
+        guard rest.startIndex > start else { return nil }
         guard !word.contains(0), let text: String = String(validating: word, as: UTF8.self) else {
             throw RuleError("a word contains a NUL byte or is not UTF-8", remedy: "correct its \\x escapes")
         }
-        return Word(text: text, source: start..<index, endsInSeparator: endsInSeparator)
-    }
-
-    /// The byte that a backslash stands for.
-    ///
-    /// Before anything that is not an escape, the backslash stays.
-    private mutating func escape(isQuoted: Bool) throws(RuleError) -> UInt8 {
-        guard let byte: UInt8 = current else { return UInt8(ascii: "\\") }
-        if byte == UInt8(ascii: "x") {
-            let digits: ArraySlice<UInt8> = bytes[(index + 1)...].prefix(2)
-            guard digits.count == 2, digits.allSatisfy({ $0.isDigit || $0.isLetter }),
-                let value: UInt8 = UInt8(String(utf8: digits), radix: 16)
-            else { throw RuleError("\\x needs two hexadecimal digits", remedy: "write \\\\ for a backslash") }
-            index += 3
-            return value
-        }
-        let isLiteral: Bool = byte == UInt8(ascii: "#") || (byte == UInt8(ascii: "$") && isQuoted)
-        guard let value: UInt8 = isLiteral ? byte : byte.unescaped else { return UInt8(ascii: "\\") }
-        index += 1
-        return value
+        return Word(text: text, source: start..<rest.startIndex, endsInSeparator: endsInSeparator)
     }
 }

@@ -1,3 +1,5 @@
+import RuleLanguage
+
 /// Splits a line into words, with HAProxy's quotes, escapes, comments and environment variables.
 struct LineSplitter {
     /// The words of a line.
@@ -9,44 +11,38 @@ struct LineSplitter {
         var hasVariables: Bool = false
     }
 
-    private static let escapes: [Unicode.Scalar: Unicode.Scalar] = [
-        " ": " ", "\t": "\t", "#": "#", "\\": "\\", "'": "'", "\"": "\"", "r": "\r", "n": "\n", "t": "\t",
-    ]
-
     /// The keywords that have an address, with its position in the line.
     private static let addressPositions: [String: Int] = [
         "bind": 1, "dispatch": 1, "log": 1, "source": 1, "listen": 2, "frontend": 2, "server": 2, "stats": 2,
         "server-template": 3,
     ]
 
-    private var rest: ArraySlice<UInt8>
+    private var scanner: WordScanner
     private let environment: [String: String]
     private var word: [UInt8]?
     private var size: Int = 0
     private var result: Result = Result()
 
     static func split(_ line: ArraySlice<UInt8>, environment: [String: String]) -> Result {
-        var splitter: LineSplitter = LineSplitter(rest: line, environment: environment)
+        var splitter: LineSplitter = LineSplitter(scanner: WordScanner(line), environment: environment)
         splitter.readWords()
         return splitter.result
     }
 
     private mutating func readWords() {
-        var quote: Unicode.Scalar?
-        while let byte: UInt8 = rest.popFirst() {
-            switch (Unicode.Scalar(byte), quote) {
-            case ("#", nil): rest = []
-            case (" ", nil), ("\t", nil), ("\r", nil): endWord()
-            case ("'", nil), ("\"", nil):
-                quote = Unicode.Scalar(byte)
-                append([])
-            case ("'", "'"), ("\"", "\""): quote = nil
-            case ("\\", nil), ("\\", "\""): readEscape(isQuoted: quote != nil)
-            case ("$", "\""): readVariable()
-            default: append(CollectionOfOne(byte))
+        while let token: WordScanner.Token = scanner.next() {
+            switch token {
+            case .bare(UInt8(ascii: "#")): scanner.rest = []
+            case .bare(0x20), .bare(0x09), .bare(0x0D): endWord()
+            case .doubleQuoted(UInt8(ascii: "$")): readVariable()
+            case .bare(let byte), .doubleQuoted(let byte), .literal(let byte), .hexadecimal(let byte?):
+                append(CollectionOfOne(byte))
+            case .hexadecimal(nil): fail("\\x requires two hexadecimal digits")
+            case .backslash: append(CollectionOfOne(scanner.dollarOrBackslash()))
+            case .quote: append([])
             }
         }
-        if quote != nil { fail("a quote is not closed") }
+        if scanner.quote != nil { fail("a quote is not closed") }
         endWord()
         if result.words.contains(where: { $0.hasPrefix("{{") || $0 == "{%" || $0 == "{%-" }) {
             fail("the line is part of a template", remedy: "import the rendered file")
@@ -62,8 +58,8 @@ struct LineSplitter {
         let first: Int? = Self.addressPositions[words.first ?? ""]
         for index in words.indices where index == first || (index > 0 && words[index - 1] == "addr") {
             guard words[index].contains("$"), words[0] != "stats" || words[1] == "socket" else { continue }
-            rest = Array(words[index].utf8)[...]
-            while let byte: UInt8 = rest.popFirst() {
+            scanner.rest = Array(words[index].utf8)[...]
+            while let byte: UInt8 = scanner.rest.popFirst() {
                 if byte == UInt8(ascii: "$") { readVariable() } else { append(CollectionOfOne(byte)) }
             }
             result.words[index] = String(decoding: word.take() ?? [], as: UTF8.self)
@@ -73,7 +69,7 @@ struct LineSplitter {
     private mutating func append(_ bytes: some Collection<UInt8>) {
         size += bytes.count
         if size > ImportLimits.lineBytes {
-            rest = []
+            scanner.rest = []
             return fail("the line is longer than \(ImportLimits.lineBytes) bytes", remedy: "split it")
         }
         if word == nil { word = [] }
@@ -91,51 +87,27 @@ struct LineSplitter {
         if result.defect == nil { result.defect = Explanation(reason, remedy) }
     }
 
-    private mutating func skip(_ text: String) -> Bool {
-        guard rest.starts(with: text.utf8) else { return false }
-        rest = rest.dropFirst(text.utf8.count)
-        return true
-    }
-
-    private mutating func readEscape(isQuoted: Bool) {
-        if let next: UInt8 = rest.first, let escaped: Unicode.Scalar = Self.escapes[Unicode.Scalar(next)] {
-            rest.removeFirst()
-            append(escaped.utf8)
-        } else if isQuoted, skip("$") {
-            append("$".utf8)
-        } else if skip("x") {
-            let digits: String = String(decoding: rest.prefix(2), as: UTF8.self)
-            guard digits.count == 2, digits.allSatisfy(\.isHexDigit), let byte: UInt8 = UInt8(digits, radix: 16) else {
-                return fail("\\x requires two hexadecimal digits")
-            }
-            rest = rest.dropFirst(2)
-            append(CollectionOfOne(byte))
-        } else {
-            append("\\".utf8)
-        }
-    }
-
     /// `$NAME`, `${NAME}`, `${NAME-DEFAULT}` or `${NAME[*]}`, after the dollar sign.
     private mutating func readVariable() {
-        let hasBraces: Bool = skip("{")
-        let dot: String = skip(".") ? "." : ""
-        let letters: ArraySlice<UInt8> = rest.prefix { byte in
+        let hasBraces: Bool = scanner.skip("{")
+        let dot: String = scanner.skip(".") ? "." : ""
+        let letters: ArraySlice<UInt8> = scanner.rest.prefix { byte in
             let character: Character = Character(Unicode.Scalar(byte))
             return character.isASCII && (character.isLetter || character.isNumber || character == "_")
         }
-        rest = rest.dropFirst(letters.count)
+        scanner.rest = scanner.rest.dropFirst(letters.count)
         let name: String = dot + String(decoding: letters, as: UTF8.self)
         guard name.first?.isNumber == false else {
             return fail("$ in double quotes must start a variable name", remedy: "write \\$ or use single quotes")
         }
-        let isList: Bool = hasBraces && skip("[*]")
+        let isList: Bool = hasBraces && scanner.skip("[*]")
         var value: [UInt8]? = environment[name].map { Array($0.utf8) }
-        if hasBraces, skip("-") {
-            let fallback: ArraySlice<UInt8> = rest.prefix { $0 != UInt8(ascii: "}") }
-            rest = rest.dropFirst(fallback.count)
+        if hasBraces, scanner.skip("-") {
+            let fallback: ArraySlice<UInt8> = scanner.rest.prefix { $0 != UInt8(ascii: "}") }
+            scanner.rest = scanner.rest.dropFirst(fallback.count)
             value = value ?? Array(fallback)
         }
-        if hasBraces, !skip("}") { return fail("a variable has no closing brace") }
+        if hasBraces, !scanner.skip("}") { return fail("a variable has no closing brace") }
         guard let value else {
             return fail("the variable \(name) is not set", remedy: "set it as for HAProxy, if need be to nothing")
         }

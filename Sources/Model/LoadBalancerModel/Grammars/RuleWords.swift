@@ -1,6 +1,7 @@
 import Bytes
 import ConfigurationSchema
 import Primitives
+import RuleLanguage
 
 /// Rules of checks as text: words with HAProxy's quotes and escapes, one rule per line or between `;`.
 enum RuleWords {
@@ -10,8 +11,43 @@ enum RuleWords {
     /// `;` stand for one character; before anything else a backslash is one, so that regular expressions need no
     /// doubling. In single quotes everything stands for itself.
     static func split(_ option: String, _ text: String) throws(WordProblem) -> [[String]] {
-        var reading = Reading(option: option, rest: Array(text.unicodeScalars)[...])
-        return try reading.rules()
+        var scanner: WordScanner = WordScanner(Array(text.utf8)[...])
+        var rules: [[String]] = [[]]
+        var word: [UInt8]?
+        func endWord() {
+            if let bytes: [UInt8] = word.take() {
+                rules[rules.count - 1].append(String(decoding: bytes, as: UTF8.self))
+            }
+        }
+        while !scanner.rest.isEmpty {
+            let source: ArraySlice<UInt8> = scanner.rest
+            var bytes: [UInt8] = []
+            switch scanner.next() {
+            case .bare(let byte) where " \t\r\n;".utf8.contains(byte):
+                endWord()
+                if "\n;".utf8.contains(byte) { rules.append([]) }
+                continue
+            case .bare(let byte), .doubleQuoted(let byte), .literal(let byte): bytes = [byte]
+            case .hexadecimal(let byte?) where byte < 0x80: bytes = [byte]
+            case .hexadecimal:
+                let escape: String = String(decoding: source, as: UTF8.self).unicodeScalars.prefix(4).map(String.init)
+                    .joined()
+                let remedy: String = "use \\x00 to \\x7f; send-binary and binary take any bytes"
+                throw WordProblem(option, "\(option) has the invalid escape \"\(escape)\"", remedy: remedy)
+            case .backslash:
+                guard let next: UInt8 = scanner.rest.popFirst() else {
+                    throw WordProblem(option, "\(option) ends in a backslash", remedy: "double it, or remove it")
+                }
+                bytes = next == UInt8(ascii: ";") ? [next] : [UInt8(ascii: "\\"), next]
+            case .quote, nil: break
+            }
+            word = (word.take() ?? []) + bytes
+        }
+        if let quote: Unicode.Scalar = scanner.quote {
+            throw WordProblem(option, "\(option) has no closing \(quote)", remedy: "close the quote")
+        }
+        endWord()
+        return rules.filter { !$0.isEmpty }
     }
 
     /// The words of a text without rules.
@@ -56,91 +92,6 @@ enum RuleWords {
         let remedy = "use pairs of hexadecimal digits, such as 50494e470d0a"
         throw WordProblem(option, "\"\(text)\" is not valid hexadecimal", remedy: remedy)
     }
-
-    private struct Reading {
-        let option: String
-        var rest: ArraySlice<Unicode.Scalar>
-        var word: String.UnicodeScalarView?
-        var words: [String] = []
-
-        mutating func rules() throws(WordProblem) -> [[String]] {
-            var rules: [[String]] = []
-            while let scalar = rest.popFirst() {
-                switch scalar {
-                case " ", "\t", "\r": endWord()
-                case "\n", ";":
-                    endWord()
-                    if !words.isEmpty { rules.append(words) }
-                    words = []
-                case "'": try readSingle()
-                case "\"": try readDouble()
-                case "\\": try readEscape()
-                default: add(scalar)
-                }
-            }
-            endWord()
-            if !words.isEmpty { rules.append(words) }
-            return rules
-        }
-
-        private mutating func add(_ scalar: Unicode.Scalar) {
-            word = (word ?? String.UnicodeScalarView()) + [scalar]
-        }
-
-        private mutating func endWord() {
-            if let word { words.append(String(word)) }
-            word = nil
-        }
-
-        private mutating func readSingle() throws(WordProblem) {
-            word = word ?? String.UnicodeScalarView()
-            while let scalar = rest.popFirst() {
-                if scalar == "'" { return }
-                add(scalar)
-            }
-            throw unclosed("'")
-        }
-
-        private mutating func readDouble() throws(WordProblem) {
-            word = word ?? String.UnicodeScalarView()
-            while let scalar = rest.popFirst() {
-                switch scalar {
-                case "\"": return
-                case "\\": try readEscape()
-                default: add(scalar)
-                }
-            }
-            throw unclosed("\"")
-        }
-
-        private func unclosed(_ quote: String) -> WordProblem {
-            WordProblem(option, "\(option) has no closing \(quote)", remedy: "close the quote")
-        }
-
-        private mutating func readEscape() throws(WordProblem) {
-            guard let scalar = rest.popFirst() else {
-                throw WordProblem(option, "\(option) ends in a backslash", remedy: "double it, or remove it")
-            }
-            switch scalar {
-            case "r": add("\r")
-            case "n": add("\n")
-            case "t": add("\t")
-            case " ", "\\", "\"", "'", "#", ";": add(scalar)
-            case "x":
-                let digits = String(String.UnicodeScalarView(rest.prefix(2)))
-                let isHex = digits.count == 2 && digits.allSatisfy(\.isHexDigit)
-                guard isHex, let value = UInt8(digits, radix: 16), value < 0x80 else {
-                    let remedy = "use \\x00 to \\x7f; send-binary and binary take any bytes"
-                    throw WordProblem(option, "\(option) has the invalid escape \"\\x\(digits)\"", remedy: remedy)
-                }
-                rest = rest.dropFirst(2)
-                add(Unicode.Scalar(value))
-            default:
-                add("\\")
-                add(scalar)
-            }
-        }
-    }
 }
 
 /// The words of one rule, taken from the front.
@@ -152,8 +103,6 @@ struct RuleReader {
         self.option = option
         rest = words[...]
     }
-
-    var isEmpty: Bool { rest.isEmpty }
 
     mutating func next() -> String? { rest.popFirst() }
 
