@@ -15,7 +15,7 @@ struct SizeTests {
         "ClusterConfig.Lowering": 1110,
         "ClusterModel.ClusterConfiguration": 2866,
         "Consensus.ConsensusCore": 2644,
-        "HavenCommands.ResourceCommand": 1463,
+        "HavenCommands.ResourceCommand": 1461,
         "NodeCore.NodeCore": 1360,
         "PacemakerCIB.CIBImport": 1957,
         "Placement.Scheduler": 1674,

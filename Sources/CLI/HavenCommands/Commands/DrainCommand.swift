@@ -75,11 +75,9 @@ struct DrainEnd: ParsableArguments {
             if cut { throw CommandFailure(.usage, "--cut requires --within TIME") }
             return nil
         }
-        guard let time = Milliseconds(within, bare: .seconds), ConfigurationLimits.drainTime.contains(time) else {
-            let remedy = "expected a time from 1s to 30d, such as 10m"
-            throw CommandFailure(.usage, "--within cannot be \"\(within)\"; \(remedy)")
-        }
-        return ServerDrain(within: time, cuts: cut)
+        let option: TimeOption =
+            TimeOption("--within", ConfigurationLimits.drainTime, "a time from 1s to 30d, such as 10m")
+        return ServerDrain(within: try option.read(within), cuts: cut)
     }
 }
 

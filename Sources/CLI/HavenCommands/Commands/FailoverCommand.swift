@@ -19,8 +19,10 @@ struct FailoverCommand: ParsableCommand {
                 """
         )
 
-        private static let timeouts: ClosedRange<Milliseconds> = 1000...86_400_000
-        private static let intervals: ClosedRange<Milliseconds> = 50...2000
+        private static let timeouts: TimeOption =
+            TimeOption("--timeout", 1000...86_400_000, "a time from 1s to 1d, such as 10m")
+        private static let intervals: TimeOption =
+            TimeOption("--interval", 50...2000, "a time from 50ms to 2s, such as 500ms")
 
         @Argument(help: "The node to take out (default: the one with the most resources).")
         var node: NodeName?
@@ -41,23 +43,13 @@ struct FailoverCommand: ParsableCommand {
         var json: Bool = false
 
         func run(_ session: Session) throws(CommandFailure) {
-            let limit: Milliseconds? = timeout.map { Milliseconds($0, bare: .seconds) } ?? fault.timeout
-            guard let limit, Self.timeouts.contains(limit) else {
-                let remedy: String = "expected a time from 1s to 1d, such as 10m"
-                throw CommandFailure(.usage, "--timeout cannot be \"\(timeout ?? "")\"; \(remedy)")
-            }
-            guard let spacing: Milliseconds = Milliseconds(interval, bare: .seconds), Self.intervals.contains(spacing)
-            else {
-                let remedy: String = "expected a time from 50ms to 2s, such as 500ms"
-                throw CommandFailure(.usage, "--interval cannot be \"\(interval)\"; \(remedy)")
-            }
             try FailoverTest.run(
                 FailoverTest.Options(
                     node: node,
                     fault: fault,
                     isConfirmed: isConfirmed,
-                    timeout: limit,
-                    interval: spacing,
+                    timeout: try timeout.map(Self.timeouts.read) ?? fault.timeout,
+                    interval: try Self.intervals.read(interval),
                     json: json
                 ),
                 session

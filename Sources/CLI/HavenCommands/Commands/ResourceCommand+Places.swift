@@ -201,9 +201,7 @@ struct OrderEndOptions: ParsableArguments {
     func read() throws(CommandFailure) -> OrderEnd? {
         guard let text else { return untilBack ? .nodeIsBack : nil }
         if untilBack { throw CommandFailure(.usage, "specify --for or --until-back, not both") }
-        guard let time = Milliseconds(text, bare: .seconds), ConfigurationLimits.orderTime.contains(time) else {
-            throw CommandFailure(.usage, "--for cannot be \"\(text)\"; expected a time from 1s to 30d, such as 1h")
-        }
-        return .time(time)
+        let option: TimeOption = TimeOption("--for", ConfigurationLimits.orderTime, "a time from 1s to 30d, such as 1h")
+        return .time(try option.read(text))
     }
 }

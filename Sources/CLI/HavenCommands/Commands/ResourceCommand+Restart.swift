@@ -29,10 +29,8 @@ extension ResourceCommand {
         @OptionGroup var script: UnstagedOptions
 
         func run(_ session: Session) throws(CommandFailure) {
-            guard let limit = Milliseconds(wait, bare: .seconds), limit <= ConfigurationLimits.orderTime.upperBound
-            else {
-                throw CommandFailure(.usage, "--wait cannot be \"\(wait)\"; expected a time up to 30d, such as 2m")
-            }
+            let range: ClosedRange<Milliseconds> = 0...ConfigurationLimits.orderTime.upperBound
+            let limit: Milliseconds = try TimeOption("--wait", range, "a time up to 30d, such as 2m").read(wait)
             let members: [ResourceName] = try session.configuration().0.members(of: name)
             var progress: RestartProgress = RestartProgress(of: members, before: try session.status())
             drain.apply(to: .resources([name]), session)

@@ -57,11 +57,10 @@ struct StatusCommand: AgentCommand {
         }
 
         if interval != nil, !watch { throw ValidationError("--interval requires --watch") }
-        for (name, text, least) in [("interval", interval, "100ms"), ("timeout", timeout, "1s")] {
-            guard let text, let shortest: Duration = Self.duration(least) else { continue }
-            if let time: Duration = Self.duration(text), (shortest ... .seconds(600)).contains(time) { continue }
-            throw ValidationError("--\(name) cannot be \"\(text)\"; expected a duration from \(least) to 10m")
-        }
+        do throws(CommandFailure) {
+            _ = try interval.map(TimeOption("--interval", 100...600_000, "a duration from 100ms to 10m").read)
+            _ = try timeout.map(TimeOption("--timeout", 1000...600_000, "a duration from 1s to 10m").read)
+        } catch { throw ValidationError(error.message) }
     }
 
     func run(_ session: Session) throws(CommandFailure) {
