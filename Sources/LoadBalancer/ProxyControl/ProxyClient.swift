@@ -310,13 +310,14 @@ public final class ProxyClient: Sendable {
             try state.channel.send(ControlFrame(.ping), deadline: Clock.monotonic() + patience)
             let starvation: (process: Int32, time: Duration)? = state.channel.starvation.take()
             defer { state.channel.starvation = starvation }
-            let slices = max(1, patience.milliseconds / ControlChannel.slice.milliseconds)
-            let busySlices = busyPatience.milliseconds / ControlChannel.slice.milliseconds
-            var waited: Int64 = 0
-            while waited < slices || (waited < busySlices && ProcessActivity.isBusy(hello.process)) {
-                waited += 1
+            let slice: Duration = ControlChannel.slice
+            let slices = max(1, patience.milliseconds / slice.milliseconds)
+            for number in 1...slices {
+                // The last slice is the first of the channel's own wait, which goes on while the proxy is busy.
+                let isLast: Bool = number == slices
+                if isLast { state.channel.starvation = (hello.process, max(.zero, busyPatience - patience) + slice) }
                 do throws(ProxyControlError) {
-                    let frame = try state.channel.receive(deadline: Clock.monotonic() + ControlChannel.slice)
+                    let frame = try state.channel.receive(deadline: Clock.monotonic() + (isLast ? .zero : slice))
                     guard frame.kind == .pong else { throw .protocolBreach("a response to a different request") }
                     return
                 } catch {

@@ -210,4 +210,13 @@ struct PlannedStopTests {
         // The proxy is part of this process, which counts as busy while it asks.
         for _ in 0..<20 { #expect(try proxy.client.drain(DrainQuery(), deadline: .zero) == DrainReport()) }
     }
+
+    @Test
+    func `A heartbeat waits for a busy proxy, and leaves the tolerance of other requests as it was`() throws {
+        proxy.client.tolerateStarvation(for: .seconds(30))
+        for _ in 0..<20 {
+            try proxy.client.heartbeat(patience: .zero, busyPatience: .seconds(30))
+            #expect(try proxy.client.drain(DrainQuery(), deadline: .zero) == DrainReport())
+        }
+    }
 }
