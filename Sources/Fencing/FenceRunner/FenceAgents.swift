@@ -15,16 +15,8 @@ final class FenceAgents {
     private var known: [String: Known] = [:]
 
     private struct Known {
-        let file: FileIdentity
+        let file: FileStamp
         let metadata: AgentMetadata
-    }
-
-    /// Tells whether a file was replaced since.
-    private struct FileIdentity: Equatable {
-        let device: UInt
-        let inode: UInt
-        let size: Int
-        let modified: Int
     }
 
     /// How long an agent may take to describe itself.
@@ -197,14 +189,9 @@ final class FenceAgents {
     }
 
     /// What tells a regular file from its replacement; nil for anything that is no regular file.
-    private static func identity(of path: String) -> FileIdentity? {
+    private static func identity(of path: String) -> FileStamp? {
         var status = stat()
         guard stat(path, &status) == 0, status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG) else { return nil }
-        return FileIdentity(
-            device: UInt(status.st_dev),
-            inode: UInt(status.st_ino),
-            size: Int(status.st_size),
-            modified: status.st_mtim.tv_sec * 1_000_000_000 + status.st_mtim.tv_nsec
-        )
+        return FileStamp(status)
     }
 }

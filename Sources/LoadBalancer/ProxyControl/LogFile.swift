@@ -10,14 +10,7 @@ public final class LogFile: Sendable {
     public let offer: LogFileOffer
     /// The descriptor, which this object closes; nil after a failure.
     public let descriptor: Int32?
-    private let identity: Identity?
-
-    private struct Identity: Equatable {
-        let device: UInt64
-        let inode: UInt64
-
-        init(_ facts: stat) { (device, inode) = (UInt64(facts.st_dev), UInt64(facts.st_ino)) }
-    }
+    private let identity: FileIdentity?
 
     /// Opens a file for appending, and creates it and its directory if necessary.
     ///
@@ -26,7 +19,7 @@ public final class LogFile: Sendable {
         var facts: stat = stat()
         let result: Int = Self.open(path)
         if result >= 0, fstat(Int32(result), &facts) == 0, Int32(facts.st_mode) & S_IFMT == S_IFREG {
-            (offer, descriptor, identity) = (LogFileOffer(path: path), Int32(result), Identity(facts))
+            (offer, descriptor, identity) = (LogFileOffer(path: path), Int32(result), FileIdentity(facts))
             return
         }
         if result >= 0 { _ = haven_close(Int32(result)) }
@@ -46,7 +39,7 @@ public final class LogFile: Sendable {
     /// This may block.
     public var isCurrent: Bool {
         var facts: stat = stat()
-        return lstat(offer.path, &facts) == 0 && Identity(facts) == identity
+        return lstat(offer.path, &facts) == 0 && FileIdentity(facts) == identity
     }
 
     /// The paths of the files that listeners log to.

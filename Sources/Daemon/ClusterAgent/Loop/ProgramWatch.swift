@@ -1,11 +1,11 @@
+import CLinux
 import Foundation
 import LinuxIO
 import Primitives
 
 /// A program file as it was when it was looked at.
 struct ProgramFile: Equatable {
-    private let device: UInt64
-    private let inode: UInt64
+    private let identity: FileIdentity
     private let size: Int64
     /// When it or its rights were changed, in nanoseconds since 1970.
     private let changed: Int64
@@ -13,16 +13,15 @@ struct ProgramFile: Equatable {
     /// Looks at a file; nil for one that is not there or cannot be run.
     init?(path: String) {
         var facts = stat()
-        guard stat(path, &facts) == 0, facts.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG), facts.st_mode & 0o111 != 0
+        guard stat(path, &facts) == 0, facts.st_mode & S_IFMT == S_IFREG, facts.st_mode & 0o111 != 0
         else { return nil }
-        device = UInt64(facts.st_dev)
-        inode = UInt64(facts.st_ino)
+        identity = FileIdentity(facts)
         size = Int64(facts.st_size)
         changed = Int64(facts.st_ctim.tv_sec) * 1_000_000_000 + Int64(facts.st_ctim.tv_nsec)
     }
 
     /// Whether it is the same file; the number of one that was deleted is not used again while a process runs it.
-    func isSame(as other: ProgramFile) -> Bool { device == other.device && inode == other.inode }
+    func isSame(as other: ProgramFile) -> Bool { identity == other.identity }
 }
 
 /// Notices that the file of a program is another one than a process was started from.

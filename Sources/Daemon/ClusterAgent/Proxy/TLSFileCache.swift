@@ -1,4 +1,5 @@
 import Bytes
+import CLinux
 import Certificates
 import Foundation
 import LinuxIO
@@ -11,19 +12,12 @@ struct TLSFileCache {
     /// The largest file that is read.
     static let fileBytes: Int = 1 << 20
 
-    private struct Stamp: Equatable {
-        var device: UInt64
-        var inode: UInt64
-        var size: Int64
-        var modified: Int64
-    }
-
     private struct Key: Hashable {
         var path: String
         var isBinary: Bool
     }
 
-    private typealias Entry = (stamp: Stamp, file: PlannedFile)
+    private typealias Entry = (stamp: FileStamp, file: PlannedFile)
 
     /// The files of this pass, which all users see in one version.
     private var current: [Key: Entry] = [:]
@@ -56,14 +50,9 @@ struct TLSFileCache {
         guard facts.st_mode & S_IFMT == S_IFREG else {
             return PlannedFile(path: path, fault: "it is not a regular file")
         }
-        let stamp: Stamp = Stamp(
-            device: UInt64(facts.st_dev),
-            inode: UInt64(facts.st_ino),
-            size: Int64(facts.st_size),
-            modified: Int64(facts.st_mtim.tv_sec) &* 1_000_000_000 &+ Int64(facts.st_mtim.tv_nsec)
-        )
+        let stamp: FileStamp = FileStamp(facts)
         let known: PlannedFile? = previous[key].flatMap { $0.stamp == stamp && $0.file.fault == nil ? $0.file : nil }
-        let file: PlannedFile = known ?? Self.read(key, size: stamp.size)
+        let file: PlannedFile = known ?? Self.read(key, size: Int64(facts.st_size))
         current[key] = (stamp, file)
         return file
     }

@@ -15,17 +15,6 @@ import Synchronization
 /// During a migration HAProxy may own a path, take it back, or remove its directory when it stops. The configured paths
 /// are therefore checked periodically.
 final class StatsSocketFiles {
-    private struct FileIdentity: Equatable {
-        let device: dev_t
-        let inode: ino_t
-
-        init?(_ path: String) {
-            var facts: stat = stat()
-            guard stat(path, &facts) == 0 else { return nil }
-            (device, inode) = (facts.st_dev, facts.st_ino)
-        }
-    }
-
     private struct Listening {
         let socket: Int32
         let file: FileIdentity?
@@ -48,10 +37,10 @@ final class StatsSocketFiles {
     /// Listens at the standard path and at these, and nowhere else.
     func serve(extraPaths: [String]) {
         let wanted: [String] = [paths.run + "/stats.sock"] + extraPaths
-        for (path, entry) in listening where !wanted.contains(path) || FileIdentity(path) != entry.file {
+        for (path, entry) in listening where !wanted.contains(path) || FileIdentity(path: path) != entry.file {
             loop.remove(entry.watch)
             _ = haven_close(entry.socket)
-            if FileIdentity(path) == entry.file { unlink(path) }
+            if FileIdentity(path: path) == entry.file { unlink(path) }
             listening[path] = nil
         }
         let current: [String] = wanted.compactMap { path in
@@ -72,7 +61,7 @@ final class StatsSocketFiles {
     /// Listens at a path unless it does already; returns why it cannot.
     private func open(_ path: String) -> String? {
         // Two paths may name one file, as those under /run and /var/run do.
-        if let file: FileIdentity = FileIdentity(path), listening.values.contains(where: { $0.file == file }) {
+        if let file: FileIdentity = FileIdentity(path: path), listening.values.contains(where: { $0.file == file }) {
             return nil
         }
         if path == paths.socket || path.hasPrefix(paths.proxySocket) { return "Haven needs this path; choose another" }
@@ -82,7 +71,7 @@ final class StatsSocketFiles {
             let descriptor: Descriptor = try LocalListener.open(path: path, Self.rights)
             let socket: Int32 = descriptor.number
             let watch: EventLoop.Token = try loop.watch(socket, [.read, .edge]) { [self] _ in takeClients(at: path) }
-            listening[path] = Listening(socket: descriptor.release(), file: FileIdentity(path), watch: watch)
+            listening[path] = Listening(socket: descriptor.release(), file: FileIdentity(path: path), watch: watch)
             return nil
         } catch {
             switch error.code {
