@@ -66,7 +66,9 @@ enum CookieExamination {
         let found = ranges(head, bytes).map { Array(bytes[$0]) }
         try BrokenPromise.unless(found == values, "found \(found.map(text)), there are \(values.map(text))")
         for range in ranges(head, bytes) { try examineDates(bytes, range) }
-        guard let bare = write(head, bytes, .removed), let short = write(head, bytes, .withoutPrefix) else { return }
+        guard let bare = RequestExamination.write(head, bytes, cookie: name, .removed),
+            let short = RequestExamination.write(head, bytes, cookie: name, .withoutPrefix)
+        else { return }
         let others = pairs.filter { value($0) == nil }
         try BrokenPromise.unless(plainPairs(bare) == others, "not only that cookie was taken out: \(text(bare))")
         let cut = pairs.map { pair -> [UInt8] in
@@ -101,15 +103,6 @@ enum CookieExamination {
         try BrokenPromise.unless(again == dates, "dates \(dates) became \(again)")
     }
 
-    private static func write(_ read: RequestHead, _ bytes: [UInt8], _ treatment: RequestCookie) -> [UInt8]? {
-        var head = read
-        let address: [UInt8] = []
-        return HeadExamination.written { writer in
-            let edits = RequestEdits(cookie: name.span, treatment, forwardedFor: address.span)
-            head.write(bytes.span, edits: edits, into: &writer)
-        }
-    }
-
     /// All cookies of a request, each without blanks around it.
     private static func plainPairs(_ head: [UInt8]) -> [[UInt8]] {
         PlainHead(head).values("cookie").flatMap { line in
@@ -137,29 +130,14 @@ enum CookieExamination {
             (.removed, { _ in nil }), (.replaced, { _ in server }), (.prefixed, { server + [UInt8(ascii: "~")] + $0 }),
         ]
         for (treatment, change) in wanted {
-            guard let sent = write(head, bytes, treatment) else { continue }
+            guard let sent = ResponseExamination.write(head, bytes, cookie: name, treatment, server: server) else {
+                continue
+            }
             let after = PlainHead(sent).values("set-cookie").map { line in
                 value(PlainHead.trimmed(line.prefix { $0 != UInt8(ascii: ";") }))
             }
             let expected = values.filter { $0 == nil || treatment != .removed }.map { $0.flatMap(change) }
             try BrokenPromise.unless(after == expected, "\(treatment) became \(text(sent))")
-        }
-    }
-
-    private static func write(_ read: ResponseHead, _ bytes: [UInt8], _ treatment: ResponseCookie) -> [UInt8]? {
-        var head = read
-        let nothing: [UInt8] = []
-        return HeadExamination.written { writer in
-            let edits = ResponseEdits(
-                cookie: name.span,
-                treatment,
-                serverValue: server.span,
-                addedCookie: nothing.span,
-                marksPrivate: false,
-                connection: .absent,
-                date: nothing.span
-            )
-            head.write(bytes.span, edits: edits, into: &writer)
         }
     }
 }

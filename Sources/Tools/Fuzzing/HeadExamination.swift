@@ -130,11 +130,16 @@ enum RequestExamination {
         try BrokenPromise.unless(isSame, "another request once written: \(text(sent))")
     }
 
-    private static func write(_ read: RequestHead, _ bytes: [UInt8], _ address: [UInt8] = []) -> [UInt8]? {
+    static func write(
+        _ read: RequestHead,
+        _ bytes: [UInt8],
+        _ address: [UInt8] = [],
+        cookie: [UInt8] = [],
+        _ treatment: RequestCookie = .untouched
+    ) -> [UInt8]? {
         var head = read
-        let name: [UInt8] = []
         return HeadExamination.written { writer in
-            let edits = RequestEdits(cookie: name.span, .untouched, forwardedFor: address.span)
+            let edits = RequestEdits(cookie: cookie.span, treatment, forwardedFor: address.span)
             head.write(bytes.span, edits: edits, into: &writer)
         }
     }
@@ -171,14 +176,20 @@ enum ResponseExamination {
         try BrokenPromise.unless(write(second, sent) == sent, "written again it is another head: \(text(sent))")
     }
 
-    private static func write(_ read: ResponseHead, _ bytes: [UInt8]) -> [UInt8]? {
+    static func write(
+        _ read: ResponseHead,
+        _ bytes: [UInt8],
+        cookie: [UInt8] = [],
+        _ treatment: ResponseCookie = .untouched,
+        server: [UInt8] = []
+    ) -> [UInt8]? {
         var head = read
         let nothing: [UInt8] = []
         return HeadExamination.written { writer in
             let edits = ResponseEdits(
-                cookie: nothing.span,
-                .untouched,
-                serverValue: nothing.span,
+                cookie: cookie.span,
+                treatment,
+                serverValue: server.span,
                 addedCookie: nothing.span,
                 marksPrivate: false,
                 connection: .absent,
