@@ -9,9 +9,6 @@ public struct ByteWriter: Sendable {
         bytes.reserveCapacity(capacity)
     }
 
-    /// Forgets what was written and keeps the room.
-    public mutating func removeAll() { bytes.removeAll(keepingCapacity: true) }
-
     /// Appends a byte.
     public mutating func write(_ value: UInt8) { bytes.append(value) }
 

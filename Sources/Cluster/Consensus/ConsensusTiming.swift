@@ -22,27 +22,6 @@ public struct ConsensusTiming: Hashable, Sendable {
     /// What is waited in addition once a lease is over, for actions that were under way when it ended.
     public var grace: Duration
 
-    /// States every time.
-    public init(
-        heartbeatInterval: Duration,
-        suspectAfter: Duration,
-        lostAfter: Duration,
-        electionTimeout: Duration,
-        electionSpread: Duration,
-        lease: Duration,
-        clockRateErrorPercent: Int,
-        grace: Duration
-    ) {
-        self.heartbeatInterval = heartbeatInterval
-        self.suspectAfter = suspectAfter
-        self.lostAfter = lostAfter
-        self.electionTimeout = electionTimeout
-        self.electionSpread = electionSpread
-        self.lease = lease
-        self.clockRateErrorPercent = clockRateErrorPercent
-        self.grace = grace
-    }
-
     /// Machines on one local network.
     public static let lan = ConsensusTiming(.lan)
 

@@ -25,12 +25,6 @@ public struct TransportOutput: Sendable {
 
     /// Empty.
     public init() {}
-
-    /// Forgets everything and keeps the room.
-    public mutating func removeAll() {
-        datagrams.removeAll(keepingCapacity: true)
-        events.removeAll(keepingCapacity: true)
-    }
 }
 
 /// All traffic between this agent and its peers: sealed, bound to sessions, never replayed (RULE 4.1-a).

@@ -41,9 +41,6 @@ public struct JoinTable: Sendable {
     /// Closes a token, whatever its state; an attempt under it gets no more answers.
     public mutating func revoke(_ token: Random128) { entries[token] = nil }
 
-    /// Closes all tokens.
-    public mutating func revokeAll() { entries.removeAll() }
-
     /// The tokens that exist; keys of others are not needed any more.
     public var tokens: Set<Random128> { Set(entries.keys) }
 

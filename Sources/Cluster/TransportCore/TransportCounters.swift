@@ -53,8 +53,5 @@ public struct TransportCounters: Hashable, Sendable {
     /// What went nowhere for a reason.
     public subscript(reason: DropReason) -> UInt64 { drops[reason.rawValue] }
 
-    /// Everything that went nowhere.
-    public var dropped: UInt64 { drops.reduce(0, +) }
-
     mutating func drop(_ reason: DropReason) { drops[reason.rawValue] &+= 1 }
 }

@@ -32,10 +32,6 @@ public struct Poller: ~Copyable {
         public let token: UInt64
         /// Raw epoll bits.
         public let bits: UInt32
-        /// Whether a read will not block.
-        public var readable: Bool {
-            bits & (EPOLLIN.rawValue | EPOLLHUP.rawValue | EPOLLERR.rawValue | EPOLLRDHUP.rawValue) != 0
-        }
         /// Whether a write will not block.
         public var writable: Bool { bits & (EPOLLOUT.rawValue | EPOLLHUP.rawValue | EPOLLERR.rawValue) != 0 }
     }

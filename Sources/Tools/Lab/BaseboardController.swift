@@ -10,8 +10,6 @@ struct BaseboardController {
 
     /// ipmi_sim compares no more than this.
     private static let passwordLength = 16
-    /// How long it may take to open its port.
-    private static let timeLimit = Duration.seconds(10)
 
     private var directory: String { paths.controller(host) }
     var passwordFile: String { "\(directory)/password" }

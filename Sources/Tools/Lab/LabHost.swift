@@ -18,9 +18,6 @@ public struct LabHost: Sendable {
     /// Its IPv4 address on a network.
     public func address(on network: LabNetwork) -> String { specification.address(of: name, on: network) }
 
-    /// Its IPv6 address on the service network.
-    public var address6: String { specification.address6(of: name) }
-
     /// The process outside that is PID 1 inside; nil while the power is off.
     public var firstProcess: ProcessIdentity? {
         HostPower(specification: specification, paths: paths, machine: name).firstProcess

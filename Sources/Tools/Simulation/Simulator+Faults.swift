@@ -77,9 +77,6 @@ extension Simulator {
         note(nil, "link n\(left.rawValue)-n\(right.rawValue) is cut")
     }
 
-    /// Whether one direction between two nodes is cut.
-    public func isCut(from: NodeID, to: NodeID) -> Bool { network.isCut(from: from, to: to) }
-
     /// Restores every link.
     public mutating func heal() {
         network.heal()

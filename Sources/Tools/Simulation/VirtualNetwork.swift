@@ -79,9 +79,6 @@ struct VirtualNetwork: Sendable {
         if cuts[place] > 0 { cuts[place] -= 1 }
     }
 
-    /// Whether one direction is cut.
-    func isCut(from: NodeID, to: NodeID) -> Bool { cuts[Self.place(from, to)] > 0 }
-
     private static func place(_ from: NodeID, _ to: NodeID) -> Int { Int(from.rawValue) << 8 | Int(to.rawValue) }
 
     /// Cuts both directions between every pair of different groups.

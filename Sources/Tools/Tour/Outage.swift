@@ -48,7 +48,4 @@ public struct Series: Hashable, Sendable {
         guard let middle = sorted.dropFirst(sorted.count / 2).first else { return nil }
         return sorted.count % 2 == 1 ? middle : (middle + sorted[sorted.count / 2 - 1]) / 2
     }
-
-    /// The largest value; nil without values.
-    public var largest: Double? { values.max() }
 }

@@ -14,7 +14,7 @@ struct SizeTests {
     private static let largeTypes: [String: Int] = [
         "ClusterConfig.Lowering": 1110,
         "ClusterModel.ClusterConfiguration": 2866,
-        "Consensus.ConsensusCore": 2644,
+        "Consensus.ConsensusCore": 2641,
         "HavenCommands.ResourceCommand": 1461,
         "NodeCore.NodeCore": 1360,
         "PacemakerCIB.CIBImport": 1957,
@@ -23,7 +23,7 @@ struct SizeTests {
         "Recovery.NodeExecutor": 1782,
         "Recovery.RecoveryCore": 2290,
         "ReplicatedState.ClusterState": 1315,
-        "Simulation.ClusterSimulator": 2513,
+        "Simulation.ClusterSimulator": 2414,
     ]
 
     @Test

@@ -90,9 +90,6 @@ extension ConsensusCore {
     /// The digest of this node's applied configuration, as its heartbeats tell it.
     public var configurationDigest: UInt64 { own.configurationDigest }
 
-    /// The other nodes in ascending order, whether they vote or not.
-    public var peers: [PeerView] { records.map(view) }
-
     /// One other voter; nil for this node and for nodes that do not vote.
     public func peer(_ node: NodeID) -> PeerView? { slot(of: node).map { view(records[$0]) } }
 

@@ -37,17 +37,6 @@ public enum CloneWords {
         return clone
     }
 
-    /// Cuts the words of `resource create NAME AGENT …` where the clone begins.
-    ///
-    /// - Returns: What describes the resource, and what describes its clone (nil where there is none) with whether one of
-    ///   the copies is promoted.
-    public static func split(_ words: [String]) -> (resource: [String], clone: [String]?, isPromotable: Bool) {
-        guard let at = words.firstIndex(where: { ["clone", "promotable"].contains($0) }) else {
-            return (words, nil, false)
-        }
-        return (Array(words[..<at]), Array(words[(at + 1)...]), words[at] == "promotable")
-    }
-
     /// The options that differ from the defaults.
     public static func settings(_ clone: ResourceClone) -> [Setting] { ResourceClone.options.settings(of: clone) }
 }

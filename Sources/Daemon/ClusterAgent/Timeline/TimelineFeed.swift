@@ -13,16 +13,12 @@ final class TimelineFeed: Sendable {
 
     private struct Shared {
         var excerpt: TimelineExcerpt = TimelineExcerpt()
-        var revision: UInt64 = 0
         var subscribers: [Subscriber] = []
         var findings: [Finding]?
         var problems: [TimelineEvent] = []
     }
 
     private let shared: Mutex<Shared> = Mutex(Shared())
-
-    /// Rises whenever `recent` has changed.
-    var revision: UInt64 { shared.withLock { $0.revision } }
 
     /// The events of the problems that last, with this node's own loss of quorum.
     var openProblems: [TimelineEvent] { shared.withLock { $0.problems } }
@@ -44,7 +40,6 @@ final class TimelineFeed: Sendable {
     func publish(_ excerpt: TimelineExcerpt, problems: [TimelineEvent] = [], arrivals: [TimelineArrival]) {
         let subscribers: [Subscriber] = shared.withLock { shared in
             (shared.excerpt, shared.problems) = (excerpt, problems)
-            shared.revision += 1
             return shared.subscribers
         }
         if !arrivals.isEmpty { for subscriber in subscribers { subscriber(arrivals) } }

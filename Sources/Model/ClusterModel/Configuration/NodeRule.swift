@@ -1,4 +1,4 @@
-public import Primitives
+import Primitives
 
 /// A condition on a node's attributes.
 public indirect enum NodeRule: Hashable, Codable, Sendable {
@@ -97,9 +97,6 @@ extension NodeRule {
         case .defined, .undefined, .compares, .constant: []
         }
     }
-
-    /// The same rule at a moment.
-    public func settled(at time: WallTime) -> NodeRule { settled(by: Set(dates.filter { $0.holds(at: time) })) }
 
     /// The same rule at a moment at which just these conditions on the time hold.
     public func settled(by dates: Set<DateRule>) -> NodeRule {

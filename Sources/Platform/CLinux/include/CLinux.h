@@ -207,7 +207,6 @@ static inline long haven_realtime(int priority) {
 #endif
 static inline long haven_lock_memory(void) { return HAVEN_RESULT(mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT)); }
 
-static inline long haven_memfd(const char *name) { return HAVEN_RESULT(memfd_create(name, MFD_CLOEXEC | MFD_ALLOW_SEALING)); }
 static inline long haven_ftruncate(int fd, off_t size) { return HAVEN_RESULT(ftruncate(fd, size)); }
 /* Maps a shared page; NULL on failure. */
 static inline void *haven_map_shared(int fd, size_t size, int writable) {
@@ -215,36 +214,6 @@ static inline void *haven_map_shared(int fd, size_t size, int writable) {
     return address == MAP_FAILED ? NULL : address;
 }
 static inline void haven_unmap(void *address, size_t size) { munmap(address, size); }
-
-/* Sends one byte string with up to one descriptor (fd < 0: none). */
-static inline long haven_send_with_fd(int socket, const void *buffer, size_t size, int fd) {
-    struct iovec vector = {(void *)buffer, size};
-    char control[CMSG_SPACE(sizeof(int))];
-    memset(control, 0, sizeof control);
-    struct msghdr message = {.msg_iov = &vector, .msg_iovlen = 1};
-    if (fd >= 0) {
-        message.msg_control = control;
-        message.msg_controllen = sizeof control;
-        struct cmsghdr *header = CMSG_FIRSTHDR(&message);
-        header->cmsg_level = SOL_SOCKET;
-        header->cmsg_type = SCM_RIGHTS;
-        header->cmsg_len = CMSG_LEN(sizeof(int));
-        memcpy(CMSG_DATA(header), &fd, sizeof fd);
-    }
-    return HAVEN_RESULT(sendmsg(socket, &message, MSG_NOSIGNAL));
-}
-/* Receives bytes and at most one descriptor (*fd < 0: none came). */
-static inline long haven_recv_with_fd(int socket, void *buffer, size_t size, int *fd) {
-    struct iovec vector = {buffer, size};
-    char control[CMSG_SPACE(sizeof(int))];
-    struct msghdr message = {.msg_iov = &vector, .msg_iovlen = 1, .msg_control = control, .msg_controllen = sizeof control};
-    *fd = -1;
-    long result = HAVEN_RESULT(recvmsg(socket, &message, MSG_CMSG_CLOEXEC));
-    if (result < 0) return result;
-    for (struct cmsghdr *header = CMSG_FIRSTHDR(&message); header; header = CMSG_NXTHDR(&message, header))
-        if (header->cmsg_level == SOL_SOCKET && header->cmsg_type == SCM_RIGHTS) memcpy(fd, CMSG_DATA(header), sizeof *fd);
-    return result;
-}
 
 static inline long haven_getrandom(void *buffer, size_t size) { return HAVEN_RESULT(syscall(SYS_getrandom, buffer, size, 0)); }
 /* Waits until a descriptor can be read: 1, or 0 when the time is over. */

@@ -140,7 +140,5 @@ static inline void *haven_map_private(size_t size) {
     void *address = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     return address == MAP_FAILED ? NULL : address;
 }
-/* Gives the pages back to the kernel; they read as zero afterwards. */
-static inline void haven_forget_pages(void *address, size_t size) { madvise(address, size, MADV_DONTNEED); }
 
 #endif

@@ -68,9 +68,6 @@ extension ClusterSimulator {
         note(nil, "all links work")
     }
 
-    /// Makes the network better or worse.
-    public mutating func setNetwork(_ quality: NetworkQuality) { network.quality = quality }
-
     /// Lets a process end by itself, wherever it runs.
     public mutating func killProcess(_ resource: ResourceName) {
         for index in hosts.indices where hosts[index].active[resource] != nil { killProcess(resource, index) }
