@@ -113,7 +113,7 @@ extension PlantedBug {
         },
         recovery("the cluster's level raised too early", 50, [3, 5], ["S9"]) { $0.raiseLevelEarly = true },
         recovery("entries above the cluster's level", 400, [2], ["S9"]) { $0.ignoreClusterLevel = true },
-        recovery("a committed edit planned again", 2000, [3, 5], ["S13"]) { $0.forgetKnownAnswers = true },
+        recovery("a committed edit planned again", 400, [3, 5], ["S13"]) { $0.forgetKnownAnswers = true },
         recovery("a failed fence taken for a success", 2000, [3, 5], ["S1", "S8"]) {
             $0.recovery.trustFailedFence = true
         },
