@@ -1,5 +1,6 @@
 import AdminAPI
 import AdminIO
+import CLinux
 import Foundation
 import Glibc
 import LinuxIO
