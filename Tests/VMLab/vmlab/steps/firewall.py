@@ -11,6 +11,9 @@ CLOSED_PORT: int = 81
 # In seconds: several leases of the slowest profile.
 STEADY_STATE_WINDOW: int = 10
 
+# Debian 13's firewalld owns its table: no other program may load it, and `flush ruleset` leaves it alone.
+LIST_RULESET: str = "nft list ruleset | sed '/^table .* # progname /,/^}/d'"
+
 # Prints the ruleset changes within the window. Its own two changes show that the monitor was listening throughout.
 WATCH_RULESET: str = f"""
 stdbuf -oL nft monitor >/run/changes &
@@ -49,7 +52,7 @@ def ruleset() -> None:
     _require_haven_tables()
     with cluster.observed(lossless=False):
         for guest in GUESTS:
-            guest.run("{ echo 'flush ruleset'; nft list ruleset; } >/root/saved.nft && nft -f /root/saved.nft")
+            guest.run(f"{{ echo 'flush ruleset'; {LIST_RULESET}; }} >/root/saved.nft && nft -f /root/saved.nft")
     require(cluster.vip_holder(GUESTS) is active, "the VIP has moved")
     _require_filtering()
     _require_haven_tables()
