@@ -38,24 +38,31 @@ public final class AdminServer: Sendable {
     ) throws(StartFailure) {
         self.path = path
         self.handler = handler
-        var id: gid_t = .max
-        let owner: String? = haven_find_group(group, &id) >= 0 ? group : nil
+        let id: gid_t? = getgrnam(group)?.pointee.gr_gid
         do throws(SystemError) {
             if let slash: String.Index = path.lastIndex(of: "/"), slash != path.startIndex {
-                try Self.prepare(directory: String(path[..<slash]), group: owner.map { _ in id })
+                let directory: String = String(path[..<slash])
+                try SystemError.check("mkdir", directory) {
+                    mkdir(directory, 0o750) == 0 || errno == EEXIST ? 0 : -Int(errno)
+                }
+                try Self.share(directory, with: id, mode: 0o750)
             }
-            listener = try LocalListener.open(path: path, .init(mode: 0o660, group: owner), backlog: 64).release()
+            // The path is the agent's own, so any other kind of file there is replaced too.
+            let kind: FileAttributeType? =
+                try? FileManager.default.attributesOfItem(atPath: path)[.type] as? FileAttributeType
+            if kind != .typeSocket { unlink(path) }
+            let socket: Descriptor = try LocalListener.open(path: path, .init(mode: 0o600), backlog: 64)
+            try Self.share(path, with: id, mode: 0o660)
+            listener = socket.release()
         } catch {
             let taken: String = "\(path): another agent is listening on this socket; stop it first"
             throw StartFailure(description: error.code == EADDRINUSE ? taken : "cannot listen on \(path): \(error)")
         }
     }
 
-    /// Creates the directory that guards the socket; an existing one gets the same permissions.
-    private static func prepare(directory path: String, group: gid_t?) throws(SystemError) {
-        try SystemError.check("mkdir", path) { mkdir(path, 0o750) == 0 || errno == EEXIST ? 0 : -Int(errno) }
+    private static func share(_ path: String, with group: gid_t?, mode: mode_t) throws(SystemError) {
         if let group { try SystemError.check("chown", path) { chown(path, 0, group) == 0 ? 0 : -Int(errno) } }
-        try SystemError.check("chmod", path) { chmod(path, 0o750) == 0 ? 0 : -Int(errno) }
+        try SystemError.check("chmod", path) { chmod(path, mode) == 0 ? 0 : -Int(errno) }
     }
 
     deinit { close(listener) }

@@ -38,6 +38,16 @@ struct AdminSocketTests {
     }
 
     @Test
+    func `Another kind of file at the socket's path is replaced`() throws {
+        let directory = try TemporaryDirectory()
+        let path = "\(directory)/socket"
+        try #require(symlink("nowhere", path) == 0)
+        let server = try AdminServer(path: path, handler: token)
+        _ = try StreamSocket.connectUnix(path: path, timeoutSeconds: 20)
+        withExtendedLifetime(server) {}
+    }
+
+    @Test
     func `A request reaches the handler with the caller's uid, and its response comes back`() async throws {
         let handler: AdminServer.Handler = { request, uid in
             .done(version: 7, notes: ["\(uid)", "\(request == .move(resource: "VIP", to: nil))"])
