@@ -4,7 +4,7 @@ import Primitives
 public import ReplicatedState
 
 extension Server {
-    /// The node that this server leaves rotation with; nil for none, and for one at a path, which is on every node its own.
+    /// The node that this server leaves rotation with; nil for none, and for a Unix socket, which every node has.
     public func clusterNode(in state: ClusterState) -> Node? {
         guard path == nil else { return nil }
         let configuration: ClusterConfiguration = state.configuration

@@ -55,5 +55,7 @@ struct CheckedEditTests {
         #expect(checked.step == .respond(.failed(.busy)))
         guard case .respond(.failed(let failure)) = begin(expected: 2).step else { return #expect(Bool(false)) }
         #expect(failure.kind == .conflict)
+        guard case .respond(.failed(let behind)) = begin(expected: 4).step else { return #expect(Bool(false)) }
+        #expect(behind.kind == .refused && behind.remedy == "try again")
     }
 }

@@ -187,10 +187,10 @@ struct Proposal {
     private func check(secrets: [ForecastEffects.ChangedSecret], _ session: Session) throws(CommandFailure) {
         let request: AdminRequest = .checkedEdit(.replaceAll(configuration), expected: version, dryRun: true)
         let checks: CheckReport =
-            if case .checks(let report) = try session.answer(to: request) {
+            if case .checks(let report)? = try? session.send(request) {
                 report
             } else {
-                // The agent is of an older release, or has another version of the configuration.
+                // The agent is of an older release, has another version of the configuration, or has timed out.
                 try session.report(of: ChangeChecks(from: current, to: merged, newSecrets: Set(secrets.map(\.owner))))
             }
         for warning in checks.warnings { session.printError("warning: \(text(of: [warning]))") }

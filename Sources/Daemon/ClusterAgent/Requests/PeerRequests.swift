@@ -142,7 +142,9 @@ final class PeerRequests {
     private func advanceRounds(core: NodeCore, now: Instant) {
         for index in rounds.indices {
             let round: PeerRound = rounds[index].round
-            for node in round.silent where core.consensus.peer(node)?.state == .left { rounds[index].round.takeEnd(of: node) }
+            for node in round.silent where core.consensus.peer(node)?.state == .left {
+                rounds[index].round.takeEnd(of: node)
+            }
             for node in rounds[index].round.due(now: now) {
                 links.send(.request(round.id, round.request, uid: round.uid), to: node, now: now)
             }

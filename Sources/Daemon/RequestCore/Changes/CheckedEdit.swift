@@ -28,7 +28,12 @@ public struct CheckedEdit: Sendable {
         version: ConfigurationVersion
     ) {
         commit = dryRun ? nil : .edit(edit, expected: expected)
-        step = .respond(.failed(.conflict(at: version)))
+        let behind: AdminFailure = AdminFailure(
+            .refused,
+            "this node is still at version \(version)",
+            remedy: "try again"
+        )
+        step = .respond(.failed(expected ?? 0 > version ? behind : .conflict(at: version)))
         guard expected == nil || expected == version else { return }
         do throws(EditError) {
             // Only the leader can number a new node, and a node has no definition to check.
