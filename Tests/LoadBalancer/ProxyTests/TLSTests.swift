@@ -327,8 +327,9 @@ struct TLSTests {
         spoiled.tls?.certificates[0].content = Secret("no certificate")
         let result = try proxy.client.apply(proxy.plan([spoiled]), deadline: TestProxy.soon)
         #expect(result.refusal == nil && result.faults.count == 1, "\(result)")
+        let path = try #require(spoiled.tls?.certificates[0].path)
         #expect(
-            result.faults.first?.contains("keeps its previous certificates: /tmp/haven-tls-") == true,
+            result.faults.first?.contains("keeps its previous certificates: \(path): ") == true,
             "\(result.faults)"
         )
         #expect(try shown().contains("second"))
