@@ -28,7 +28,8 @@ def header_name_case(name: str, haproxy: Outcome, haven: Outcome) -> None:
 def close_notify(_: str, haproxy: Outcome, haven: Outcome) -> None:
     """Haven always ends TLS with `close_notify`, and HAProxy only in HTTP checks."""
     for expected, actual in zip(haproxy.visits, haven.visits):
-        if (expected.ending, actual.ending) == ("RST", "close_notify"):
+        # Whether the server sees HAProxy's reset, or only the end of the stream, depends on timing.
+        if expected.ending in ("RST", "UNEXPECTED_EOF_WHILE_READING") and actual.ending == "close_notify":
             expected.ending = actual.ending
 
 
