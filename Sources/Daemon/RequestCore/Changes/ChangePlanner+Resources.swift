@@ -58,11 +58,11 @@ extension ChangePlanner {
             case nil: "until you run: haven resource clear \(name)"
             }
         var notes: [String] = ["\(name) is banned from \(core.nodeName(target)) \(term)"]
-        let new: StandingOrder = StandingOrder(resource: resource, node: target, kind: .ban, begun: 0)
-        let plan: PlacementPlan = ForecastAnswer(core: core)
-            .plan(state.configuration, without: [], orders: (state.standingOrders ?? []) + [new])
-        if current == target, plan.node(of: resource) == nil {
-            notes.append("no other node can run it now, so it stops")
+        if current == target {
+            let new: StandingOrder = StandingOrder(resource: resource, node: target, kind: .ban, begun: 0)
+            let plan: PlacementPlan = ForecastAnswer(core: core)
+                .plan(state.configuration, without: [], orders: (state.standingOrders ?? []) + [new])
+            if plan.node(of: resource) == nil { notes.append("no other node can run it now, so it stops") }
         }
         return Plan([.ban(resource: resource, node: target, for: end)], notes: notes)
     }
