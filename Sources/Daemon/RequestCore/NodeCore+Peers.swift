@@ -26,6 +26,9 @@ extension NodeCore {
         otherNodes.filter { (level(with: $0) ?? 0) >= lowest && isHeard($0) }
     }
 
+    /// Whether a peer has announced its departure.
+    public func hasDeparted(_ node: NodeID) -> Bool { consensus.peer(node)?.state == .left }
+
     /// The other nodes that have not applied what this one has; unreachable nodes only with `absentCount`.
     public func nodesBehind(absentCount: Bool) -> [NodeName] {
         state.configuration.nodes.filter { node in
@@ -45,8 +48,5 @@ extension NodeCore {
     }
 
     /// Whether a node is online, or suspect after it was heard.
-    func mayBeRunning(_ node: NodeID) -> Bool {
-        if case .suspect = consensus.peer(node)?.state, consensus.peer(node)?.lastHeard != nil { return true }
-        return isOnline(node)
-    }
+    func mayBeRunning(_ id: NodeID) -> Bool { isOnline(id) || isHeard(id) && consensus.peer(id)?.lastHeard != nil }
 }

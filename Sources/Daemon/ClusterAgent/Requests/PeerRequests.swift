@@ -72,7 +72,7 @@ final class PeerRequests {
 
     /// Asks nodes to stop, and replies once their agents have exited.
     func stop(_ nodes: [NodeID], uid: UInt32, core: NodeCore, reply: @escaping AdminReply) {
-        let running: [NodeID] = nodes.filter { core.consensus.peer($0)?.state != .left }
+        let running: [NodeID] = nodes.filter { !core.hasDeparted($0) }
         start(.stop(everyNode: false), to: running, uid: uid, core: core, reply: reply) { [unowned self] round, core in
             let watch: StopWatch = StopWatch(
                 Dictionary(uniqueKeysWithValues: nodes.map { ($0, core.newestIncarnation(of: $0)) }),
@@ -142,9 +142,7 @@ final class PeerRequests {
     private func advanceRounds(core: NodeCore, now: Instant) {
         for index in rounds.indices {
             let round: PeerRound = rounds[index].round
-            for node in round.silent where core.consensus.peer(node)?.state == .left {
-                rounds[index].round.takeEnd(of: node)
-            }
+            for node in round.silent where core.hasDeparted(node) { rounds[index].round.takeEnd(of: node) }
             for node in rounds[index].round.due(now: now) {
                 links.send(.request(round.id, round.request, uid: round.uid), to: node, now: now)
             }
@@ -158,7 +156,7 @@ final class PeerRequests {
         let heard: Instant? = links.facts(now: now).filter { $0.peer == node }.compactMap(\.facts.heard).max()
         return StopWatch.Observation(
             incarnation: core.newestIncarnation(of: node),
-            hasLeft: core.consensus.peer(node)?.state == .left,
+            hasLeft: core.hasDeparted(node),
             silence: heard.map { now - $0 } ?? AgentService.stopPatience
         )
     }

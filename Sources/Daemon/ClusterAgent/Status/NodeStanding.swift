@@ -52,7 +52,7 @@ struct NodeStanding {
 extension NodeCore {
     /// Whether an incarnation of a node is known to run nothing any more: it was stopped or fenced.
     func hasEnded(_ node: NodeID, _ incarnation: Incarnation) -> Bool {
-        if consensus.peer(node)?.state == .left || state.isProvenDead(node, incarnation) { return true }
+        if hasDeparted(node) || state.isProvenDead(node, incarnation) { return true }
         if let dead: Incarnation = consensus.deathFacts.newest(of: node), dead >= incarnation { return true }
         return state.isStopped(node, incarnation) && !isHeard(node)
     }
