@@ -34,15 +34,10 @@ struct HostDisk {
             specification.fenceAgents == nil
             ? [] : ["mount -t overlay overlay -o ro,lowerdir=\(paths.fenceAgents):/usr/sbin /usr/sbin"]
         return
-            (["set -eu", "umask 022", Self.hideNamespaces, Self.mountProc] + agents
+            (["set -eu", "umask 022", Self.mountProc] + agents
             + [firstBoot, Self.mountRun(machine)])
             .joined(separator: "\n")
     }
-
-    /// A mount of a namespace keeps it alive: a host must hold none, or a powered-off neighbour's stack would linger.
-    private static let hideNamespaces = """
-        if mountpoint -q /run/netns; then umount -R -l /run/netns; fi
-        """
 
     /// The pid space's own /proc, without what reaches the whole machine: SysRq, and settings other than the network's.
     private static let mountProc = """

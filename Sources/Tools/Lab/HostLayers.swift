@@ -25,6 +25,9 @@ struct HostLayers {
     /// Mounts the layers in the caller's mount namespace, which must be the host's.
     func mount() throws(LabError) {
         try Self.mount(nil, at: "/", MS_REC | MS_PRIVATE)
+        // A mount of a namespace would keep a powered-off neighbour's network stack alive. One call detaches them all;
+        // `umount -R` goes one by one, and fails if a namespace is deleted meanwhile.
+        while umount2("/run/netns", Int32(MNT_DETACH)) == 0 {}
         // An overlay would keep showing a program that has been replaced while it runs.
         let programs: [String] = specification.programDirectories.filter { path in
             !Self.others.contains(path) && Self.others.contains { MountTable.path(path, isWithin: $0) }

@@ -43,6 +43,22 @@ struct HostDiskTests {
     }
 
     @Test
+    func `A host boots while other namespaces are deleted, and keeps none alive`() throws {
+        let script = """
+            mkdir -p /run/netns
+            mount -t tmpfs tmpfs /run/netns
+            seq -f 'netns add other%g' 400 | ip -batch -
+            while :; do seq 400 | sed 's/.*/netns del other&\\nnetns add other&/' | ip -batch -; done &
+            trap 'kill $!; wait; "$0" lab down --lab=tchurn' EXIT
+            "$0" lab up --lab=tchurn --hosts=ctl1
+            "$0" lab power --lab=tchurn cycle ctl1
+            "$0" lab exec --lab=tchurn ctl1 -- sh -c '! grep nsfs /proc/self/mountinfo'
+            """
+        let result = try LabFixture.run("unshare", ["--mount", "--net", "sh", "-ec", script, LabFixture.haven])
+        #expect(result.isSuccess, "\(result.output.text)\(result.errors.text)")
+    }
+
+    @Test
     func `A command sees the computer's current files, and writes only to a shared directory`() throws {
         try withDirectory { other in
             try withDirectory { shared in

@@ -110,11 +110,6 @@ public struct AdminQuery<Reply>: Sendable {
         .init(.timeline(query)) { if case .timeline(let view) = $0 { view } else { nil } }
     }
 
-    /// The kept versions of the configuration, from this node's copy.
-    public static func versions(_ query: VersionQuery) -> AdminQuery<VersionAnswer> {
-        .init(.versions(query)) { if case .versions(let answer) = $0 { answer } else { nil } }
-    }
-
     /// One decision with its input, from whichever node has it.
     public static func decision(_ number: DecisionNumber) -> AdminQuery<DecisionFile> {
         .init(.decision(number, everyNode: true)) { if case .decision(let file) = $0 { file } else { nil } }
