@@ -202,6 +202,8 @@ struct ServerEntry {
     var assumesHTTP2: Bool = false
     /// Whether a TLS handshake or the HTTP/2 preface precedes the first request.
     var hasPreface: Bool = false
+    /// Whether a connection is ready as soon as it is open.
+    var isPlain: Bool { !hasPreface && header == nil }
     /// The `SSL_CTX` of sessions with it.
     var tls: OpaquePointer?
     /// The name that it is asked for, with a zero byte; empty for none.

@@ -80,18 +80,22 @@ struct HeldBytesTests {
         }
     }
 
-    @Test
-    func `A request that is still connecting when its pool is deleted is served`() throws {
+    /// With a second server, the attempt's limit is shorter than the kernel's wait before it repeats the SYN.
+    @Test(arguments: [["a"], ["a", "b"]], [ListenerMode.http, .tcp])
+    func `A request that is still connecting when its pool is deleted is served`(
+        names: [String],
+        mode: ListenerMode
+    ) throws {
         let hole = try BlackHole()
         let (proxy, endpoint) = (try TestProxy(threads: 1), try TestNet.freeEndpoint())
-        let listener = Listener.test(endpoint, []) {
-            $0.servers = [Server(name: "s", endpoint: hole.endpoint)]
+        let listener = Listener.test(endpoint, [], mode: mode) {
+            $0.servers = names.map { Server(name: $0, endpoint: hole.endpoint) }
             $0.timeouts.connect = 60_000
         }
         try proxy.apply([PlannedListener(listener)])
         let client = try TestClient(endpoint)
         try client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n")
-        #expect(try proxy.eventually { $0.listeners[0].servers[0].connections == 1 })
+        #expect(try proxy.eventually { $0.listeners[0].servers.contains { $0.connections == 1 } })
         try proxy.apply([])
         try serve(hole.open()) { server in
             #expect(server.send(200, "Content-Length: 0\r\n", []))

@@ -65,10 +65,10 @@ extension Loop {
         if upstream.pointee.phase == .connecting,
             server.pointee.family == 0 || server.pointee.way != upstream.pointee.way
         {
-            // A removed pool has no other server, and a plain connection needs no settings to complete.
-            let before: ServerPointer = former.server(upstream.pointee.server)
-            let isPlain: Bool = !before.pointee.hasPreface && before.pointee.header == nil
-            if isPlain, routes.pool(of: stream).pointee.isRemoved { return }
+            // A removed pool has no other server: an attempt that needs no settings continues, with the whole timeout.
+            let pool: PoolPointer = routes.pool(of: stream)
+            let continues: Bool = pool.pointee.isRemoved && former.server(upstream.pointee.server).pointee.isPlain
+            if continues { return wheel.set(upstream, upstream.pointee.started + pool.pointee.connect) }
             // The settings that the attempt began with are gone, including whether it was to use TLS.
             closeServer(upstream)
             return server.pointee.isUsable ? connect(stream) : redispatch(stream)
