@@ -41,7 +41,16 @@ struct ConfigurationChanges {
         }
     }
 
-    private mutating func compareListeners(_ old: [Listener], _ new: [Listener]) {
+    private mutating func compareListeners(_ allOld: [Listener], _ allNew: [Listener]) {
+        // Listeners are costly to copy, and most changes touch one of many.
+        var (oldRest, newRest): (ArraySlice<Listener>, ArraySlice<Listener>) = (allOld[...], allNew[...])
+        while let first: Listener = oldRest.first, first == newRest.first {
+            (oldRest, newRest) = (oldRest.dropFirst(), newRest.dropFirst())
+        }
+        while let last: Listener = oldRest.last, last == newRest.last {
+            (oldRest, newRest) = (oldRest.dropLast(), newRest.dropLast())
+        }
+        let (old, new): ([Listener], [Listener]) = (Array(oldRest), Array(newRest))
         for noun in [EditError.Noun.listener, .pool] {
             func objects(_ all: [Listener]) -> [ConfigurationObject] {
                 all.filter { $0.isPool == (noun == .pool) }.map {

@@ -56,6 +56,24 @@ struct TimelineEventTests {
         )
     }
 
+    @Test(arguments: [
+        ("abcd", "abcd", ""), ("abcd", "bcd", "listener a removed"), ("abcd", "abcde", "listener e added"),
+        ("abcd", "aBcd", "listener b: mode changed"), ("abcd", "acbd", "other settings"),
+        ("abcd", "Abe", "listener a: mode changed; listener e added; listener c removed; listener d removed"),
+    ])
+    func `A change names only the listeners that differ`(old: String, new: String, text: String) throws {
+        let bind = try #require(Endpoint("192.0.2.1:80"))
+        // A capital letter is the same listener in another mode.
+        func configuration(_ letters: String) -> ClusterConfiguration {
+            var configuration = Self.configuration
+            configuration.listeners = letters.map {
+                Listener(name: $0.lowercased(), binds: [bind], mode: $0.isUppercase ? .http : .tcp)
+            }
+            return configuration
+        }
+        #expect(ConfigurationChanges(from: configuration(old), to: configuration(new)).text == text)
+    }
+
     @Test
     func `Only the node on which a command ran looks its user up`() {
         #expect(LocalEvents.userName(65534, isLocal: true) == "nobody")
