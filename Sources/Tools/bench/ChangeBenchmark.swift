@@ -148,19 +148,22 @@ struct ChangeBenchmark {
     private func measureCluster(_ listeners: [Listener]) throws -> Bool {
         let cluster = try ClusterChanges(listeners, agent: Programs.beside("havend"))
         defer { cluster.close() }
-        var (decided, followed) = (Times(), Times())
+        var (decided, followed, answered) = (Times(), Times(), Times())
         let longest = try (0..<Self.series).map { series in
             var longest = 0.0
             try Self.eachEdit(in: series) { kind, edit in
                 let time = try cluster.time(edit)
                 decided.note(time.decided, of: kind)
                 followed.note(time.followed, of: kind)
+                answered.note(time.answered, of: kind)
                 longest = max(longest, time.followed)
                 Pause.until(Clock.monotonic() + .milliseconds(200))
             }
             return longest
         }
-        print("\n\(ClusterChanges.nodes) agents with their proxies: from an operator's request until it is decided")
+        print("\n\(ClusterChanges.nodes) agents with their proxies: from an operator's request until the response")
+        print(answered.table)
+        print("\nfrom the request until the leader has applied it")
         print(decided.table)
         print("\nfrom then on until every loop of the last proxy does what it says")
         print(followed.table)

@@ -3,10 +3,12 @@ import AdminIO
 import CLinux
 import ClusterModel
 import ClusterSetup
+import Dispatch
 import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import Synchronization
 
 /// How long a cluster takes to follow a change: from an operator's request until every loop of the last node's proxy does
 /// what it says.
@@ -53,7 +55,7 @@ struct ClusterChanges {
             // There is no leader at first, and then a cluster that does not know yet what all its nodes can read.
             while true {
                 do {
-                    try edit(.replaceAll(configuration))
+                    try Self.edit(.replaceAll(configuration), on: leader)
                     break
                 } catch {
                     guard Clock.monotonic() < end else { throw error }
@@ -71,7 +73,7 @@ struct ClusterChanges {
         }
     }
 
-    private func edit(_ edit: ConfigurationEdit) throws {
+    private static func edit(_ edit: ConfigurationEdit, on leader: AdminClient) throws {
         switch try leader.send(.edit(edit, expected: nil)) {
         case .done: break
         case .failed(let failure): throw BenchmarkError("\(failure)")
@@ -81,24 +83,57 @@ struct ClusterChanges {
 
     /// Makes a change.
     ///
-    /// - Returns: Milliseconds from the request until the leader has told that it is decided, which it does as soon as it
-    ///   knows, and from there until the last node follows.
-    func time(_ change: ConfigurationEdit) throws -> (decided: Double, followed: Double) {
+    /// - Returns: Milliseconds from the request until the leader has applied it, from there until the last proxy uses it,
+    ///   and from the request until the response.
+    func time(_ change: ConfigurationEdit) throws -> (decided: Double, followed: Double, answered: Double) {
         let before = try proxies.map { try $0.generation() }
+        let index: UInt64 = try appliedIndex()
         let start = Clock.monotonic()
-        try edit(change)
+        // The response waits for every proxy, so it cannot mark the commit.
+        let response: Response = Response(to: change, from: leader)
+        try Self.poll("the leader does not commit a change") { try appliedIndex() > index }
         let decided = Clock.monotonic()
         var open = Array(proxies.indices)
-        while true {
+        try Self.poll("a proxy does not follow") {
             open = try open.filter { try proxies[$0].generation() == before[$0] }
-            if open.isEmpty { break }
-            guard Clock.monotonic() < start + .seconds(20) else { throw BenchmarkError("a proxy does not follow") }
+            return open.isEmpty
+        }
+        for proxy in proxies { try proxy.waitForLoops() }
+        let followed: Instant = Clock.monotonic()
+        let answered: Instant = try response.arrival()
+        func milliseconds(_ time: Duration) -> Double { Double(time.nanoseconds) / 1e6 }
+        return (milliseconds(decided - start), milliseconds(followed - decided), milliseconds(answered - start))
+    }
+
+    private func appliedIndex() throws -> UInt64 {
+        guard case .nodeProgress(let progress) = try leader.send(.nodeProgress), let log = progress.log else {
+            throw BenchmarkError("the leader does not report its log index")
+        }
+        return log.applied
+    }
+
+    private static func poll(_ failure: String, until isDone: () throws -> Bool) throws {
+        let end: Instant = Clock.monotonic() + .seconds(20)
+        while try !isDone() {
+            guard Clock.monotonic() < end else { throw BenchmarkError(failure) }
             // Questions without a pause would take the processor from those who are to answer.
             Pause.until(Clock.monotonic() + .milliseconds(1))
         }
-        for proxy in proxies { try proxy.waitForLoops() }
-        func milliseconds(_ time: Duration) -> Double { Double(time.nanoseconds) / 1e6 }
-        return (milliseconds(decided - start), milliseconds(Clock.monotonic() - decided))
+    }
+
+    /// The response to a change that another thread sends.
+    private final class Response: Sendable {
+        private let result: Mutex<Result<Instant, any Error>> = Mutex(.failure(BenchmarkError("no response")))
+        private let thread: DispatchQueue = DispatchQueue(label: "change")
+
+        init(to change: ConfigurationEdit, from leader: AdminClient) {
+            thread.async {
+                let sent: Result<Void, any Error> = Result { try ClusterChanges.edit(change, on: leader) }
+                self.result.withLock { $0 = sent.map { Clock.monotonic() } }
+            }
+        }
+
+        func arrival() throws -> Instant { try thread.sync { try result.withLock { try $0.get() } } }
     }
 }
 
