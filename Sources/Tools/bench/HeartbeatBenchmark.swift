@@ -34,11 +34,11 @@ struct HeartbeatBenchmark {
 
     /// Whether every cluster stays below its limit.
     func run() throws -> Bool {
-        var isGood = true
         print("| nodes | processor of one agent, median | worst | memory MiB |")
         print("|---|---|---|---|")
-        for count in nodes { isGood = try measure(count) && isGood }
-        return isGood
+        let missed: [Int] = try nodes.filter { try !measure($0) }
+        for count in missed { print("the goal of \(Self.limitPerMille(count) / 10)% is not met at \(count) nodes") }
+        return missed.isEmpty
     }
 
     private func measure(_ count: Int) throws -> Bool {
