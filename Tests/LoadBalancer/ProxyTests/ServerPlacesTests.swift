@@ -210,12 +210,17 @@ struct ServerPlacesTests {
         }
 
         /// Goes on until enough were served and all have left; whoever is forgotten in a queue keeps it from ending.
-        mutating func run(_ goal: Int, _ failures: FailureList, until end: Instant) {
+        mutating func run(_ goal: Int, _ failures: FailureList) {
             var round = 0
+            // The limit applies to a standstill, because the whole run takes minutes under a sanitizer.
+            var progress = (served: served, time: Clock.monotonic())
             while served < goal || !waiting.isEmpty || clients.contains(where: { $0.pointee.flags == .holdsPlace }) {
                 round += 1
                 if round % 1024 == 0 {
-                    guard Clock.monotonic() < end else { return failures.add("\(waiting.count) wait for ever") }
+                    if served > progress.served { progress = (served, Clock.monotonic()) }
+                    guard Clock.monotonic() < progress.time + .seconds(60) else {
+                        return failures.add("\(waiting.count) wait for ever")
+                    }
                     // Varies the interleaving.
                     _ = sched_yield()
                 }
@@ -245,7 +250,6 @@ struct ServerPlacesTests {
         )
         let active = Crowd.servers.map { _ in Crowd.Box() }
         let failures = FailureList()
-        let end = Clock.monotonic() + .seconds(60)
         let running = (0..<threads).map { thread in
             let clients = (0..<6).map { _ in UInt(bitPattern: queue.client(for: -1, ticket: 0)) }
             let places = UncheckedPlaces(places: queue.places)
@@ -257,7 +261,7 @@ struct ServerPlacesTests {
                     random: SeededGenerator(seed: UInt64(thread + 1))
                 )
                 crowd.clients = clients.compactMap { StreamPointer(bitPattern: $0) }
-                crowd.run(60_000, failures, until: end)
+                crowd.run(60_000, failures)
             }
         }
         for thread in running { thread.join() }
