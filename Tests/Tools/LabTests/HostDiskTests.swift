@@ -47,8 +47,8 @@ struct HostDiskTests {
         let script = """
             mkdir -p /run/netns
             mount -t tmpfs tmpfs /run/netns
-            seq -f 'netns add other%g' 400 | ip -batch -
-            while :; do seq 400 | sed 's/.*/netns del other&\\nnetns add other&/' | ip -batch -; done &
+            seq -f "netns attach other%g $$" 400 | ip -batch -
+            while :; do for n in $(seq 400); do ip netns del other$n; ip netns attach other$n $$; done; done &
             trap 'kill $!; wait; "$0" lab down --lab=tchurn' EXIT
             "$0" lab up --lab=tchurn --hosts=ctl1
             "$0" lab power --lab=tchurn cycle ctl1
