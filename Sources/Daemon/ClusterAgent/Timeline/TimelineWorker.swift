@@ -23,14 +23,11 @@ final class TimelineWorker: Sendable {
     }
 
     private struct Waiting {
-        var inputs: [TimelineInput] = []
-        var dropped: Int = 0
+        var backlog: TimelineBacklog = TimelineBacklog()
         var isScheduled: Bool = true
         var earliestRun: Instant = .zero
     }
 
-    /// Enough for the start of as many resources as a configuration can hold.
-    private static let mostWaiting: Int = 16_384
     /// Queries are refused while this many jobs wait.
     private static let mostJobs: Int = 1024
     /// The least time between two runs, so that a burst of events leaves in a few messages.
@@ -62,7 +59,7 @@ final class TimelineWorker: Sendable {
     /// Queues an input and returns at once.
     func put(_ input: TimelineInput) {
         let due: Instant? = waiting.withLock { waiting in
-            if waiting.inputs.count < Self.mostWaiting { waiting.inputs.append(input) } else { waiting.dropped += 1 }
+            waiting.backlog.add(input)
             defer { waiting.isScheduled = true }
             return waiting.isScheduled ? nil : waiting.earliestRun
         }
@@ -89,9 +86,9 @@ final class TimelineWorker: Sendable {
     }
 
     private func run() {
-        let work: Waiting = waiting.withLock { waiting in
+        let work: TimelineBacklog = waiting.withLock { waiting in
             defer { waiting = Waiting(isScheduled: false, earliestRun: Clock.monotonic() + Self.pace) }
-            return waiting
+            return waiting.backlog
         }
         if work.dropped > 0 { ports.warn("the timeline is overloaded and has missed \(work.dropped) updates") }
         replica.withLock { replica in
