@@ -7,30 +7,8 @@ import Synchronization
 
 /// The drains of this node, shared by the core thread and the thread that talks to the proxy.
 final class DrainCoordinator: Sendable {
-    /// The interval between queries while a stop waits.
-    private static let interval: Duration = .milliseconds(5)
-    /// The same while a writer on a standby node waits for a replacement.
-    private static let idleInterval: Duration = .seconds(1)
-
-    private struct State {
-        var servers: ServerDrains = ServerDrains()
-        var addresses: AddressDrain = AddressDrain()
-        /// Drained addresses; new connections stay held until they have stopped.
-        var stopping: Set<IPAddress> = []
-        /// The last query that the proxy answered, and when.
-        var answered: DrainQuery = DrainQuery()
-        var answeredAt: Instant = .zero
-        var holdFailure: String?
-
-        var query: DrainQuery {
-            var query: DrainQuery = DrainQuery()
-            (query.listeners, query.addresses) = (servers.listeners, addresses.addresses)
-            (query.hold, query.stopping, query.pausing) = (addresses.hold, stopping, servers.pausing)
-            return query
-        }
-    }
-
-    private let state: Mutex<State> = Mutex(State())
+    private let state: Mutex<DrainSchedule> = Mutex(DrainSchedule())
+    private let holdFailure: Mutex<String?> = Mutex(nil)
     /// Called when `finishedThrough` or `drained` has changed.
     private let notify: @Sendable () -> Void
 
@@ -46,7 +24,7 @@ final class DrainCoordinator: Sendable {
 
     /// What an operator should know.
     var warnings: [String] {
-        state.withLock { $0.holdFailure }.map { ["a drain could not hold new connections at \($0)"] } ?? []
+        holdFailure.withLock { $0 }.map { ["a drain could not hold new connections at \($0)"] } ?? []
     }
 
     /// Begins to drain a virtual IP.
@@ -74,38 +52,24 @@ final class DrainCoordinator: Sendable {
     var withdrawn: Set<ServerKey> { state.withLock { $0.servers.withdrawn } }
 
     /// When the proxy is to be queried next; nil while nothing drains.
-    var nextQuery: Instant? {
-        state.withLock { state in
-            let query: DrainQuery = state.query
-            if query != state.answered { return state.answeredAt }
-            if query == DrainQuery() { return nil }
-            if query.hold == .all { return state.answeredAt + AddressDrain.handshakeTime }
-            let isUrgent: Bool = state.servers.isUrgent || !query.addresses.isEmpty || !query.stopping.isEmpty
-            return state.answeredAt + (isUrgent ? Self.interval : Self.idleInterval)
-        }
-    }
+    var nextQuery: Instant? { state.withLock { $0.nextQuery(now: Clock.monotonic()) } }
+
+    /// Whether the thread is to do nothing but `advance`.
+    var isExclusive: Bool { state.withLock { $0.isExclusive(now: Clock.monotonic()) } }
 
     /// Queries the proxy and its predecessors if that is due, and advances all drains; they must have applied `withdrawn`.
     func advance(_ client: ProxyClient, leaving: [ProxyClient]) throws(ProxyControlError) {
         guard let due = nextQuery, due <= Clock.monotonic() else { return }
         var deadline: Instant { Clock.monotonic() + ProxySupervisor.patience }
-        let query: DrainQuery = state.withLock { $0.query }
+        let query: DrainQuery = state.withLock { $0.query(now: Clock.monotonic()) }
         // Before the query, so that the proxy counts a connection that opens in between.
         let isOpening: Bool = query.hold == .all && Self.hasHandshakes(at: query.addresses)
         var report: DrainReport = try client.drain(query, deadline: deadline)
         if isOpening { report.clients.add(InFlight(sessionQuiet: 0, isBusy: true)) }
         // The hand-over ends a predecessor that does not answer.
         for former in leaving { report.add((try? former.drain(query, deadline: deadline)) ?? DrainReport()) }
-        let now: Instant = Clock.monotonic()
-        update { state in
-            (state.answered, state.answeredAt, state.holdFailure) = (query, now, client.holdFailure)
-            state.servers.take(report, now: now)
-            // The core thread may have added or removed an address meanwhile.
-            let isCurrent: Bool = query.addresses == state.addresses.addresses && query.hold == state.addresses.hold
-            guard isCurrent, !query.addresses.isEmpty, state.addresses.take(report.clients, now: now) else { return }
-            for address in query.addresses { state.addresses.remove(address) }
-            state.stopping.formUnion(query.addresses)
-        }
+        holdFailure.withLock { $0 = client.holdFailure }
+        update { $0.take(report, for: query, now: Clock.monotonic()) }
     }
 
     /// Whether a client has had a SYN-ACK and is not connected yet, which the proxy cannot know.
@@ -114,7 +78,7 @@ final class DrainCoordinator: Sendable {
         return (try? sockets.handshakes(at: addresses))?.isEmpty == false
     }
 
-    private func update(_ change: (inout State) -> Void) {
+    private func update(_ change: (inout DrainSchedule) -> Void) {
         let hasProgressed: Bool = state.withLock { state in
             let before: (UInt64, Set<IPAddress>) = (state.servers.finishedThrough, state.stopping)
             change(&state)

@@ -248,6 +248,7 @@ final class ProxySupervisor: Sendable {
         // An agent that has just started knows nothing of what its proxy knows.
         var isUnheard = known == nil && client.hello.generation != 0
         while !isClosed {
+            if applied != nil { try attendToHold(client, handover, loop) }
             if Clock.monotonic() >= nextHeartbeat {
                 try client.heartbeat(patience: Self.hangPatience, busyPatience: Self.busyPatience)
                 nextHeartbeat = Clock.monotonic() + Self.heartbeatInterval
@@ -298,6 +299,13 @@ final class ProxySupervisor: Sendable {
             try? loop.pass(until: .earlier(due, Clock.monotonic() + Self.lookInterval))
         }
         return (client, applied)
+    }
+
+    private func attendToHold(_ client: ProxyClient, _ handover: ProxyHandover, _ loop: EventLoop) throws {
+        while !isClosed, drains.isExclusive, let due: Instant = drains.nextQuery {
+            try? loop.pass(until: due)
+            try drains.advance(client, leaving: handover.leavingClients)
+        }
     }
 
     private func exchangeSticks(_ client: ProxyClient, wantsAll: Bool, _ handover: ProxyHandover) throws {
