@@ -28,18 +28,28 @@ extension DrainDemands {
             newest: stops.compactMap(\.drain?.id).max() ?? 0,
             timeout: state.configuration.properties.effectiveDrainTimeout.duration
         )
+        // A standby stops hundreds of resources, which must not be searched for each server.
+        var (byNode, byResource): ([NodeID: Stop], [ResourceName: [Stop]]) = ([:], [:])
+        for stop in stops {
+            for resource in stop.resources { byResource[resource, default: []].append(stop) }
+            guard let drain: AssignmentDrain = stop.drain, drain.scope == .node else { continue }
+            if drain.id < byNode[stop.node]?.drain?.id ?? .max { byNode[stop.node] = stop }
+        }
         for planned in listeners where !stops.isEmpty || planned.listener.sticksTogether {
             let listener: Listener = planned.listener
             let hasAvailable: Bool = listener.servers.contains { planned.node(of: $0.name) == .available }
             for server in listener.servers where !planned.node(of: server.name).isGone {
                 let node: NodeID? = server.clusterNode(in: state)?.id
-                let causes: [Stop] = stops.filter { Self.isAffected(server, on: node, by: $0, own: own) }
+                var causes: [Stop] = server.resource.flatMap { byResource[$0] } ?? []
+                causes.removeAll { !Self.isAffected(server, on: node, by: $0, own: own) }
+                let stopsService: Bool = !causes.isEmpty
+                if let oldest: Stop = node.flatMap({ byNode[$0] }) { causes.append(oldest) }
                 let isOnStandby: Bool = planned.node(of: server.name) == .standby
                 guard !causes.isEmpty || (listener.sticksTogether && isOnStandby && hasAvailable) else { continue }
                 servers[ServerKey(listener: listener.name, server: server.name)] = Demand(
                     drain: causes.compactMap(\.drain?.id).min(),
                     cuts: listener.cutsOnWithdrawal(server),
-                    needsReplacement: !causes.contains { server.resource.map($0.resources.contains) ?? false }
+                    needsReplacement: !stopsService
                 )
             }
         }
@@ -64,9 +74,9 @@ extension DrainDemands {
         }
     }
 
+    /// Whether a stop of the server's resource is that of its instance.
     private static func isAffected(_ server: Server, on node: NodeID?, by stop: Stop, own: NodeID) -> Bool {
         if stop.drain?.scope == .node, node == stop.node { return true }
-        guard let resource = server.resource, stop.resources.contains(resource) else { return false }
         guard let place = server.path == nil ? node : own else { return !stop.isClone }
         return place == stop.node
     }

@@ -64,6 +64,7 @@ struct ProxyView: Equatable, Sendable {
         let configuration = core.state.configuration
         let index: RuleIndex = index ?? RuleIndex(configuration)
         let virtual = configuration.virtualAddresses
+        let elsewhere: Set<IPAddress> = Set(virtual.filter { Self.isElsewhere($0, than: core.id, core.state) })
         var conditions: [NodeID: NodeCondition] = [:]
         var lossesDue: [NodeID: Int64] = [:]
         for node in configuration.nodes {
@@ -96,7 +97,7 @@ struct ProxyView: Equatable, Sendable {
             planned.lossesDue = due.isEmpty ? nil : due
             planned.starts = starts.isEmpty ? nil : starts
             if !binds.isEmpty {
-                let away = binds.filter { Self.isElsewhere($0.address, than: core.id, core.state) }
+                let away = binds.filter { elsewhere.contains($0.address) }
                 planned.awayBinds = away.isEmpty ? nil : away
             }
             index.complete(&planned)
