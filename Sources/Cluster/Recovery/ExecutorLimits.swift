@@ -16,6 +16,8 @@ public enum ExecutorLimits {
     public static let concurrentStops: Int = 16
     /// How long a stop counts towards that limit; a slow one only waits, and must not hold up the rest.
     public static let stopSlotTime: Duration = .milliseconds(500)
+    /// How long a crowd of planned stops yields to one that a virtual IP waits for, whose clients they would delay.
+    public static let addressStopTime: Duration = .seconds(2)
     /// How long beyond its time-out the end of an operation is waited for: the runner needs time to end what runs.
     public static let answerGrace = Duration.seconds(15)
     /// How long a kill may take.

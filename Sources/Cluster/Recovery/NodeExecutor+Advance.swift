@@ -11,16 +11,8 @@ extension NodeExecutor {
     /// one ends.
     mutating func advance(now: Instant, into effects: inout [ExecutorEffect]) {
         takeProbeRequests()
-        var pass = Pass(now: now, checks: 0, starts: 0)
-        for cell in cells.values {
-            switch cell.operation?.kind {
-            case .probe, .monitor, .notify, .reload: pass.checks += 1
-            case .start: pass.countStart(isOnAddressPath: addressPath.starts.contains(cell.resource.name))
-            case .stop: pass.countStop(cell)
-            case .kill, nil: break
-            }
-        }
-        for name in names {
+        var pass: Pass = Pass(now: now, cells: cells.values, path: addressPath)
+        for name in pass.order(names) {
             guard var cell = cells[name] else { continue }
             endUnanswered(&cell, name, &pass, into: &effects)
             advance(&cell, name, &pass, into: &effects)
@@ -374,7 +366,7 @@ extension NodeExecutor {
         cell.operation?.drains = operation.drainTimeout != nil
         let isRequestedProbe: Bool = kind == .probe && exchange(&cell.isProbeDue, with: false)
         cell.operation?.isRequestedProbe = isRequestedProbe
-        if kind == .stop { cell.operation?.slotEnd = now + ExecutorLimits.stopSlotTime }
+        if kind == .stop { cell.operation?.stopBegan = now }
         effects.append(.run(operation))
     }
 }

@@ -1,19 +1,37 @@
+import ClusterModel
 import Primitives
 
 /// One look at all resources.
 struct Pass {
     let now: Instant
-    var checks: Int
-    private(set) var starts: Int
+    var checks: Int = 0
+    private(set) var starts: Int = 0
     private(set) var addressStarts: Int = 0
     /// When the occupied stop slots become free.
     private var stopSlots: [Instant] = []
+    /// The resources whose stops the others yield to; none unless more stops wait than there are slots.
+    private var urgentStops: Set<ResourceName> = []
+    private var urgentUntil: Instant = .zero
     private(set) var deadline: Instant?
 
-    init(now: Instant, checks: Int, starts: Int) {
+    /// Counts the operations in progress.
+    init(now: Instant, cells: some Collection<ResourceCell>, path: AddressPath) {
         self.now = now
-        self.checks = checks
-        self.starts = starts
+        let waiting: Int = cells.count { $0.phase == .running && !$0.isWanted }
+        if waiting > ExecutorLimits.concurrentStops { urgentStops = path.stops }
+        for cell in cells {
+            switch cell.operation?.kind {
+            case .probe, .monitor, .notify, .reload: checks += 1
+            case .start: countStart(isOnAddressPath: path.starts.contains(cell.resource.name))
+            case .stop: countStop(cell)
+            case .kill, nil: break
+            }
+        }
+    }
+
+    /// The order in which to look at resources, so that no stop begins just before one that it yields to.
+    func order(_ names: [ResourceName]) -> [ResourceName] {
+        urgentStops.isEmpty ? names : names.filter(urgentStops.contains) + names.filter { !urgentStops.contains($0) }
     }
 
     mutating func countStart(isOnAddressPath: Bool) {
@@ -21,12 +39,16 @@ struct Pass {
     }
 
     mutating func countStop(_ cell: ResourceCell) {
-        if let end: Instant = cell.operation?.slotEnd, now < end { stopSlots.append(end) }
+        guard let began: Instant = cell.operation?.stopBegan else { return }
+        if now < began + ExecutorLimits.stopSlotTime { stopSlots.append(began + ExecutorLimits.stopSlotTime) }
+        if urgentStops.contains(cell.resource.name) {
+            urgentUntil = max(urgentUntil, began + ExecutorLimits.addressStopTime)
+        }
     }
 
     /// If no slot is free, asks for another pass when the first one is.
     mutating func hasStopSlot() -> Bool {
-        stopSlots.count < ExecutorLimits.concurrentStops || isDue(stopSlots.min() ?? now)
+        isDue(urgentUntil) && (stopSlots.count < ExecutorLimits.concurrentStops || isDue(stopSlots.min() ?? now))
     }
 
     /// Whether that moment has come; if not, asks for another look then.

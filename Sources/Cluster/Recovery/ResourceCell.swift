@@ -117,8 +117,8 @@ struct ResourceCell: Sendable {
         /// When it counts as timed out though nobody said so.
         var until: Instant
         var isCancelled = false
-        /// Until when a stop counts towards `ExecutorLimits.concurrentStops`.
-        var slotEnd: Instant?
+        /// Nil for other operations.
+        var stopBegan: Instant?
         /// Whether it is a stop that begins with a drain.
         var drains: Bool = false
         /// Whether it is a probe that starts wait for, unlike the monitor of the stopped role.

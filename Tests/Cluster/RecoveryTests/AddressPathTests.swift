@@ -5,27 +5,47 @@ import Testing
 
 @Suite
 struct AddressPathTests {
-    @Test
-    func `A virtual IP and what it waits for overtake unrelated starts and stops`() {
+    /// Starts a group with a virtual IP beside unrelated resources, and then orders all of them to stop.
+    private func stopping(others: Int) -> ExecutorScript {
         var configuration = Clusters.three()
-        configuration.resources = (10..<70).map { Clusters.process("app\($0)") }
+        configuration.resources = (10..<10 + others).map { Clusters.process("app\($0)") }
         configuration.resources += [Clusters.process("base"), Clusters.address("vip"), Clusters.process("web")]
         configuration.groups = [ResourceGroup(name: "shop", resources: ["base", "vip", "web"])]
         var script = ExecutorScript(configuration)
         script.lease(for: 5000)
         script.order(Dictionary(uniqueKeysWithValues: zip(configuration.resources.map(\.name), 1...)), 1)
         for step in ["start base", "start vip"] {
-            #expect(script.pending.dropFirst(ExecutorLimits.concurrentStarts) == [step])
+            #expect(script.pending.dropFirst(min(others, ExecutorLimits.concurrentStarts)) == [step])
             script.end(step)
         }
         while let next = script.pending.first { script.end(next) }
         script.order([:], 2)
+        return script
+    }
+
+    @Test
+    func `A virtual IP and what it waits for overtake unrelated starts and stops`() {
+        var script = stopping(others: 60)
         for step in ["stop web", "stop vip", "stop base"] {
-            #expect(script.pending.dropFirst(ExecutorLimits.concurrentStops) == [step])
+            #expect(script.pending == [step])
             script.end(step)
         }
+        #expect(script.pending.count == ExecutorLimits.concurrentStops)
         #expect(script.executor.nextDeadline == script.now + ExecutorLimits.stopSlotTime)
         script.wait(ExecutorLimits.stopSlotTime.milliseconds)
         #expect(script.pending.count == 2 * ExecutorLimits.concurrentStops)
     }
+
+    @Test
+    func `A slow stop delays the unrelated ones for a limited time`() {
+        var script = stopping(others: 60)
+        #expect(script.executor.nextDeadline.map { $0 <= script.now + ExecutorLimits.addressStopTime } == true)
+        script.wait(ExecutorLimits.addressStopTime.milliseconds - 1)
+        #expect(script.pending == ["stop web"])
+        script.wait(1)
+        #expect(script.pending.count == 1 + ExecutorLimits.concurrentStops)
+    }
+
+    @Test
+    func `A few unrelated stops do not wait`() { #expect(stopping(others: 10).pending.count == 11) }
 }

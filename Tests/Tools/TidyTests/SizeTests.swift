@@ -20,7 +20,7 @@ struct SizeTests {
         "PacemakerCIB.CIBImport": 1957,
         "Placement.Scheduler": 1674,
         "Proxy.Loop": 3452,
-        "Recovery.NodeExecutor": 1782,
+        "Recovery.NodeExecutor": 1774,
         "Recovery.RecoveryCore": 2290,
         "ReplicatedState.ClusterState": 1315,
         "Simulation.ClusterSimulator": 2414,
