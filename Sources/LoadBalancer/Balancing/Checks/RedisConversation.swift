@@ -49,8 +49,7 @@ struct RedisConversation {
         guard line.elementsEqual("+PONG".utf8) else { return unexpected(line) }
         if role == nil { return .end(CheckVerdict(.passed), farewell: Self.farewell) }
         asksRole = true
-        answer.removeSubrange(...line.endIndex)
-        if answer.first == 0x0A { answer.removeFirst() }
+        answer.removeFirst(line.count + (answer[line.endIndex] == 0x0D ? 2 : 1))
         return .send(Self.command("INFO", "replication"))
     }
 
