@@ -57,8 +57,11 @@ extension IntegrationTests {
             try cluster.wait("the first is back, and follows", within: .seconds(120)) {
                 try followers(of: second, in: cluster) == 2
             }
-            let data = try cluster.shell(first, "redis-cli get words")
-            #expect(data == "two\n")
+            // The resource agent disconnects all clients once it sees that the replica is in sync.
+            try cluster.wait("the first has the newest data") {
+                let host = try #require(cluster.lab.hosts.first { $0.name == first })
+                return try host.run(["redis-cli", "get", "words"]).output.text == "two\n"
+            }
             let warnings = cluster.status(second)?.warnings ?? ["no status"]
             #expect(!warnings.contains { $0.contains("the notify action of") }, "\(warnings)")
         }
