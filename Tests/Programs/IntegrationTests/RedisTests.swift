@@ -58,10 +58,13 @@ extension IntegrationTests {
                 try followers(of: second, in: cluster) == 2
             }
             // The resource agent disconnects all clients once it sees that the replica is in sync.
-            try cluster.wait("the first has the newest data") {
-                let host = try #require(cluster.lab.hosts.first { $0.name == first })
-                return try host.run(["redis-cli", "get", "words"]).output.text == "two\n"
+            var data = ""
+            try cluster.wait("the first answers") {
+                let said = try cluster.run(first, ["redis-cli", "get", "words"])
+                data = said.output.text
+                return said.isSuccess
             }
+            #expect(data == "two\n")
             let warnings = cluster.status(second)?.warnings ?? ["no status"]
             #expect(!warnings.contains { $0.contains("the notify action of") }, "\(warnings)")
         }
