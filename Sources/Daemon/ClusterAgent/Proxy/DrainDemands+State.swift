@@ -76,7 +76,6 @@ extension DrainDemands {
 
     /// Whether a stop of the server's resource is that of its instance.
     private static func isAffected(_ server: Server, on node: NodeID?, by stop: Stop, own: NodeID) -> Bool {
-        if stop.drain?.scope == .node, node == stop.node { return true }
         guard let place = server.path == nil ? node : own else { return !stop.isClone }
         return place == stop.node
     }
