@@ -19,8 +19,11 @@ public struct TCPSockets: ~Copyable, Sendable {
 
     private var socket: NetlinkSocket
 
-    /// SOCK_DIAG_BY_FAMILY and SOCK_DESTROY.
-    private static let listType: UInt16 = 20
+    /// TCPDIAG_GETSOCK and SOCK_DESTROY.
+    ///
+    /// Every dump walks the kernel's whole hash table. This one covers both address families, for which
+    /// SOCK_DIAG_BY_FAMILY needs two; an IPv6 socket can have an IPv4 connection.
+    private static let listType: UInt16 = 18
     private static let destroyType: UInt16 = 21
     private static let identitySize: Int = 48
     /// ESTABLISHED, SYN_RECV, FIN_WAIT1, CLOSE_WAIT, LAST_ACK and CLOSING: the other end may still wait for this one.
@@ -35,7 +38,7 @@ public struct TCPSockets: ~Copyable, Sendable {
     /// Opens the socket in the calling thread's network namespace.
     public init() throws(SystemError) { socket = try NetlinkSocket(NETLINK_SOCK_DIAG) }
 
-    /// The open sockets that have one of these local or remote addresses; about 100,000 per address family at most.
+    /// The open sockets that have one of these local or remote addresses; about 100,000 at most.
     public mutating func list(local: Set<IPAddress>, remote: Set<IPAddress> = []) throws(SystemError) -> [Entry] {
         try list(Self.openStates, local: local, remote: remote)
     }
@@ -50,27 +53,25 @@ public struct TCPSockets: ~Copyable, Sendable {
         local: Set<IPAddress>,
         remote: Set<IPAddress>
     ) throws(SystemError) -> [Entry] {
-        let all: Set<IPAddress> = local.union(remote)
-        guard !all.isEmpty else { return [] }
+        guard !local.isEmpty || !remote.isEmpty else { return [] }
         let filter: [UInt8] = Self.filter(
             local.map { (Self.localCondition, $0) } + remote.map { (Self.remoteCondition, $0) }
         )
+        // An `inet_diag_req` for any socket in these states, then INET_DIAG_REQ_BYTECODE.
+        var message: NetlinkMessage = request(Self.listType, flags: NLM_F_DUMP)
+        message.append([UInt8](repeating: 0, count: 4 + Self.identitySize))
+        message.append(states)
+        message.append(UInt32(0))
+        message.appendAttribute(1, filter)
         var entries: [Entry] = []
-        // An IPv6 socket can have an IPv4 connection.
-        for family in all.contains(where: { $0.family == .v4 }) ? [AF_INET, AF_INET6] : [AF_INET6] {
-            let anySocket: [UInt8] = [UInt8](repeating: 0, count: Self.identitySize)
-            var message: NetlinkMessage = request(Self.listType, flags: NLM_F_DUMP, UInt8(family), anySocket, states)
-            // INET_DIAG_REQ_BYTECODE.
-            message.appendAttribute(1, filter)
-            do throws(SystemError) {
-                try socket.exchange(message, subject: "list TCP sockets") { answer in
-                    if let entry = Self.entry(answer.body) { entries.append(entry) }
-                }
-            } catch {
-                // An unfinished dump blocks the socket.
-                socket = try NetlinkSocket(NETLINK_SOCK_DIAG)
-                guard error.code == EOVERFLOW else { throw error }
+        do throws(SystemError) {
+            try socket.exchange(message, subject: "list TCP sockets") { answer in
+                if let entry = Self.entry(answer.body) { entries.append(entry) }
             }
+        } catch {
+            // An unfinished dump blocks the socket.
+            socket = try NetlinkSocket(NETLINK_SOCK_DIAG)
+            guard error.code == EOVERFLOW else { throw error }
         }
         return entries
     }
@@ -81,29 +82,18 @@ public struct TCPSockets: ~Copyable, Sendable {
     ///
     /// - Throws: EOPNOTSUPP where the kernel lacks `CONFIG_INET_DIAG_DESTROY`.
     public mutating func reset(_ entry: Entry) throws(SystemError) {
-        let message: NetlinkMessage = request(Self.destroyType, flags: NLM_F_ACK, entry.family, entry.identity)
+        // An `inet_diag_req_v2`.
+        var message: NetlinkMessage = request(Self.destroyType, flags: NLM_F_ACK)
+        message.append([entry.family, UInt8(IPPROTO_TCP), 0, 0])
+        message.append(Self.openStates)
+        message.append(entry.identity)
         do throws(SystemError) { try socket.exchange(message, subject: "reset a TCP socket") { _ in } } catch {
             guard error.code == ENOENT || error.code == ESTALE else { throw error }
         }
     }
 
-    /// An `inet_diag_req_v2`.
-    private mutating func request(
-        _ type: UInt16,
-        flags: Int32,
-        _ family: UInt8,
-        _ identity: [UInt8],
-        _ states: UInt32 = openStates
-    ) -> NetlinkMessage {
-        var message: NetlinkMessage = NetlinkMessage(
-            type: type,
-            flags: UInt16(NLM_F_REQUEST | flags),
-            sequence: socket.nextSequence()
-        )
-        message.append([family, UInt8(IPPROTO_TCP), 0, 0])
-        message.append(states)
-        message.append(identity)
-        return message
+    private mutating func request(_ type: UInt16, flags: Int32) -> NetlinkMessage {
+        NetlinkMessage(type: type, flags: UInt16(NLM_F_REQUEST | flags), sequence: socket.nextSequence())
     }
 
     /// Bytecode that accepts a socket if any condition holds.
