@@ -2,6 +2,7 @@ import ClusterModel
 import LoadBalancerModel
 import NodeCore
 import Primitives
+import ProxyControl
 import ReplicatedState
 import RequestCore
 import Testing
@@ -45,7 +46,9 @@ struct ProxyViewTests {
         let binds = Set(addresses.map { Endpoint(address: $0, port: 80) })
         var listener = Listener(name: "l", binds: Array(binds), mode: .tcp)
         func isPassive(_ node: UInt8, _ virtual: Set<Endpoint>) -> Bool? {
-            ProxyView.isPassive(listener, virtual, of: NodeID(node), state)
+            var planned = PlannedListener(listener)
+            ProxyView.follow([virtual], of: &planned, AddressHolders(state, seenFrom: NodeID(node)))
+            return planned.isPassive
         }
         #expect(isPassive(1, binds) == nil)
         listener.passiveCheckFactor = 5
@@ -143,9 +146,9 @@ struct ProxyViewTests {
         var configuration = ClusterConfiguration(name: "c", nodes: [])
         configuration.resources = [Resource(name: "A", kind: .virtualIP(VirtualIP(address: address, prefixLength: 24)))]
         var state = ClusterState(configuration: configuration)
-        #expect(!ProxyView.isElsewhere(address, than: NodeID(1), state))
+        #expect(AddressHolders(state, seenFrom: NodeID(1)).elsewhere.isEmpty)
         state.assignments["A"] = Assignment(node: NodeID(1), incarnation: 1, epoch: 1)
-        #expect(!ProxyView.isElsewhere(address, than: NodeID(1), state))
-        #expect(ProxyView.isElsewhere(address, than: NodeID(2), state))
+        #expect(AddressHolders(state, seenFrom: NodeID(1)).elsewhere.isEmpty)
+        #expect(AddressHolders(state, seenFrom: NodeID(2)).elsewhere == [address])
     }
 }

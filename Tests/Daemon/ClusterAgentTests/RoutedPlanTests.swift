@@ -90,7 +90,7 @@ struct RoutedPlanTests {
         var pool = PlannedListener(configuration.listeners[2])
         pool.listener.stick = Stickiness(.source)
         let entrances = RuleIndex(configuration).entrances(to: pool.listener).map { Set($0.binds) }
-        ProxyView.follow(entrances, of: &pool, on: NodeID(1), state)
+        ProxyView.follow(entrances, of: &pool, AddressHolders(state, seenFrom: NodeID(1)))
         #expect(pool.isPassive == nil && pool.stickEpoch == 7)
     }
 

@@ -47,6 +47,27 @@ struct ClusterServices {
     }
 }
 
+/// Which virtual IPs are assigned to one node, and which to others.
+struct AddressHolders {
+    /// The node's addresses, each with its newest epoch.
+    private(set) var epochs: [IPAddress: Epoch] = [:]
+    /// The addresses of other nodes, which this one has therefore stopped.
+    private(set) var elsewhere: Set<IPAddress> = []
+
+    init(_ state: ClusterState, seenFrom node: NodeID) {
+        for resource in state.configuration.resources {
+            guard case .virtualIP(let virtual) = resource.kind, let assignment = state.assignments[resource.name] else {
+                continue
+            }
+            if assignment.node == node {
+                epochs[virtual.address] = max(epochs[virtual.address] ?? 0, assignment.epoch)
+            } else {
+                elsewhere.insert(virtual.address)
+            }
+        }
+    }
+}
+
 /// What the data plane needs to know of the cluster.
 struct ProxyView: Equatable, Sendable {
     var listeners: [PlannedListener]
@@ -64,7 +85,7 @@ struct ProxyView: Equatable, Sendable {
         let configuration = core.state.configuration
         let index: RuleIndex = index ?? RuleIndex(configuration)
         let virtual = configuration.virtualAddresses
-        let elsewhere: Set<IPAddress> = Set(virtual.filter { Self.isElsewhere($0, than: core.id, core.state) })
+        let holders: AddressHolders = AddressHolders(core.state, seenFrom: core.id)
         var conditions: [NodeID: NodeCondition] = [:]
         var lossesDue: [NodeID: Int64] = [:]
         for node in configuration.nodes {
@@ -97,7 +118,7 @@ struct ProxyView: Equatable, Sendable {
             planned.lossesDue = due.isEmpty ? nil : due
             planned.starts = starts.isEmpty ? nil : starts
             if !binds.isEmpty {
-                let away = binds.filter { elsewhere.contains($0.address) }
+                let away = binds.filter { holders.elsewhere.contains($0.address) }
                 planned.awayBinds = away.isEmpty ? nil : away
             }
             index.complete(&planned)
@@ -105,11 +126,10 @@ struct ProxyView: Equatable, Sendable {
                 let entrances: [Set<Endpoint>] = index.entrances(to: listener).map { entrance in
                     Set(entrance.binds.filter { virtual.contains($0.address) })
                 }
-                Self.follow(entrances, of: &planned, on: core.id, core.state)
+                Self.follow(entrances, of: &planned, holders)
                 if listener.sticksTogether, index.entrances(to: listener).contains(where: \.hasWildcardBind) {
                     // A wildcard takes the clients of every virtual IP, so their holder's choice of the server counts.
-                    let all: Set<Endpoint> = Set(virtual.map { Endpoint(address: $0, port: 0) })
-                    planned.stickEpoch = Self.epoch(of: core.id, on: all, core.state)
+                    planned.stickEpoch = holders.epochs.values.max()
                 }
             }
             return planned
@@ -119,45 +139,11 @@ struct ProxyView: Equatable, Sendable {
     }
 
     /// Sets what depends on who holds the virtual IPs, given the virtual binds of each listener that leads to it.
-    static func follow(
-        _ entrances: [Set<Endpoint>],
-        of planned: inout PlannedListener,
-        on node: NodeID,
-        _ state: ClusterState
-    ) {
-        let binds: Set<Endpoint> = Set(entrances.joined())
-        let isAlwaysActive: Bool = entrances.contains(where: \.isEmpty)
-        planned.isPassive = isAlwaysActive ? nil : isPassive(planned.listener, binds, of: node, state)
-        if planned.listener.stick != nil { planned.stickEpoch = epoch(of: node, on: binds, state) }
-    }
-
-    /// Whether a virtual IP was given to another node; before that is decided this one has stopped it.
-    static func isElsewhere(_ address: IPAddress, than node: NodeID, _ state: ClusterState) -> Bool {
-        assignments(of: [address], state).contains { $0.node != node }
-    }
-
-    /// Whether other nodes hold all virtual IPs of a listener that is to be checked more rarely then; nil: no.
-    static func isPassive(
-        _ listener: Listener,
-        _ virtual: Set<Endpoint>,
-        of node: NodeID,
-        _ state: ClusterState
-    ) -> Bool? {
-        guard listener.passiveCheckFactor != nil, !virtual.isEmpty else { return nil }
-        return epoch(of: node, on: virtual, state) == nil ? true : nil
-    }
-
-    /// The newest epoch under which a node has one of these virtual IPs; nil where it has none.
-    static func epoch(of node: NodeID, on virtual: Set<Endpoint>, _ state: ClusterState) -> Epoch? {
-        assignments(of: Set(virtual.map(\.address)), state).filter { $0.node == node }.map(\.epoch).max()
-    }
-
-    /// To whom these virtual IPs are given, as far as they are.
-    private static func assignments(of addresses: Set<IPAddress>, _ state: ClusterState) -> [Assignment] {
-        state.configuration.resources.compactMap { resource in
-            guard case .virtualIP(let virtual) = resource.kind, addresses.contains(virtual.address) else { return nil }
-            return state.assignments[resource.name]
-        }
+    static func follow(_ entrances: [Set<Endpoint>], of planned: inout PlannedListener, _ holders: AddressHolders) {
+        let epoch: Epoch? = entrances.joined().compactMap { holders.epochs[$0.address] }.max()
+        let isVirtualOnly: Bool = !entrances.isEmpty && !entrances.contains(where: \.isEmpty)
+        planned.isPassive = planned.listener.passiveCheckFactor != nil && isVirtualOnly && epoch == nil ? true : nil
+        if planned.listener.stick != nil { planned.stickEpoch = epoch }
     }
 
     /// Whether a node's last fence is about its newest start; the log may know of one that this agent has not heard yet.
