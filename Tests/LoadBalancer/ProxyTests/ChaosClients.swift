@@ -178,7 +178,8 @@ final class Witness: Sendable {
         try client.send("POST /echo HTTP/1.1\r\nHost: a\r\n\(framing)\r\n\r\n")
         try client.send(isChunked ? Origin.chunked(body) : body)
         let response = try client.response()
-        guard response.status == 200, response.body.suffix(size).elementsEqual(body) else {
+        // Unoptimized, `elementsEqual` is so slow that the connection would reach its idle timeout on a busy machine.
+        guard response.status == 200, Array(response.body.suffix(size)) == body else {
             return "echo of \(size): \(response.status) with \(response.body.count) bytes"
         }
         let server = response["x-server"] ?? "nobody"
