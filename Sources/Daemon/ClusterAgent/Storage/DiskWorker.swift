@@ -116,8 +116,10 @@ extension DurableBatch {
         snapshot = try writes.snapshot.map {
             StoredSnapshot(index: $0.lastIndex, term: $0.lastTerm, payload: try seal.seal($0.data))
         }
-        truncateFrom = writes.replaceLogFrom
-        entries = try writes.entries.map { entry in
+        // The store keeps no entry that the snapshot covers, and refuses to truncate or append there.
+        let firstKept: LogIndex = (writes.snapshot?.lastIndex ?? 0) + 1
+        truncateFrom = writes.replaceLogFrom.map { max($0, firstKept) }
+        entries = try writes.entries.drop { $0.index < firstKept }.map { entry in
             switch entry.payload {
             case .noop: StoredEntry(index: entry.index, term: entry.term, kind: EntryKind.noop, payload: [])
             case .command(let bytes):
