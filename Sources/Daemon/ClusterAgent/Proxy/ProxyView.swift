@@ -37,7 +37,9 @@ struct ClusterServices {
         return configuration.clone(of: resource) == nil ? epochs[resource]?.values.first : nil
     }
 
-    /// Whether a resource is not assigned to a node, or to any. One that is about to stop is drained instead.
+    /// Whether a resource is not assigned to a node, or to any.
+    ///
+    /// One that is about to stop is drained instead.
     func isStopped(_ resource: ResourceName, on node: NodeID?) -> Bool {
         // An operator may start anywhere what is left to him.
         if configuration.properties.maintenanceMode || resources[resource]?.managed == false { return false }
