@@ -1,23 +1,25 @@
-/// What a core inside of this one wants done, first things first.
+/// The effects of a core, in the order in which it produced them.
 ///
-/// To carry one effect out may let that core be asked again, inside of the same call; what it wants then stands behind
-/// what it wanted before.
-struct EffectQueue<Effect: Sendable>: Sendable {
+/// Executing one effect may give that core another input; the resulting effects go behind those that still wait.
+package struct EffectQueue<Effect: Sendable>: Sendable {
     /// New ones are appended.
-    var effects: [Effect] = []
+    package var effects: [Effect] = []
     /// How many of them were handed out.
     private var done = 0
     private var isUnderWay = false
 
+    /// Makes an empty queue.
+    package init() {}
+
     /// Whether the caller has to carry them out; nobody else does until it has got them all.
-    mutating func begin() -> Bool {
+    package mutating func begin() -> Bool {
         if isUnderWay { return false }
         isUnderWay = true
         return true
     }
 
     /// Hands out the next one; nil when there is none left, which ends what `begin` began.
-    mutating func next() -> Effect? {
+    package mutating func next() -> Effect? {
         guard done < effects.count else {
             forget()
             isUnderWay = false

@@ -8,9 +8,13 @@ import RequestCore
 
 /// Hands each effect of the core to the subsystem that executes it.
 extension AgentLoop {
-    /// Executes effects in the order given, on which safety depends.
+    /// Executes effects in the order in which the core produced them, on which safety depends.
+    ///
+    /// An answer can feed the core the next change, whose log entry must not overtake one that is still queued.
     func execute(_ effects: [NodeEffect]) {
-        for effect in effects {
+        pendingEffects.effects += effects
+        guard pendingEffects.begin() else { return }
+        while let effect: NodeEffect = pendingEffects.next() {
             switch effect {
             case .send(.report(let report), let leader): unsentReport = (.report(report), leader)
             case .send(let message, let peer): links.send(.core(message), to: peer, now: Clock.monotonic())

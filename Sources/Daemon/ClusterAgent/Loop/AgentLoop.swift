@@ -50,6 +50,7 @@ final class AgentLoop {
     let alerts: AlertService
     let reports: ReportCollector
     let nodeChecks: NodeCheckService
+    var pendingEffects: EffectQueue<NodeEffect> = EffectQueue()
     var leaderRequests: RequestDesk
     /// The callers of the requests that `leaderRequests` has taken on this node, which bounds their number.
     var replies: [Random128: AdminReply] = [:]
