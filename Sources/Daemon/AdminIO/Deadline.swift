@@ -14,7 +14,13 @@ func within<Value: Sendable>(
             return nil
         }
         defer { group.cancelAll() }
-        return try await group.next() ?? nil
+        do {
+            return try await group.next() ?? nil
+        } catch is CancellationError where Task.isCancelled {
+            // Cancellation ends the timer at once, but the body may still have a result.
+            guard let value: Value = try await group.next() ?? nil else { throw CancellationError() }
+            return value
+        }
     }
 }
 

@@ -59,6 +59,26 @@ struct AdminSocketTests {
     }
 
     @Test
+    func `A request that is open when the server stops gets its handler's response, not a timeout`() async throws {
+        let directory = try TemporaryDirectory()
+        let client = AdminClient(path: "\(directory)/socket", timeoutSeconds: 20)
+        let (arrivals, arrival) = AsyncStream<Void>.makeStream()
+        let (releases, release) = AsyncStream<Void>.makeStream()
+        let server = try AdminServer(path: client.path) { _, _ in
+            arrival.finish()
+            // Like the agent's handler, this one ignores cancellation.
+            await Task { for await _ in releases {} }.value
+            return .token("late")
+        }
+        let running = Task { try await server.run() }
+        async let response = blocking { try? client.send(.status) }
+        for await _ in arrivals {}
+        running.cancel()
+        await blocking { release.finish() }
+        #expect(await response == .token("late"))
+    }
+
+    @Test
     func `Directory and socket are for root and the group alone`() async throws {
         try await serving(token) { client in
             var directory = stat()
