@@ -1,0 +1,24 @@
+import ClusterModel
+import Primitives
+import ReplicatedState
+
+/// Which virtual IPs are assigned to one node, and which to others.
+struct AddressHolders {
+    /// The node's addresses, each with its newest epoch.
+    private(set) var epochs: [IPAddress: Epoch] = [:]
+    /// The addresses of other nodes, which this one has therefore stopped.
+    private(set) var elsewhere: Set<IPAddress> = []
+
+    init(_ state: ClusterState, seenFrom node: NodeID) {
+        for resource in state.configuration.resources {
+            guard case .virtualIP(let virtual) = resource.kind, let assignment = state.assignments[resource.name] else {
+                continue
+            }
+            if assignment.node == node {
+                epochs[virtual.address] = max(epochs[virtual.address] ?? 0, assignment.epoch)
+            } else {
+                elsewhere.insert(virtual.address)
+            }
+        }
+    }
+}
