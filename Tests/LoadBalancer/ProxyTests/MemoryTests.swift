@@ -50,7 +50,7 @@ struct MemoryTests {
             let client = try TestClient(good)
             try client.send("POST /x HTTP/1.1\r\nHost: a\r\nContent-Length: \(body.count)\r\n\r\n")
             try client.send(body)
-            #expect(try client.response().body.suffix(body.count).elementsEqual(body))
+            #expect(try Array(client.response().body.suffix(body.count)) == body)
         }
         let status = try proxy.status()
         #expect(status.residentBytes < before + UInt64(Self.room) && status.listeners[1].resetForMemory == nil)

@@ -131,10 +131,7 @@ extension IntegrationTests {
             let cluster = try TestCluster.current()
             try waitForVoters(Self.three, cluster)
             try cluster.haven("ctl2", "cluster", "stop", "--all")
-            for name in ["ctl3", "ctl1"] {
-                let host = try cluster.lab.host(name)
-                try cluster.wait("the agent of \(name) ends") { try !host.run(["pgrep", "-x", "havend"]).isSuccess }
-            }
+            for host in ["ctl3", "ctl1"] { try cluster.waitForAgentExit(on: host) }
             for host in ["ctl3", "ctl1"] { try cluster.haven(host, "cluster", "start") }
             let view = try cluster.waitUntil("two start it", on: "ctl1") { $0.quorum.isQuorate }
             #expect(view.quorum.voters.map(\.node) == Self.three)

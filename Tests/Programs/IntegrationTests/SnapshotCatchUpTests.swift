@@ -36,8 +36,7 @@ extension IntegrationTests {
                 print(*sqlite3.connect("/var/lib/haven/state.db").execute("SELECT count(*) FROM snapshot").fetchone())
                 """
             for name in hosts {
-                let host = try cluster.lab.host(name)
-                try cluster.wait("the agent of \(name) ends") { try !host.run(["pgrep", "-x", "havend"]).isSuccess }
+                try cluster.waitForAgentExit(on: name)
                 try #require(try cluster.shell(name, "python3 -", input: query).hasPrefix("1"))
             }
             for host in hosts { try cluster.haven(host, "cluster", "start") }

@@ -126,6 +126,10 @@ struct TestCluster: Sendable {
         )
     }
 
+    func waitForAgentExit(on host: String) throws {
+        try wait("the agent of \(host) ends") { try !run(host, ["pgrep", "-x", "havend"]).isSuccess }
+    }
+
     /// A virtual IP of the service network, as a resource of that name.
     func createAddress(_ address: String, named name: String = "VirtualIP") throws {
         try haven("ctl1", "resource", "create", name, "IPaddr2", "ip=\(address)", "cidr_netmask=24")
