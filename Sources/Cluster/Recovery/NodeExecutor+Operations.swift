@@ -102,6 +102,9 @@ extension NodeExecutor {
         now: Instant
     ) {
         switch outcome {
+        case .notRunning where isSuperseded(cell):
+            // It stays unprobed, because it may run under the present definition.
+            cell.resource = configuration?.resource(named: cell.resource.name) ?? cell.resource
         case .notRunning: cell.phase = .stopped
         case .succeeded: markFound(&cell, by: probe, now: now)
         case .failed(let reason), .obstructed(let reason):

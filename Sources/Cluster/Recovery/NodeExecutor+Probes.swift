@@ -9,6 +9,8 @@ public struct ProbeRequests: Hashable, Sendable {
     var version: ConfigurationVersion = 0
     /// Whether this agent stops and leaves its resources running.
     var leavesRunning: Bool = false
+    /// What an earlier agent of this node may have left running, and the configuration no longer has.
+    var orphans: [Resource] = []
 
     init() {}
 
@@ -17,6 +19,9 @@ public struct ProbeRequests: Hashable, Sendable {
         ledger = state.probes ?? ProbeLedger()
         version = state.version
         leavesRunning = state.leavesRunning(node, incarnation)
+        orphans = (ledger.unconfigured ?? [:]).values.filter { unit in
+            state.assignments[unit.name].map { $0.node == node && $0.incarnation < incarnation } == true
+        }.sorted { $0.name < $1.name }
     }
 }
 

@@ -79,16 +79,11 @@ extension NodeExecutor {
                 cells[resource.name]?.isNew = wasCurrent && former?.resources.contains { $0.name == name } == false
                 continue
             }
-            // What it was started with is needed to stop it; only what does not matter for that is taken over.
-            if cell.resource.kind == resource.kind {
-                cell.resource = resource
-            } else if cell.resource.isAddress, cell.phase == .stopped, cell.epoch == 0, cell.operation == nil {
-                // It was probed under a replayed definition, and an earlier agent may have left the present address.
-                cell = ResourceCell(resource: resource)
-            } else if self.isRedefined(resource, since: former) {
-                cell.endBackOff(now: now)
-            }
+            cell.follow(resource, former: former, isReplay: !wasCurrent, now: now)
             cells[resource.name] = cell
+        }
+        for orphan in probeRequests.orphans where cells[orphan.name] == nil {
+            cells[orphan.name] = ResourceCell(resource: orphan)
         }
         names = cells.keys.sorted()
         if let sheet {
@@ -96,10 +91,6 @@ extension NodeExecutor {
             for name in names { cells[name]?.wanted = orders[name] }
         }
         return true
-    }
-
-    private func isRedefined(_ resource: Resource, since former: ClusterConfiguration?) -> Bool {
-        former?.resource(named: resource.name)?.kind != resource.kind
     }
 
     /// Forgets resources that are gone from the configuration, are down and are not ordered.

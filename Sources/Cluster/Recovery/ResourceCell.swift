@@ -143,6 +143,18 @@ struct ResourceCell: Sendable {
     /// Whether it was neither started nor found running here.
     var isOnlyProbed: Bool { epoch == 0 && !wasFound }
 
+    /// Takes over the configured definition, unless the present one is still needed for a stop.
+    mutating func follow(_ configured: Resource, former: ClusterConfiguration?, isReplay: Bool, now: Instant) {
+        if resource.kind == configured.kind {
+            resource = configured
+        } else if resource.isAddress || isReplay, phase == .stopped, epoch == 0, operation == nil {
+            // It was probed under a replayed definition, and an earlier agent may have started the present one.
+            self = ResourceCell(resource: configured)
+        } else if former?.resource(named: configured.name)?.kind != configured.kind {
+            endBackOff(now: now)
+        }
+    }
+
     /// The cause of its failures may be gone: the next start is not delayed.
     mutating func endBackOff(now: Instant) {
         repetition = 0

@@ -46,11 +46,8 @@ extension ClusterState {
         let abandoned: [ResourceName] = wasManaged.filter { !$0.value && !names.contains($0.key) }.keys.sorted()
         updateProbes { ledger, state in
             ledger.request(due)
-            for unit in ledger.replaced.keys.sorted() where names.contains(UnitName.configured(unit)) {
-                ledger.released(unit)
-            }
-            ledger.requests = ledger.requests.filter { names.contains($0.key) }
-            ledger.replacing = ledger.replacing.filter { names.contains($0.key) }
+            ledger.forgetRequests(except: names)
+            ledger.keepDefinitions(of: state.assignments.keys, from: former, missingIn: state.configuration)
             ledger.leftRunning = ledger.leftRunning.filter { state.configuration.node($0.key) != nil }
             ledger.abandoned.removeAll(where: names.contains)
             ledger.abandoned = (ledger.abandoned + abandoned).suffix(ProbeLedger.mostAbandoned)

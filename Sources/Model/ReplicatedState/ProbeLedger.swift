@@ -1,4 +1,4 @@
-import ClusterModel
+public import ClusterModel
 public import Primitives
 
 /// Which probes the cluster has requested, and what it has left running (protocol level 4).
@@ -16,6 +16,10 @@ public struct ProbeLedger: Hashable, Codable, Sendable {
     public var replacing: [ResourceName: ConfigurationVersion] = [:]
     /// The assigned units that those changes removed.
     public var replaced: [ResourceName: ConfigurationVersion] = [:]
+    /// The last definitions of units that are still assigned but no longer configured; nil for none.
+    ///
+    /// An agent that restarts meanwhile needs them to stop what its predecessor started.
+    public var unconfigured: [ResourceName: Resource]?
     /// Resources that were deleted while unmanaged, oldest first; no node stops them.
     public var abandoned: [ResourceName] = []
     /// The units that each node kept in `cluster stop --leave-running`, until it returns or is confirmed off.
@@ -38,8 +42,31 @@ public struct ProbeLedger: Hashable, Codable, Sendable {
         for resource in resources { requests[resource] = last }
     }
 
+    /// Drops the requests for deleted resources, and the wait for a removed unit that is configured again.
+    mutating func forgetRequests(except configured: Set<ResourceName>) {
+        for unit in replaced.keys.sorted() where configured.contains(UnitName.configured(unit)) { released(unit) }
+        requests = requests.filter { configured.contains($0.key) }
+        replacing = replacing.filter { configured.contains($0.key) }
+    }
+
+    /// Updates `unconfigured` after a change of the configuration.
+    mutating func keepDefinitions(
+        of assigned: some Sequence<ResourceName>,
+        from former: ClusterConfiguration,
+        missingIn configuration: ClusterConfiguration
+    ) {
+        let units: Set<ResourceName> = Set(configuration.resources.flatMap { configuration.unitNames(of: $0.name) })
+        var kept: [ResourceName: Resource] = [:]
+        for unit in assigned where !units.contains(unit) {
+            kept[unit] = unconfigured?[unit] ?? former.resource(named: unit)
+        }
+        unconfigured = kept.isEmpty ? nil : kept
+    }
+
     /// A probe under the new name may have seen the removed unit, so it is repeated.
     mutating func released(_ unit: ResourceName) {
+        unconfigured?[unit] = nil
+        if unconfigured?.isEmpty == true { unconfigured = nil }
         guard let version = replaced.removeValue(forKey: unit), !replaced.values.contains(version) else { return }
         request(Array(replacing.filter { $0.value == version }.keys))
         replacing = replacing.filter { $0.value != version }

@@ -92,6 +92,17 @@ struct RedefinitionTests {
         #expect(script.states == (leaderVersion == 1 ? [] : ["db@0 unknown 1"]))
     }
 
+    @Test(arguments: [false, true])
+    func `A restarted agent probes again with the definition that the replay brings`(probeEndsFirst: Bool) {
+        var script = ExecutorScript(Clusters.three())
+        script.give(.configuration(Self.configuration("wrong"), version: 2))
+        if probeEndsFirst { script.end("probe db", .notRunning) }
+        script.give(.configuration(corrected, version: 3))
+        if !probeEndsFirst { script.end("probe db", .notRunning) }
+        #expect(script.open["probe db"]?.resource.kind == corrected.resources[0].kind)
+        #expect(script.report?.version != 3)
+    }
+
     @Test(arguments: [OperationOutcome.failed("invalid"), .timedOut])
     func `What was started is stopped with the definition that started it`(start: OperationOutcome) {
         var script = starting()

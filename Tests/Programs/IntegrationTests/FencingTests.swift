@@ -13,7 +13,7 @@ extension IntegrationTests {
         @Test
         func `A node that lost its power is fenced over IPMI, and what must not run twice starts only then`() throws {
             let cluster = try TestCluster.current()
-            try createIPMIDevices(cluster)
+            try cluster.createIPMIDevices()
             try createWork(cluster)
             let active = try placeTogether(cluster)
             let other = try #require(["ctl1", "ctl2", "ctl3"].first { $0 != active })
@@ -22,7 +22,7 @@ extension IntegrationTests {
             let hold = """
                 add table ip hold
                 add chain ip hold replies { type filter hook input priority 0; }
-                add rule ip hold replies ip saddr \(Self.controllerAddress(active)) drop
+                add rule ip hold replies ip saddr \(TestCluster.controllerAddress(active)) drop
                 """
             for host in survivors { try cluster.shell(host, "nft '\(hold)'") }
             try cluster.lab.power(.off, active)
@@ -69,8 +69,8 @@ extension IntegrationTests {
         func `An operator fences a node, which comes back`(agent: String) throws {
             let cluster = try TestCluster.current()
             try deleteDevices(cluster)
-            let address = agent == "fence_ipmilan" ? { "\($0)-bmc" } : Self.controllerAddress
-            try createIPMIDevices(cluster, agent: agent, addressOf: address)
+            let address = agent == "fence_ipmilan" ? { "\($0)-bmc" } : TestCluster.controllerAddress
+            try cluster.createIPMIDevices(agent: agent, addressOf: address)
             let checks = try cluster.haven("ctl1", "stonith", "check")
             #expect(checks.contains("ipmi-ctl2: ok in") && checks.contains("ctl2 is on"), "\(checks)")
             let leader = try #require(cluster.status("ctl1")?.quorum.leader)
@@ -93,7 +93,7 @@ extension IntegrationTests {
         func `An operator fences the leader, which hands over to the node that does it`() throws {
             let cluster = try TestCluster.current()
             try deleteDevices(cluster)
-            try createIPMIDevices(cluster)
+            try cluster.createIPMIDevices()
             let leader = try #require(cluster.status("ctl1")?.quorum.leader)
             let other = try #require(["ctl1", "ctl2", "ctl3"].first { $0 != leader })
             let first = try #require(try cluster.lab.host(leader).firstProcess)
@@ -114,7 +114,7 @@ extension IntegrationTests {
             for host in cluster.lab.hosts {
                 try TestCluster.shell(host, "umask 077; printf wrongwrong >/etc/haven-lab/wrong.password")
             }
-            try createIPMIDevices(cluster, passwordOf: { _ in "wrong" }, on: other)
+            try cluster.createIPMIDevices(passwordOf: { _ in "wrong" }, on: other)
             try cluster.lab.power(.off, active)
             // The address needs no fence: it moves when the lease is over, which may be later than the failure.
             let status = try cluster.waitUntil("the failure is told, and the address is elsewhere", on: other) {
@@ -128,7 +128,7 @@ extension IntegrationTests {
             #expect(!text.contains("wrongwrong"))
             // With the right one the fence that is tried again succeeds, and then all runs.
             try deleteDevices(cluster, on: other)
-            try createIPMIDevices(cluster, on: other)
+            try cluster.createIPMIDevices(on: other)
             try cluster.waitUntil("the database runs", on: other) {
                 $0.place(of: "Database").map { $0 != active } == true
             }
@@ -143,7 +143,7 @@ extension IntegrationTests {
             let active = try placeTogether(cluster)
             let other = try #require(["ctl1", "ctl2", "ctl3"].first { $0 != active })
             // Nothing has this address: requests vanish.
-            try createIPMIDevices(cluster, addressOf: { _ in "10.99.2.99" }, on: other)
+            try cluster.createIPMIDevices(addressOf: { _ in "10.99.2.99" }, on: other)
             try cluster.haven(other, "property", "set", "stonith-timeout=5s")
             try cluster.lab.power(.off, active)
             let early = try cluster.waitUntil("the address is back", on: other) {
@@ -159,37 +159,11 @@ extension IntegrationTests {
             // The agents that wait for a BMC keep no agent of the cluster from its work.
             try cluster.haven(other, "property", "set", "stonith-timeout=30s")
             try deleteDevices(cluster, on: other)
-            try createIPMIDevices(cluster, on: other)
+            try cluster.createIPMIDevices(on: other)
             try cluster.waitUntil("the database runs", on: other) {
                 $0.place(of: "Database").map { $0 != active } == true
             }
             try cluster.waitUntil("all are back", on: other) { $0.online.count == 3 }
-        }
-
-        private static func controllerAddress(_ node: String) -> String { "10.99.2.20\(node.suffix(1))" }
-
-        private func createIPMIDevices(
-            _ cluster: TestCluster,
-            agent: String = "fence_haven_ipmi",
-            passwordOf file: (String) -> String = { $0 },
-            addressOf controller: (String) -> String = controllerAddress,
-            on host: String = "ctl1"
-        ) throws {
-            for node in ["ctl1", "ctl2", "ctl3"] {
-                try cluster.haven(
-                    host,
-                    "stonith",
-                    "create",
-                    "ipmi-\(node)",
-                    agent,
-                    "ip=\(controller(node))",
-                    "username=haven",
-                    "lanplus=1",
-                    "cipher=3",
-                    "password=@/etc/haven-lab/\(file(node)).password",
-                    "pcmk_host_list=\(node)"
-                )
-            }
         }
 
         private func deleteDevices(_ cluster: TestCluster, on host: String = "ctl1") throws {

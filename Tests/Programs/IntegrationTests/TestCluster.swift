@@ -135,6 +135,24 @@ struct TestCluster: Sendable {
         try haven("ctl1", "resource", "create", name, "IPaddr2", "ip=\(address)", "cidr_netmask=24")
     }
 
+    static func controllerAddress(_ node: String) -> String { "10.99.2.20\(node.suffix(1))" }
+
+    /// One fence device for each of the first three hosts.
+    func createIPMIDevices(
+        agent: String = "fence_haven_ipmi",
+        passwordOf file: (String) -> String = { $0 },
+        addressOf controller: (String) -> String = controllerAddress,
+        on host: String = "ctl1"
+    ) throws {
+        for node in ["ctl1", "ctl2", "ctl3"] {
+            let access = "ip=\(controller(node)) username=haven password=@/etc/haven-lab/\(file(node)).password"
+            try shell(
+                host,
+                "haven stonith create ipmi-\(node) \(agent) \(access) lanplus=1 cipher=3 pcmk_host_list=\(node)"
+            )
+        }
+    }
+
     /// What a client gets from a URL; nil when nothing answers.
     func fetch(_ url: String, _ options: [String] = []) throws -> String? {
         let result = try lab.client.run(["curl", "--silent", "--max-time", "1"] + options + [url])

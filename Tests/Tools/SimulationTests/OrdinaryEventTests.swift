@@ -106,6 +106,26 @@ struct OrdinaryEventTests {
         #expect(simulator.state.strays == nil && simulator.fences == 0 && simulator.unfinished == nil)
     }
 
+    @Test(arguments: [false, true], 1...2 as ClosedRange<UInt64>)
+    func `A restarted agent stops a resource that was deleted while it was down`(isCloned: Bool, seed: UInt64) throws {
+        var simulator = try started(options(), seed: seed)
+        simulator.configure {
+            $0 = withOrderedClone().configuration
+            if !isCloned { $0.clones = nil }
+        }
+        try simulator.run(for: .seconds(2))
+        let unit = isCloned ? "broker:n2" : "broker"
+        let holder = try #require(simulator.places(of: unit).first)
+        simulator.killAgent(holder)
+        try simulator.run(for: .seconds(2))
+        simulator.configure { $0 = options().configuration }
+        try simulator.run(for: .milliseconds(200))
+        try #require(simulator.state.configuration.resource(named: "broker") == nil)
+        simulator.startAgent(holder)
+        try expect(within: .seconds(5), &simulator) { $0.state.assignments[unit] == nil }
+        #expect(simulator.places(of: unit).isEmpty && simulator.fences == 0)
+    }
+
     @Test(arguments: [false, true])
     func `Without fence devices adoption waits for the new watchdog`(onLeader: Bool) throws {
         var options = options()

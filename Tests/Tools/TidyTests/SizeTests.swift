@@ -16,13 +16,13 @@ struct SizeTests {
         "ClusterModel.ClusterConfiguration": 2866,
         "Consensus.ConsensusCore": 2641,
         "HavenCommands.ResourceCommand": 1461,
-        "NodeCore.NodeCore": 1360,
+        "NodeCore.NodeCore": 1356,
         "PacemakerCIB.CIBImport": 1957,
         "Placement.Scheduler": 1674,
         "Proxy.Loop": 3452,
-        "Recovery.NodeExecutor": 1774,
+        "Recovery.NodeExecutor": 1768,
         "Recovery.RecoveryCore": 2290,
-        "ReplicatedState.ClusterState": 1315,
+        "ReplicatedState.ClusterState": 1312,
         "Simulation.ClusterSimulator": 2414,
     ]
 
