@@ -44,7 +44,7 @@ public struct NodeCore: Sendable {
     var replay: ReplayDetector
     /// Present while entries are applied whose result has not been passed on.
     var unpublished: UnpublishedChanges?
-    var replayCost: ReplayCost = ReplayCost()
+    var snapshots: SnapshotSchedule = SnapshotSchedule()
     var proposals: ProposalTracker = ProposalTracker()
     var levelGate: ProtocolLevelGate
     var timers: ExpiryTimers = ExpiryTimers()
@@ -232,6 +232,7 @@ public struct NodeCore: Sendable {
         proposeHousekeeping(now: now, into: &effects)
         takeOverPowerOns(now: now, into: &effects)
         leaveIfDone(now: now, into: &effects)
+        if !executor.needsFormerDefinition, snapshots.takeOutdated() { consensus.isSnapshotDue = true }
         updateDeadline()
     }
 

@@ -112,6 +112,7 @@ extension NodeExecutor {
             cell.phase = .stopping(.rest)
         case .timedOut, .cancelled: cell.phase = .stopping(.rest)
         }
+        if cell.isStopping, isSuperseded(cell) { cell.isProbeDue = true }
     }
 
     private func endStart(_ cell: inout ResourceCell, _ outcome: OperationOutcome, now: Instant) {

@@ -9,7 +9,7 @@ public struct ProbeRequests: Hashable, Sendable {
     var version: ConfigurationVersion = 0
     /// Whether this agent stops and leaves its resources running.
     var leavesRunning: Bool = false
-    /// What an earlier agent of this node may have left running, and the configuration no longer has.
+    /// The units that are no longer configured and must stop, and that an earlier agent of this node may have started.
     var orphans: [Resource] = []
 
     init() {}
@@ -21,6 +21,7 @@ public struct ProbeRequests: Hashable, Sendable {
         leavesRunning = state.leavesRunning(node, incarnation)
         orphans = (ledger.unconfigured ?? [:]).values.filter { unit in
             state.assignments[unit.name].map { $0.node == node && $0.incarnation < incarnation } == true
+                && state.probes?.abandoned.contains(UnitName.configured(unit.name)) != true
         }.sorted { $0.name < $1.name }
     }
 }

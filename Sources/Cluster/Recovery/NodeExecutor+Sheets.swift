@@ -19,7 +19,7 @@ extension NodeExecutor {
         }
         isReturning = false
         left = Set((new.leave ?? []) + (new.adopt ?? []))
-        let orders = Dictionary(new.run.map { ($0.resource, $0.epoch) }, uniquingKeysWith: max)
+        let orders = new.epochs
         for name in names { cells[name]?.wanted = orders[name] }
         return true
     }
@@ -28,7 +28,7 @@ extension NodeExecutor {
     ///
     /// - Returns: Whether anything changed.
     private mutating func takeBack(_ new: OrderSheet) -> Bool {
-        let orders = Dictionary(new.run.map { ($0.resource, $0.epoch) }, uniquingKeysWith: max)
+        let orders = new.epochs
         var changed = false
         for name in names {
             guard let wanted = cells[name]?.wanted, orders[name].map({ $0 < wanted }) ?? true else { continue }
@@ -84,12 +84,11 @@ extension NodeExecutor {
         }
         for orphan in probeRequests.orphans where cells[orphan.name] == nil {
             cells[orphan.name] = ResourceCell(resource: orphan)
+            mostPromoted = max(mostPromoted, orphan.copy?.promoted ?? 0)
         }
+        redefined = configured.filter { cells[$0.name]?.resource.kind != $0.kind }
         names = cells.keys.sorted()
-        if let sheet {
-            let orders = Dictionary(sheet.run.map { ($0.resource, $0.epoch) }, uniquingKeysWith: max)
-            for name in names { cells[name]?.wanted = orders[name] }
-        }
+        if let orders = sheet?.epochs { for name in names { cells[name]?.wanted = orders[name] } }
         return true
     }
 
@@ -105,5 +104,12 @@ extension NodeExecutor {
         guard !gone.isEmpty else { return }
         for name in gone { cells[name] = nil }
         names = cells.keys.sorted()
+    }
+}
+
+extension OrderSheet {
+    /// The epoch under which each unit is ordered to run.
+    fileprivate var epochs: [ResourceName: Epoch] {
+        Dictionary(run.map { ($0.resource, $0.epoch) }, uniquingKeysWith: max)
     }
 }

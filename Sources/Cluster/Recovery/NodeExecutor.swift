@@ -42,6 +42,8 @@ public struct NodeExecutor: Sendable {
     /// The names of what is configured to run here, or could be.
     var units: Set<ResourceName> = []
     var cells: [ResourceName: ResourceCell] = [:]
+    /// The configured units whose cells had another definition when the configuration was applied.
+    var redefined: [Resource] = []
     /// The names of `cells` in order, so that effects are.
     var names: [ResourceName] = []
     var lease: NodeLease = NodeLease()
@@ -149,6 +151,9 @@ public struct NodeExecutor: Sendable {
 
     /// The sheet that is followed; nil since the last lease ended.
     var sheet: OrderSheet? { sheets.current }
+
+    /// Whether something may still run under a definition that the configuration has replaced.
+    public var needsFormerDefinition: Bool { redefined.contains { cells[$0.name]?.mayRun(unlike: $0) == true } }
 
     private var freezesWithoutQuorum: Bool { configuration?.properties.withoutQuorum == .freeze }
 

@@ -155,6 +155,9 @@ struct ResourceCell: Sendable {
         }
     }
 
+    /// Whether it may be running with another agent or other parameters than the configured ones.
+    func mayRun(unlike configured: Resource) -> Bool { !isDown && resource.kind != configured.kind }
+
     /// The cause of its failures may be gone: the next start is not delayed.
     mutating func endBackOff(now: Instant) {
         repetition = 0

@@ -103,6 +103,28 @@ struct RedefinitionTests {
         #expect(script.report?.version != 3)
     }
 
+    @Test
+    func `A failed probe under a replayed definition is repeated with the present one`() {
+        var script = ExecutorScript(Clusters.three())
+        script.give(.configuration(Self.configuration("wrong"), version: 2))
+        script.give(.configuration(corrected, version: 3))
+        script.end("probe db", .timedOut)
+        script.end("stop db")
+        #expect(script.open["probe db"]?.resource.kind == corrected.resources[0].kind)
+    }
+
+    @Test(arguments: [false, true])
+    func `A restarted agent looks for a deleted resource only if it was managed`(isManaged: Bool) {
+        var core = CoreScript(corrected.changed { $0.resources[0].managed = isManaged }, after: .give("db", to: 1))
+        core.apply(.raiseLevel(ProbeLedger.protocolLevel))
+        core.configure { $0.resources = [] }
+        #expect(core.state.probes?.unconfigured?["db"] != nil)
+        var script = ExecutorScript(Clusters.three())
+        script.give(.probeRequests(ProbeRequests(core.state, node: NodeID(1), incarnation: 2)))
+        script.give(.configuration(core.state.configuration, version: 9))
+        #expect(script.pending == (isManaged ? ["probe db"] : []))
+    }
+
     @Test(arguments: [OperationOutcome.failed("invalid"), .timedOut])
     func `What was started is stopped with the definition that started it`(start: OperationOutcome) {
         var script = starting()

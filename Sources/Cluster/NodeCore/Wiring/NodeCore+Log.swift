@@ -123,10 +123,8 @@ extension NodeCore {
             unpublished = before
             return
         }
-        if replayCost.add(changes: state.version - before.revision.version, to: state.configuration) {
-            consensus.isSnapshotDue = true
-        }
-        if before.outdatesSnapshot(state, on: id) { consensus.isSnapshotDue = true }
+        let changes: UInt64 = state.version - before.revision.version
+        if snapshots.applied(changes, from: before.resources, to: state, on: id) { consensus.isSnapshotDue = true }
         if isLeading { replay.noteUpToDate(now: now) }
         if state.version != before.revision.version {
             timers.trackDrains(in: state.configuration, isCurrent: isCurrent, now: now, wallClock: wallClock)
@@ -166,7 +164,7 @@ extension NodeCore {
         } catch {
             return stop(for: error, in: "a snapshot", into: &effects)
         }
-        (unpublished, replayCost) = (nil, ReplayCost())
+        (unpublished, snapshots) = (nil, SnapshotSchedule())
         restoreTimers(now: now)
         stateChanged(isReconfigured: true, beganLeading: false, now: now, into: &effects)
     }
@@ -252,27 +250,13 @@ extension NodeCore {
 struct UnpublishedChanges: Sendable {
     fileprivate let revision: ConfigurationRevision
     fileprivate let bans: [StandingOrder]?
-    private let abandoned: ResourceName?
-    private let leftRunning: [NodeID: [ResourceName]]?
-    private let resources: [Resource]
+    fileprivate let resources: SnapshotSchedule.KnownResources
     /// Whether the node had caught up with the log.
     fileprivate let isCurrent: Bool
 
     fileprivate init(to state: ClusterState, isCurrent: Bool) {
         (revision, bans, self.isCurrent) = (ConfigurationRevision(state), state.standingOrders, isCurrent)
-        (abandoned, leftRunning) = (state.probes?.abandoned.last, state.probes?.leftRunning)
-        resources = state.configuration.resources
-    }
-
-    /// Whether an agent that restarted from an older snapshot would misjudge the resources that it finds running.
-    fileprivate func outdatesSnapshot(_ state: ClusterState, on node: NodeID) -> Bool {
-        if state.probes?.abandoned.last != abandoned || state.probes?.leftRunning[node] != leftRunning?[node] {
-            return true
-        }
-        let configured: [Resource] = state.configuration.resources
-        guard state.version != revision.version, configured != resources else { return false }
-        let kinds: [ResourceName: ResourceKind] = Dictionary(resources.map { ($0.name, $0.kind) }) { first, _ in first }
-        return configured.contains { resource in kinds[resource.name].map { $0 != resource.kind } == true }
+        resources = SnapshotSchedule.KnownResources(state)
     }
 }
 
