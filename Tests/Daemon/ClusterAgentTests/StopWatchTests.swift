@@ -13,6 +13,17 @@ struct StopWatchTests {
         StopWatch([Self.node: 7], unreachable: unreachable, lostAfter: lostAfter, deadline: Self.deadline)
     }
 
+    @Test(arguments: [false, true])
+    func `A node that has left and waits for others counts as stopped once its proxy must be gone`(hasLeft: Bool) {
+        var watch = watch()
+        for seconds in [100, 115, 116] {
+            #expect(!watch.isOver)
+            watch.advance(now: .zero + .seconds(seconds)) { _ in .init(incarnation: 7, hasLeft: hasLeft, silence: .zero)
+            }
+        }
+        #expect(watch.outcomes[Self.node] == (hasLeft ? .stopped : nil))
+    }
+
     @Test(
         arguments: [
             (7, false, 0, nil), (7, true, 900, nil), (7, true, 1000, .stopped), (7, false, 9000, nil),

@@ -1,10 +1,12 @@
 import AdminAPI
+import ClusterSetup
 import Primitives
 
 /// Follows nodes that were asked to stop until each agent has ended.
 ///
 /// An agent that has left says so in its heartbeats, and sends them until its proxy and guard are gone. Silence after
-/// that announcement therefore means that nothing of Haven runs there.
+/// that announcement therefore means that nothing of Haven runs there. An agent that is still heard when those must be
+/// gone is itself waiting for other nodes, perhaps for this one, and counts as stopped too.
 struct StopWatch {
     /// What became of a node.
     enum Outcome: Equatable {
@@ -32,6 +34,7 @@ struct StopWatch {
     static let vanishFactor: Int = 10
 
     private var pending: [NodeID: Incarnation]
+    private var leftSince: [NodeID: Instant] = [:]
     private let silence: Duration
     private let deadline: Instant
     private(set) var outcomes: [NodeID: Outcome] = [:]
@@ -50,10 +53,12 @@ struct StopWatch {
     mutating func advance(now: Instant, observe: (NodeID) -> Observation) {
         for (node, incarnation) in pending {
             let seen: Observation = observe(node)
+            if seen.hasLeft, leftSince[node] == nil { leftSince[node] = now }
+            let hasWoundDown: Bool = leftSince[node].map { now >= $0 + AgentService.helperTimeout + silence } ?? false
             if seen.incarnation > incarnation {
                 // An agent that crashed while leaving is back, or an operator has started it again.
                 settle(node, .running)
-            } else if seen.hasLeft, seen.silence >= silence {
+            } else if seen.hasLeft, seen.silence >= silence || hasWoundDown {
                 settle(node, .stopped)
             } else if seen.silence >= silence * Self.vanishFactor {
                 settle(node, .vanished)
