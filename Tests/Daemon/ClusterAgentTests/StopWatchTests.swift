@@ -48,7 +48,7 @@ struct StopWatchTests {
     func `A slow profile needs a longer silence, and the deadline ends the wait`() {
         var watch = watch(lostAfter: .seconds(3))
         let seen = StopWatch.Observation(incarnation: 7, hasLeft: true, silence: .seconds(2))
-        watch.advance(now: .zero) { _ in seen }
+        watch.advance(now: .zero + .seconds(599)) { _ in seen }
         #expect(!watch.isOver)
         watch.advance(now: Self.deadline) { _ in seen }
         #expect(watch.outcomes == [Self.node: .running])
