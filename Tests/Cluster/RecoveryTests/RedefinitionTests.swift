@@ -125,6 +125,25 @@ struct RedefinitionTests {
         #expect(script.pending == (isManaged ? ["probe db"] : []))
     }
 
+    @Test
+    func `A restarted agent demotes a deleted clone's instance before it stops it`() {
+        let promotable = corrected.changed { $0.clones = [ResourceClone(of: "db", promoted: 1)] }
+        var core = CoreScript(promotable, after: .give("db:n1", to: 1), .give("db:promoted", to: 1))
+        core.apply(.raiseLevel(ProbeLedger.protocolLevel))
+        core.configure { ($0.resources, $0.clones) = ([], nil) }
+        var script = ExecutorScript(Clusters.three())
+        script.give(.probeRequests(ProbeRequests(core.state, node: NodeID(1), incarnation: 2)))
+        script.give(.configuration(core.state.configuration, version: 9))
+        for unit in ["db:n1", "db:promoted"] { script.end("probe \(unit)") }
+        script.lease(for: 100_000)
+        script.order([:], 1, version: 9)
+        for step in ["stop db:promoted", "stop db:n1"] {
+            #expect(script.pending == [step])
+            script.end(step)
+        }
+        #expect(script.pending.isEmpty && script.states.isEmpty)
+    }
+
     @Test(arguments: [OperationOutcome.failed("invalid"), .timedOut])
     func `What was started is stopped with the definition that started it`(start: OperationOutcome) {
         var script = starting()
