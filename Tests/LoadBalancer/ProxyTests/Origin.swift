@@ -16,11 +16,11 @@ final class Origin: Sendable {
     private let accepted = Atomic<Int>(0)
     private let served = Atomic<Int>(0)
     private let last = Mutex<[UInt8]>([])
-    private let threads = Mutex<[SendableThread]>([])
+    private let acceptor = Mutex<SendableThread?>(nil)
     /// What `/work` and `/hold` do.
     let desk = WorkDesk()
 
-    // SAFETY: joined by the owner only, after all have been started.
+    // SAFETY: joined by the owner only.
     private struct SendableThread: @unchecked Sendable { let thread: TestThread }
 
     /// Listens on a free port, or at the path of a Unix socket.
@@ -38,7 +38,7 @@ final class Origin: Sendable {
             guard let pointer = UnsafeRawPointer(bitPattern: address) else { return }
             Unmanaged<Origin>.fromOpaque(pointer).takeUnretainedValue().accept()
         }
-        threads.withLock { $0.append(SendableThread(thread: thread)) }
+        acceptor.withLock { $0 = SendableThread(thread: thread) }
     }
 
     deinit { stop() }
@@ -62,11 +62,14 @@ final class Origin: Sendable {
         _ = haven_shutdown(listening, Int32(SHUT_RDWR))
         closeConnections()
         desk.release(10_000)
-        for entry in threads.withLock({ $0 }) { entry.thread.join() }
+        acceptor.withLock { $0 }?.thread.join()
         _ = haven_close(listening)
     }
 
     private func accept() {
+        // A thread keeps its stack until it is joined, so the reuse of a descriptor joins the one that closed it.
+        var serving: [Int32: TestThread] = [:]
+        defer { for thread in serving.values { thread.join() } }
         while !stopped.load(ordering: .relaxed) {
             guard haven_poll_one(listening, Int16(POLLIN), 60_000) > 0 else { continue }
             guard let (number, _) = try? StreamSocket.accept(from: listening) else { continue }
@@ -74,11 +77,11 @@ final class Origin: Sendable {
             open.withLock { _ = $0.insert(number) }
             if stopped.load(ordering: .relaxed) { _ = haven_shutdown(number, Int32(SHUT_RDWR)) }
             let address = UInt(bitPattern: Unmanaged.passUnretained(self).toOpaque())
-            let thread = TestThread {
+            serving[number]?.join()
+            serving[number] = TestThread {
                 guard let pointer = UnsafeRawPointer(bitPattern: address) else { return }
                 Unmanaged<Origin>.fromOpaque(pointer).takeUnretainedValue().serve(number)
             }
-            threads.withLock { $0.append(SendableThread(thread: thread)) }
         }
     }
 
