@@ -16,12 +16,9 @@ final class Origin: Sendable {
     private let accepted = Atomic<Int>(0)
     private let served = Atomic<Int>(0)
     private let last = Mutex<[UInt8]>([])
-    private let acceptor = Mutex<SendableThread?>(nil)
+    private let acceptor = Mutex<TestThread?>(nil)
     /// What `/work` and `/hold` do.
     let desk = WorkDesk()
-
-    // SAFETY: joined by the owner only.
-    private struct SendableThread: @unchecked Sendable { let thread: TestThread }
 
     /// Listens on a free port, or at the path of a Unix socket.
     init(_ name: String, path: String? = nil) throws {
@@ -34,11 +31,12 @@ final class Origin: Sendable {
         }
         let weakly = Unmanaged.passUnretained(self)
         let address = UInt(bitPattern: weakly.toOpaque())
-        let thread = TestThread {
-            guard let pointer = UnsafeRawPointer(bitPattern: address) else { return }
-            Unmanaged<Origin>.fromOpaque(pointer).takeUnretainedValue().accept()
+        acceptor.withLock { thread in
+            thread = TestThread {
+                guard let pointer = UnsafeRawPointer(bitPattern: address) else { return }
+                Unmanaged<Origin>.fromOpaque(pointer).takeUnretainedValue().accept()
+            }
         }
-        acceptor.withLock { $0 = SendableThread(thread: thread) }
     }
 
     deinit { stop() }
@@ -62,7 +60,7 @@ final class Origin: Sendable {
         _ = haven_shutdown(listening, Int32(SHUT_RDWR))
         closeConnections()
         desk.release(10_000)
-        acceptor.withLock { $0 }?.thread.join()
+        acceptor.withLock { $0?.join() }
         _ = haven_close(listening)
     }
 

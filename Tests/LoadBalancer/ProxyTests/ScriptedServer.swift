@@ -10,21 +10,19 @@ final class ScriptedServer: Sendable {
     private let stopped = Atomic<Bool>(false)
     private let count = Atomic<Int>(0)
     private let script: Mutex<@Sendable (ScriptedPeer) -> Void>
-    private let thread = Mutex<ThreadBox?>(nil)
-
-    // SAFETY: joined by the owner only.
-    private struct ThreadBox: @unchecked Sendable { let thread: TestThread }
+    private let thread = Mutex<TestThread?>(nil)
 
     /// Listens on a free port.
     init(_ script: @escaping @Sendable (ScriptedPeer) -> Void) throws {
         (listening, endpoint) = try TestNet.listen()
         self.script = Mutex(script)
         let address = UInt(bitPattern: Unmanaged.passUnretained(self).toOpaque())
-        let running = TestThread {
-            guard let pointer = UnsafeRawPointer(bitPattern: address) else { return }
-            Unmanaged<ScriptedServer>.fromOpaque(pointer).takeUnretainedValue().run()
+        thread.withLock { running in
+            running = TestThread {
+                guard let pointer = UnsafeRawPointer(bitPattern: address) else { return }
+                Unmanaged<ScriptedServer>.fromOpaque(pointer).takeUnretainedValue().run()
+            }
         }
-        thread.withLock { $0 = ThreadBox(thread: running) }
     }
 
     deinit { stop() }
@@ -39,7 +37,7 @@ final class ScriptedServer: Sendable {
     func stop() {
         guard !stopped.exchange(true, ordering: .relaxed) else { return }
         _ = haven_shutdown(listening, Int32(SHUT_RDWR))
-        thread.withLock { $0 }?.thread.join()
+        thread.withLock { $0?.join() }
         _ = haven_close(listening)
     }
 
