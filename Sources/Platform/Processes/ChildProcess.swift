@@ -50,12 +50,12 @@ public final class ChildProcess {
         sendInput()
     }
 
-    /// An owner that forgets a running child kills it; it then stays a zombie until this process ends.
+    /// An owner that forgets a running child kills it; it is collected when this process starts its next child.
     deinit {
         guard exit == nil, !isDetached else { return }
         _ = haven_kill(-pid, SIGKILL)
         var status: Int32 = 0
-        _ = haven_wait(pid, &status)
+        if haven_wait(pid, &status) == 0 { DetachedChildren.add(pid) }
     }
 
     /// Watches everything that concerns this child under one token.

@@ -168,6 +168,16 @@ struct ChildProcessTests {
     }
 
     @Test
+    func `A child that is dropped while it runs does not stay a zombie`() throws {
+        let pids = try (0..<20).map { _ in try ChildProcess(Invocation("/bin/sleep", ["600"])).pid }
+        let areCollected = try eventually {
+            _ = try ChildProcess.run(Invocation("/bin/true"), timeout: patience)
+            return pids.allSatisfy { haven_has_ended($0) == -Int(ECHILD) }
+        }
+        #expect(areCollected)
+    }
+
+    @Test
     func `An event loop hears of output and end under one token`() throws {
         let child = try ChildProcess(shell("echo one; read line; echo two"))
         var poller = try Poller()
