@@ -8,8 +8,8 @@ struct ControlChannel: ~Copyable {
     /// The longest time that a stall of this thread can count as silence of the proxy.
     static let slice: Duration = .milliseconds(100)
 
-    /// The peer, and how long past a deadline it is waited for while it runs or waits for a processor.
-    var starvation: (process: Int32, time: Duration)?
+    /// The peer, and how it is waited for past a deadline.
+    var starvation: (process: Int32, tolerance: StarvationTolerance)?
     private let socket: Descriptor
     private var buffer: [UInt8] = []
     /// Room for one read.
@@ -93,14 +93,9 @@ struct ControlChannel: ~Copyable {
 
     /// Waits on while the peer is merely late; false if the socket has not become ready.
     private func outlastsStarvation(for events: Int32) -> Bool {
-        guard let starvation else { return false }
-        for _ in 0..<starvation.time.milliseconds / Self.slice.milliseconds {
-            // Read before the poll, because the peer falls asleep as soon as it has answered.
-            let isBusy: Bool = ProcessActivity.isBusy(starvation.process)
-            if haven_poll_one(socket.number, Int16(events), Int32(Self.slice.milliseconds)) > 0 { return true }
-            if !isBusy { break }
-        }
-        return false
+        guard let (process, tolerance) = starvation else { return false }
+        let number: Int32 = socket.number
+        return tolerance.wait(for: process) { haven_poll_one(number, Int16(events), Int32($0.milliseconds)) > 0 }
     }
 }
 

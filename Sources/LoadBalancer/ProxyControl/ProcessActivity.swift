@@ -21,4 +21,11 @@ public enum ProcessActivity {
             return rest?.split(separator: " ").first == "R"
         }
     }
+
+    /// The CPU time that all threads of the process have used; zero if it has ended.
+    public static func cpuTime(_ process: Int32) -> Duration {
+        var (clock, time): (clockid_t, timespec) = (0, timespec())
+        guard clock_getcpuclockid(process, &clock) == 0, clock_gettime(clock, &time) == 0 else { return .zero }
+        return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+    }
 }

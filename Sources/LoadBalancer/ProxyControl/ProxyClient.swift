@@ -31,8 +31,15 @@ public final class ProxyClient: Sendable {
     public let hello: ProxyHello
 
     /// Connects to a proxy's control socket and reads its greeting.
-    public init(path: String, deadline: Instant) throws(ProxyControlError) {
+    ///
+    /// `starvation` names the proxy's process, and extends the deadline of the greeting and of all calls.
+    public init(
+        path: String,
+        deadline: Instant,
+        starvation: (process: Int32, tolerance: StarvationTolerance)? = nil
+    ) throws(ProxyControlError) {
         var channel = try ControlChannel(path: path)
+        channel.starvation = starvation
         let frame = try channel.receive(deadline: deadline)
         guard frame.kind == .hello else { throw .protocolBreach("no greeting") }
         let hello = try frame.decode(ProxyHello.self)
@@ -45,9 +52,9 @@ public final class ProxyClient: Sendable {
         state = Mutex(State(channel: channel, held: Set(hello.held), interfaces: interfaces))
     }
 
-    /// Extends the deadlines of all calls by up to `time` while the proxy runs or waits for a processor.
-    public func tolerateStarvation(for time: Duration) {
-        state.withLock { $0.channel.starvation = (hello.process, time) }
+    /// Extends the deadlines of all calls while the proxy runs or waits for a processor.
+    public func tolerateStarvation(_ tolerance: StarvationTolerance) {
+        state.withLock { $0.channel.starvation = (hello.process, tolerance) }
     }
 
     /// Makes the proxy run a plan; places that cannot be bound are named in the result and do not stop the rest.
@@ -302,20 +309,21 @@ public final class ProxyClient: Sendable {
     /// - Parameters:
     ///   - patience: How long it may take; only time in which this thread runs counts, so that a machine that stood still
     ///     does not look like a proxy that hangs.
-    ///   - busyPatience: How long it may take while the proxy runs or waits for a processor: on a machine that has too much
-    ///     to do it is late, and killing it would only add to that.
+    ///   - busyPatience: How long it may take while the proxy runs. A starved proxy gets longer; see `StarvationWatch`.
     /// - Throws: `timeout` for a proxy that hangs.
     public func heartbeat(patience: Duration, busyPatience: Duration = .zero) throws(ProxyControlError) {
         try state.withLock { (state) throws(ProxyControlError) in
             try state.channel.send(ControlFrame(.ping), deadline: Clock.monotonic() + patience)
-            let starvation: (process: Int32, time: Duration)? = state.channel.starvation.take()
+            let starvation: (process: Int32, tolerance: StarvationTolerance)? = state.channel.starvation.take()
             defer { state.channel.starvation = starvation }
             let slice: Duration = ControlChannel.slice
+            var tolerance: StarvationTolerance = starvation?.tolerance ?? StarvationTolerance(allowance: .zero)
+            tolerance.allowance = max(.zero, busyPatience - patience)
             let slices = max(1, patience.milliseconds / slice.milliseconds)
             for number in 1...slices {
                 // The last slice is the first of the channel's own wait, which goes on while the proxy is busy.
                 let isLast: Bool = number == slices
-                if isLast { state.channel.starvation = (hello.process, max(.zero, busyPatience - patience) + slice) }
+                if isLast { state.channel.starvation = (hello.process, tolerance) }
                 do throws(ProxyControlError) {
                     let frame = try state.channel.receive(deadline: Clock.monotonic() + (isLast ? .zero : slice))
                     guard frame.kind == .pong else { throw .protocolBreach("a response to a different request") }

@@ -33,7 +33,7 @@ struct ProxySupervisorTests {
         let sticks = StickDesk()
         private let lease: LeaseWord
 
-        init(in shared: TemporaryDirectory? = nil) throws {
+        init(in shared: TemporaryDirectory? = nil, program: String? = BuiltProxy.program) throws {
             directory = try shared ?? TemporaryDirectory()
             controlPath = "\(directory)/control"
             let leasePath = "\(directory)/lease"
@@ -43,7 +43,6 @@ struct ProxySupervisorTests {
             endpoint = Endpoint(address: address, port: 8080)
             var log = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
             log.logLevel = .critical
-            let program = BuiltProxy.program
             supervisor = try ProxySupervisor(
                 program: program,
                 controlPath: controlPath,
@@ -90,6 +89,32 @@ struct ProxySupervisorTests {
             rig.supervisor.warnings
                 == ["haven-proxy was restarted once within 10 minutes: it did not respond"]
         )
+    }
+
+    @Test(.enabled(if: geteuid() == 0, "needs root, to leave the idle scheduling class"))
+    func `A proxy that starves is reported, and waited for instead of killed`() throws {
+        let directory = try TemporaryDirectory()
+        let (program, real) = ("\(directory)/haven-proxy", try #require(BuiltProxy.program))
+        // Spins in the idle class, on one processor with a competitor, until a link to the real program replaces it.
+        let script = """
+            #!/bin/sh
+            taskset -pc "$(taskset -pc $$ | sed 's/.*[ ,-]//')" $$ >/dev/null
+            (while [ -e "$0" ] && [ ! -L "$0" ]; do :; done; chrt --other -p 0 $$; : >"$0.go") &
+            chrt --idle -p 0 $$
+            while [ -e "$0" ] && [ ! -e "$0.go" ]; do :; done
+            exec "$0" "$@"
+
+            """
+        try script.write(toFile: "\(program).text", atomically: false, encoding: .utf8)
+        // Copied by another process: a child that inherited a descriptor for writing would cause ETXTBSY.
+        let install = Invocation("/usr/bin/install", ["\(program).text", program])
+        try #require(try ChildProcess.run(install, timeout: WaitLimit.standard).isSuccess)
+        let rig = try Rig(in: directory, program: program)
+        #expect(eventually { rig.supervisor.warnings == ["haven-proxy is starved of CPU time"] })
+        #expect(rig.supervisor.condition(now: Clock.monotonic()) == .down("haven-proxy is starved of CPU time"))
+        try #require(symlink(real, "\(program).link") == 0 && rename("\(program).link", program) == 0)
+        #expect(eventually { rig.answers() })
+        #expect(rig.supervisor.warnings.isEmpty)
     }
 
     @Test

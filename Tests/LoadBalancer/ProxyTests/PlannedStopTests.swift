@@ -206,14 +206,14 @@ struct PlannedStopTests {
     @Test
     func `A proxy that is late but busy does not time out`() throws {
         try proxy.apply([PlannedListener(.test(endpoint, origins))])
-        proxy.client.tolerateStarvation(for: .seconds(30))
+        proxy.client.tolerateStarvation(StarvationTolerance(allowance: .seconds(30)))
         // The proxy is part of this process, which counts as busy while it asks.
         for _ in 0..<20 { #expect(try proxy.client.drain(DrainQuery(), deadline: .zero) == DrainReport()) }
     }
 
     @Test
     func `A heartbeat waits for a busy proxy, and leaves the tolerance of other requests as it was`() throws {
-        proxy.client.tolerateStarvation(for: .seconds(30))
+        proxy.client.tolerateStarvation(StarvationTolerance(allowance: .seconds(30)))
         for _ in 0..<20 {
             try proxy.client.heartbeat(patience: .zero, busyPatience: .seconds(30))
             #expect(try proxy.client.drain(DrainQuery(), deadline: .zero) == DrainReport())

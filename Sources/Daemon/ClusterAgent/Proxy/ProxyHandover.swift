@@ -361,7 +361,12 @@ final class ProxyHandover {
     }
 
     private func greeted(_ path: String) -> ProxyClient? {
-        try? ProxyClient(path: path, deadline: Clock.monotonic() + ProxySupervisor.patience)
+        guard let peer: ProxyPeer = try? ProxyPeer(path: path) else { return nil }
+        return try? ProxyClient(
+            path: path,
+            deadline: Clock.monotonic() + ProxySupervisor.patience,
+            starvation: (peer.process, StarvationTolerance(allowance: ProxySupervisor.patience))
+        )
     }
 
     /// Ends all but the running proxy; does not wait for them.

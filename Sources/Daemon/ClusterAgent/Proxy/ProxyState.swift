@@ -8,6 +8,7 @@ import ReplicatedState
 struct ProxyState {
     /// How long a proxy may take to restart before its node counts as not serving.
     private static let restartGrace: Duration = .milliseconds(800)
+    static let starvation: String = "haven-proxy is starved of CPU time"
 
     var wanted: ProxyView?
     /// The configuration that `wanted` was made from.
@@ -38,6 +39,8 @@ struct ProxyState {
     /// When the proxy failed, until its successor has taken a plan.
     var failedAt: Instant?
     private var hasHung: Bool = false
+    /// Whether the proxy is seconds late for lack of CPU time; the next answered heartbeat clears this.
+    var isStarved: Bool = false
 
     /// What the proxy is to serve, read together.
     var demand: (ProxyView?, ConfigurationVersion, UInt64, SecretBytes?) { (wanted, version, index.wanted, secret) }
@@ -45,17 +48,23 @@ struct ProxyState {
     mutating func noteFailure(now: Instant, isHang: Bool = false) {
         // Detecting a hang has already used up the clients' time, so only one restart is awaited.
         failedAt = failedAt.map { hasHung ? min($0, now - Self.restartGrace) : $0 } ?? now
-        (isRunning, judged, hasHung) = (false, .unknown, isHang)
+        if isStarved { failedAt = now - Self.restartGrace }
+        (isRunning, judged, hasHung, isStarved) = (false, .unknown, isHang, false)
     }
 
     func condition(now: Instant) -> ProxyCondition {
+        if isStarved { return .down(Self.starvation) }
         guard let failedAt, now >= failedAt + Self.restartGrace else { return judged }
         return .down("haven-proxy is not running")
     }
 
     mutating func findings(now: Instant, wallClock: Int64) -> [Finding] {
         var result: [Finding] = []
-        if !isRunning { result.append(Finding(.proxyDown, "haven-proxy is not running", cause: lastFault)) }
+        if isStarved {
+            result.append(Finding(.proxyDown, Self.starvation, remedy: "reduce the load on the node"))
+        } else if !isRunning {
+            result.append(Finding(.proxyDown, "haven-proxy is not running", cause: lastFault))
+        }
         if let refusal { result.append(Finding(.proxyDown, "haven-proxy rejected the listeners: \(refusal)")) }
         result += faults.map { Finding(.certificateUnusable, "haven-proxy: \($0)") }
         result += Set(status?.listeners.flatMap { $0.logFaults ?? [] } ?? []).sorted().map { Finding(.logFailing, $0) }

@@ -13,7 +13,7 @@ extension ProxySupervisor {
     ///
     /// With the interval that is a second and a half at most. Time in which this process stood still does not count.
     static let hangPatience = Duration.milliseconds(1200)
-    /// How long it may be silent while it runs or waits for a processor: starved, or in an endless loop.
+    /// How long it may be silent while it is runnable: then it is killed as an endless loop, or reported as starved.
     static let busyPatience = Duration.seconds(6)
     /// How long a proxy may take to start.
     static let startPatience = Duration.seconds(5)

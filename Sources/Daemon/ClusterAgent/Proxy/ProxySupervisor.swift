@@ -194,30 +194,51 @@ final class ProxySupervisor: Sendable {
         child = nil
         guard let peer = try? ProxyPeer(path: controlPath) else { return }
         peer.signal(SIGKILL)
-        if !peer.waitForEnd(deadline: Clock.monotonic() + Self.patience) {
+        func ends(within time: Duration) -> Bool { peer.waitForEnd(deadline: Clock.monotonic() + time) }
+        // Exiting takes CPU time too, and until then its control socket would be taken for a running proxy's.
+        let exiting: StarvationTolerance = StarvationTolerance(allowance: Self.patience)
+        if !ends(within: Self.patience), !exiting.wait(for: peer.process, attempt: ends) {
             log.error("haven-proxy: process \(peer.process) cannot be killed")
         }
     }
 
+    /// Keeps a starved proxy alive, but reports it as down so that virtual IPs leave for a node that can serve.
+    private var tolerance: StarvationTolerance {
+        StarvationTolerance(allowance: Self.busyPatience - Self.patience) { [self] in
+            requests.refuseAll()
+            if !shared.withLock({ exchange(&$0.isStarved, with: true) }) { log.warning("\(ProxyState.starvation)") }
+        }
+    }
+
+    private func heartbeat(_ client: ProxyClient) throws {
+        try client.heartbeat(patience: Self.hangPatience, busyPatience: Self.busyPatience)
+        if shared.withLock({ exchange(&$0.isStarved, with: false) }) { log.notice("haven-proxy responds again") }
+    }
+
     private func connect(program: String, child: inout ChildProcess?) throws -> ProxyClient {
         // Nobody there is no fault; one that is there and does not greet is.
-        if (try? ProxyPeer(path: controlPath)) != nil {
-            return try ProxyClient(path: controlPath, deadline: Clock.monotonic() + Self.patience)
+        if let running: ProxyPeer = try? ProxyPeer(path: controlPath) {
+            return try greet(running.process, deadline: Clock.monotonic() + Self.patience)
         }
         let started = try ChildProcess(invocation(program, controlPath: controlPath, threads: Self.threads))
         child = started
         log.notice("haven-proxy started")
         let deadline = Clock.monotonic() + Self.startPatience
-        while true {
-            do {
-                return try ProxyClient(path: controlPath, deadline: deadline)
-            } catch {
-                if Clock.monotonic() >= deadline { throw error }
-                // The socket is not there yet; the child's end would end the wait early.
-                _ = try started.wait(until: Clock.monotonic() + .milliseconds(10)) { $0.exit != nil }
-                if let exit = started.exit { throw AgentFailure("it did not start (\(exit))") }
-            }
+        func listensOrHasExited(within time: Duration) -> Bool {
+            (try? ProxyPeer(path: controlPath)) != nil
+                || (try? started.wait(until: Clock.monotonic() + time) { $0.exit != nil }) == true
         }
+        while !listensOrHasExited(within: .milliseconds(10)) {
+            guard Clock.monotonic() >= deadline else { continue }
+            guard tolerance.wait(for: started.pid, attempt: listensOrHasExited) else { throw ProxyControlError.timeout }
+            break
+        }
+        if let exit = started.exit { throw AgentFailure("it did not start (\(exit))") }
+        return try greet(started.pid, deadline: deadline)
+    }
+
+    private func greet(_ process: Int32, deadline: Instant) throws(ProxyControlError) -> ProxyClient {
+        try ProxyClient(path: controlPath, deadline: deadline, starvation: (process, tolerance))
     }
 
     /// Looks after a proxy until another one has taken over, or this agent ends.
@@ -237,7 +258,7 @@ final class ProxySupervisor: Sendable {
         _ handover: ProxyHandover,
         _ loop: EventLoop
     ) throws -> (ProxyClient, [PlannedListener]?) {
-        client.tolerateStarvation(for: Self.busyPatience - Self.patience)
+        client.tolerateStarvation(tolerance)
         var applied = known
         var (seen, sentFeed): (ProxyView?, ClusterFeed?) = (nil, nil)
         var seenWithdrawn: Set<ServerKey> = []
@@ -250,7 +271,7 @@ final class ProxySupervisor: Sendable {
         while !isClosed {
             if applied != nil { try attendToHold(client, handover, loop) }
             if Clock.monotonic() >= nextHeartbeat {
-                try client.heartbeat(patience: Self.hangPatience, busyPatience: Self.busyPatience)
+                try heartbeat(client)
                 nextHeartbeat = Clock.monotonic() + Self.heartbeatInterval
             }
             let (view, version, index, secret) = shared.withLock { $0.demand }
