@@ -191,6 +191,8 @@ public final class ProxyProcess {
             try poller.add(accepted.socket, [.read, .write, .edge], token: token)
             try session.send(ControlFrame(.hello, hello))
             sessions[token] = session
+        } catch ProxyControlError.closed {
+            // The agent only checked that this socket listens.
         } catch { Journal.write("control connection: \(error)") }
     }
 
