@@ -20,6 +20,8 @@ public enum ExecutorLimits {
     public static let addressStopTime: Duration = .seconds(2)
     /// How long beyond its time-out the end of an operation is waited for: the runner needs time to end what runs.
     public static let answerGrace = Duration.seconds(15)
+    /// How long a reload of systemd may take, and by how much the agent's reloads may extend an operation on a unit.
+    public static let systemdReloadTime: Duration = .seconds(120)
     /// How long a kill may take.
     public static let killTimeout = Duration.seconds(5)
     /// The pause before the second restart in place; the first has none, later ones double.

@@ -361,7 +361,8 @@ extension NodeExecutor {
             operation.resource = offered
         }
         nextOperation += 1
-        let until = now + (operation.drainTimeout ?? .zero) + timeout + ExecutorLimits.answerGrace
+        var until: Instant = now + (operation.drainTimeout ?? .zero) + timeout + ExecutorLimits.answerGrace
+        if case .systemd = resource.kind { until = until + ExecutorLimits.systemdReloadTime }
         cell.operation = ResourceCell.RunningOperation(id: operation.id, kind: kind, until: until)
         cell.operation?.drains = operation.drainTimeout != nil
         let isRequestedProbe: Bool = kind == .probe && exchange(&cell.isProbeDue, with: false)

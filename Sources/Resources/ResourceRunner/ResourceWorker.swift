@@ -108,7 +108,7 @@ final class ResourceWorker {
         switch operation.resource.kind {
         case .virtualIP(let address): return addresses.run(operation, address, drops: drops) { finish($0, nil) }
         case .systemd(let unit) where operation.leavesRunning:
-            units.abandon(unit, finish)
+            units.abandon(unit, timeout: operation.timeout, finish)
             return nil
         case _ where operation.leavesRunning:
             // A process keeps its record, so that a later probe finds it.

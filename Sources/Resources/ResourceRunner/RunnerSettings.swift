@@ -52,8 +52,6 @@ public enum RunnerLimits {
     public static let logInterval = Duration.seconds(1)
     /// How often a systemd unit is looked at that is being started or stopped.
     public static let unitInterval = Duration.milliseconds(100)
-    /// How long systemd may take to read its files again after a unit was stopped.
-    public static let reloadTime = Duration.seconds(10)
     /// How long processes that were killed may take to go.
     public static let goneAfterKill = Duration.seconds(2)
     /// How often it is looked whether they are gone.

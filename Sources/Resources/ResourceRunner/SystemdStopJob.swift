@@ -16,7 +16,7 @@ final class SystemdStopJob {
     private let program: String
     private let unit: SystemdUnit
     private let halfTime: Instant
-    private let deadline: Instant
+    private let timeout: Duration
     private var timer: EventLoop.Token?
     private var isCancelled: Bool = false
 
@@ -25,7 +25,7 @@ final class SystemdStopJob {
         self.program = program
         self.unit = unit
         halfTime = Clock.monotonic() + timeout / 2
-        deadline = Clock.monotonic() + timeout
+        self.timeout = timeout
         schedule()
     }
 
@@ -63,6 +63,7 @@ final class SystemdStopJob {
     }
 
     private func call(_ arguments: [String], then next: @escaping (_ output: String) -> Void) {
+        let deadline: Instant = Clock.monotonic() + timeout
         ProgramRun.start(SystemdCall.invocation(program, arguments), on: loop, deadline: deadline) { [self] outcome in
             if isCancelled { return }
             guard case .ended(_, let output, _) = outcome else { return schedule() }

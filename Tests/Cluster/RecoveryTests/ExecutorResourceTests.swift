@@ -166,6 +166,18 @@ struct ExecutorResourceTests {
     }
 
     @Test
+    func `An operation on a systemd unit gets time for the agent's reloads`() {
+        let web = Resource(name: "web", kind: .systemd(SystemdUnit("nginx")))
+        var script = ExecutorScript(Clusters.three().with(web))
+        script.lease(for: 1_000_000)
+        script.order(["web": 1], 1)
+        script.wait(web.operations.startTimeout.count + 134_999)
+        #expect(script.pending == ["start web"])
+        script.wait(1)
+        #expect(script.pending == ["start web", "stop web"])
+    }
+
+    @Test
     func `A kill that worked after a failed stop is as good as a stop`() {
         var script = Self.running()
         script.order(["vip": 6], 2)

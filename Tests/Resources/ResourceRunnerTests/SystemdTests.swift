@@ -1,5 +1,6 @@
 import CLinux
 import ClusterModel
+import Processes
 import Recovery
 import TestSupport
 import Testing
@@ -203,6 +204,68 @@ struct SystemdTests {
         try #require(try await eventually { systemd.run("is-active", "web") == "activating\n" })
         systemd.run("kill", "--kill-who=control", "web")
         #expect(try await outcome == .succeeded)
+    }
+
+    /// Makes reloads block while the file `run/hold` exists. Each one adds a byte to `run/reloads`.
+    private func holdReloads() throws {
+        try Directories.make("\(scratch.path)/run/systemd/system-generators", mode: 0o755)
+        let script = "#!/bin/sh\nprintf x >>/run/reloads\nwhile [ -e /run/hold ]; do sleep 0.05; done\n"
+        try scratch.write("run/systemd/system-generators/hold", script, mode: 0o755)
+        try scratch.write("run/hold", "")
+    }
+
+    private var reloadCount: Int { readFile("\(scratch.path)/run/reloads", limit: 100)?.count ?? 0 }
+
+    private func submit(_ id: UInt64, _ kind: OperationKind, _ name: String, within timeout: Duration = .seconds(30)) {
+        let resource = Resource(name: scratch.resource("u\(id)"), kind: .systemd(SystemdUnit(name)))
+        stand.runner.run(Recovery.Operation(id: id, kind: kind, resource: resource, timeout: timeout))
+    }
+
+    private func nextOutcomes(_ count: Int) async -> [UInt64: OperationOutcome] {
+        var outcomes: [UInt64: OperationOutcome] = [:]
+        for await case .ended(let end) in stand.events {
+            outcomes[end.operation] = end.outcome
+            if outcomes.count == count { break }
+        }
+        return outcomes
+    }
+
+    /// Returns once a reload of the agent blocks systemd.
+    private func beginSlowReload() async throws {
+        systemd.run("start", "web", "early", "late")
+        try holdReloads()
+        try #require(try await stand.run(.monitor, unit("web")) == .succeeded)
+        try #require(try await eventually { reloadCount == 1 })
+    }
+
+    @Test
+    func `No operation times out behind the agent's own reload`() async throws {
+        try await beginSlowReload()
+        let operations: [(OperationKind, String)] = [
+            (.probe, "web"), (.monitor, "web"), (.stop, "early"), (.start, "boot"),
+        ]
+        for (index, (kind, name)) in operations.enumerated() {
+            submit(1000 + UInt64(index), kind, name, within: .seconds(8))
+        }
+        // This call gives up after 10 s, so systemd has been silent for longer than those timeouts.
+        let query = Invocation(systemd.systemctl, ["is-active", "web"])
+        try #require(try ChildProcess.run(query, timeout: .seconds(10)).timedOut)
+        _ = unlink("\(scratch.path)/run/hold")
+        #expect(await nextOutcomes(4) == [1000: .succeeded, 1001: .succeeded, 1002: .succeeded, 1003: .succeeded])
+    }
+
+    @Test
+    func `Operations that wait for a reload share the next one, and a cancelled one does not go on`() async throws {
+        try await beginSlowReload()
+        submit(1000, .start, "boot")
+        submit(1001, .stop, "early")
+        submit(1002, .stop, "late")
+        stand.runner.cancel(1000)
+        #expect(try await stand.end(of: 1000).outcome == .cancelled)
+        _ = unlink("\(scratch.path)/run/hold")
+        #expect(await nextOutcomes(2) == [1001: .succeeded, 1002: .succeeded])
+        #expect(reloadCount == 2)
+        #expect(systemd.run("is-active", "boot") == "inactive\n")
     }
 
     private func override(_ text: String) throws {
