@@ -206,7 +206,7 @@ struct SystemdTests {
         #expect(try await outcome == .succeeded)
     }
 
-    /// Makes reloads block while the file `run/hold` exists. Each one adds a byte to `run/reloads`.
+    /// Makes reloads block while the file `run/hold` exists, and each add a byte to `run/reloads`.
     private func holdReloads() throws {
         try Directories.make("\(scratch.path)/run/systemd/system-generators", mode: 0o755)
         let script = "#!/bin/sh\nprintf x >>/run/reloads\nwhile [ -e /run/hold ]; do sleep 0.05; done\n"
