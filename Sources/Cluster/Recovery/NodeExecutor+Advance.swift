@@ -361,8 +361,7 @@ extension NodeExecutor {
             operation.resource = offered
         }
         nextOperation += 1
-        var until: Instant = now + (operation.drainTimeout ?? .zero) + timeout + ExecutorLimits.answerGrace
-        if case .systemd = resource.kind { until = until + ExecutorLimits.systemdReloadTime }
+        let until: Instant = now + operation.longestWait
         cell.operation = ResourceCell.RunningOperation(id: operation.id, kind: kind, until: until)
         cell.operation?.drains = operation.drainTimeout != nil
         let isRequestedProbe: Bool = kind == .probe && exchange(&cell.isProbeDue, with: false)

@@ -38,6 +38,12 @@ public struct Operation: Hashable, Sendable {
         self.resource = resource
         self.timeout = timeout
     }
+
+    /// How long the executor waits for the runner to report its end.
+    var longestWait: Duration {
+        let reloads: Duration = if case .systemd = resource.kind { ExecutorLimits.systemdReloadTime } else { .zero }
+        return (drainTimeout ?? .zero) + timeout + reloads + ExecutorLimits.answerGrace
+    }
 }
 
 /// What an operation does.
