@@ -45,10 +45,10 @@ final class SystemdCall {
     }
 
     /// Starts with these calls; `whenActive` gets the unit's properties if it is active afterwards.
-    func begin(_ calls: [[String]], afterReload: Bool = false, whenActive: @escaping ([Substring]) -> Void = { _ in }) {
+    func begin(_ calls: [[String]], whenActive: @escaping ([Substring]) -> Void = { _ in }) {
         self.whenActive = whenActive
         watchDeadline()
-        if afterReload { reload(then: calls[...]) } else { next(calls[...]) }
+        next(calls[...])
     }
 
     func cancel() {
@@ -69,40 +69,21 @@ final class SystemdCall {
         }
     }
 
-    private func reload(then calls: ArraySlice<[String]>) {
-        reloads.request { [self] outcome in
-            if case .timedOut = outcome { return retry { [self] in reload(then: calls) } }
-            handle(outcome) { [self] exit, _, errors in
-                proceed(after: "daemon-reload", exit, errors, to: calls) { [self] in reload(then: calls) }
-            }
-        }
-    }
-
     private func next(_ calls: ArraySlice<[String]>) {
         guard let words = calls.first else { return look() }
-        if stopJob == nil, operation.kind == .stop || operation.kind == .kill {
+        if stopJob == nil, words != SystemdReloads.words, operation.kind == .stop || operation.kind == .kill {
             stopJob = SystemdStopJob(loop: loop, program: program, unit: unit, timeout: operation.timeout)
         }
         call(words) { [self] exit, _, errors in
-            proceed(after: words[0], exit, errors, to: calls.dropFirst()) { [self] in next(calls) }
+            if !exit.isSuccess, Self.isDisconnection(errors.text) { return retry { [self] in next(calls) } }
+            // Whatever systemctl reports, the unit's state decides.
+            if !exit.isSuccess, operation.kind == .start {
+                let reason = errors.text.split(separator: "\n").first ?? "systemctl \(words[0]) failed (\(exit))"
+                startFailure = "start failed: \(reason)"
+                return look()
+            }
+            next(calls.dropFirst())
         }
-    }
-
-    private func proceed(
-        after verb: String,
-        _ exit: ProcessExit,
-        _ errors: CapturedOutput,
-        to rest: ArraySlice<[String]>,
-        orRepeat step: @escaping () -> Void
-    ) {
-        if !exit.isSuccess, Self.isDisconnection(errors.text) { return retry(step) }
-        // Whatever systemctl reports, the unit's state decides.
-        if !exit.isSuccess, operation.kind == .start {
-            let reason = errors.text.split(separator: "\n").first ?? "systemctl \(verb) failed (\(exit))"
-            startFailure = "start failed: \(reason)"
-            return look()
-        }
-        next(rest)
     }
 
     /// Whether systemctl lost its connection, as it does while systemd re-executes or D-Bus restarts; jobs go on.
@@ -155,6 +136,12 @@ final class SystemdCall {
     }
 
     private func call(_ words: [String], _ completion: @escaping Completion) {
+        if words == SystemdReloads.words {
+            return reloads.request { [self] outcome in
+                if case .timedOut = outcome { return retry { [self] in call(words, completion) } }
+                handle(outcome, completion)
+            }
+        }
         let latest: Instant = began + operation.timeout + ExecutorLimits.systemdReloadTime
         run = ProgramRun.start(Self.invocation(program, words), on: loop, deadline: latest) { [self] in
             handle($0, completion)

@@ -8,6 +8,8 @@ internal import Supervision
 ///
 /// systemd answers nothing while it reloads, which can take longer than a monitor's timeout on a loaded node.
 final class SystemdReloads {
+    static let words: [String] = ["daemon-reload"]
+
     private let loop: EventLoop
     private let program: String
     private var waiting: [(ProgramOutcome) -> Void] = []
@@ -33,7 +35,7 @@ final class SystemdReloads {
         let served: [(ProgramOutcome) -> Void] = exchange(&waiting, with: [])
         let now: Instant = Clock.monotonic()
         runningSince = now
-        let reload: Invocation = SystemdCall.invocation(program, ["daemon-reload"])
+        let reload: Invocation = SystemdCall.invocation(program, Self.words)
         ProgramRun.start(reload, on: loop, deadline: now + ExecutorLimits.systemdReloadTime) { [self] outcome in
             for completion in served { completion(outcome) }
             finishedTime = elapsed

@@ -56,7 +56,8 @@ final class SystemdUnits {
                 return nil
             }
             // A cancelled start may have written the file, and its reload may still be queued.
-            call.begin([["start", unit.name]], afterReload: changed || reloads.isQueued) { [self] in
+            let reload: [[String]] = changed || reloads.isQueued ? [SystemdReloads.words] : []
+            call.begin(reload + [["start", unit.name]]) { [self] in
                 ordering.invalidate()
                 order(dropIn, properties: $0)
             }
@@ -67,7 +68,7 @@ final class SystemdUnits {
             active.remove(unit.name)
             // The queued stop job keeps systemd from restarting what is killed.
             let kill: [[String]] = [["stop", "--no-block", unit.name], ["kill", "--signal=SIGKILL", unit.name]]
-            call.begin((operation.kind == .kill ? kill : []) + [["stop", unit.name]], afterReload: true)
+            call.begin([SystemdReloads.words] + (operation.kind == .kill ? kill : []) + [["stop", unit.name]])
         }
         return { call.cancel() }
     }
