@@ -69,6 +69,38 @@ struct LateHandoverTests {
         #expect(kept.isWhole && rig.connect() != nil)
     }
 
+    /// The first is always runnable past the time for a start; the others fail once.
+    @Test(arguments: [
+        "while ((SECONDS < 7)); do :; done",
+        #"if mkdir "$0.tried" 2>/dev/null; then exec sleep 1000; fi"#,
+        #"if mkdir "$0.tried" 2>/dev/null; then kill -KILL $$; fi"#,
+    ])
+    func `A new program takes over after a slow or failed start`(script: String) throws {
+        let rig = try HandoverRig()
+        try rig.start()
+        let kept = try first(rig)
+        let old = try #require(rig.process)
+        let built = try #require(BuiltProxy.program)
+        // Without the link, the file would differ from the new process's executable and be started again.
+        try rig.install("#!/bin/bash\n\(script)\nln -sf \(built) \"$0\"\nexec \(built) \"$@\"\n")
+        try waitUntil("the new process takes over") { rig.process != nil && rig.process != old }
+        #expect(eventually { !rig.warnings.contains { $0.contains("did not take over") } })
+        #expect(kept.isWhole && rig.connect()?.isWhole == true)
+    }
+
+    @Test(arguments: [(true, [0, 5, 25, 105, 425, 1705]), (false, [0])])
+    func `Attempts with one file are spaced out and limited`(mayRetry: Bool, expected: [Int]) {
+        var watch = ProgramWatch(program: "/bin/sh")
+        #expect(watch.newer(than: getpid(), now: .zero) == nil)
+        let attempts = (0..<10_000).filter { second in
+            let now = Instant.zero + .seconds(1 + second)
+            guard let file = watch.newer(than: getpid(), now: now) else { return false }
+            watch.refuse(file, mayRetry: mayRetry, now: now)
+            return true
+        }
+        #expect(attempts == expected && !watch.willRetry)
+    }
+
     @Test
     func `A new program waits while the old one serves with a certificate that is no longer there`() throws {
         let directory = try TemporaryDirectory()

@@ -28,30 +28,44 @@ struct ProgramFile: Equatable {
 struct ProgramWatch {
     /// How often it is looked; a file has to be unchanged for so long before it is started.
     static let interval = Duration.seconds(1)
+    /// The pauses before the further attempts with a file that did not take over.
+    static let retryPauses: [Duration] = [5, 20, 80, 320, 1280].map { .seconds($0) }
+
+    /// A file that did not take over.
+    private struct Refusal {
+        let file: ProgramFile
+        let attempts: Int
+        /// When it is tried again; nil for not before it changes.
+        let retry: Instant?
+    }
 
     private let program: String
     private var seen: ProgramFile?
-    /// The one that did not take over: not tried again before it changes.
-    private var refused: ProgramFile?
+    private var refused: Refusal?
     private var nextLook = Instant.zero
 
     init(program: String) { self.program = program }
 
     var isRefused: Bool { refused != nil }
+    var willRetry: Bool { refused?.retry != nil }
 
     /// The program's file when it is another one than the process runs, and whole; nil otherwise, and between two looks.
-    mutating func newer(than process: Int32) -> ProgramFile? {
-        let now = Clock.monotonic()
+    mutating func newer(than process: Int32, now: Instant = Clock.monotonic()) -> ProgramFile? {
         guard now >= nextLook else { return nil }
         nextLook = now + Self.interval
         let file = ProgramFile(path: program)
         defer { seen = file }
         guard let file, file == seen, let running = ProgramFile(path: "/proc/\(process)/exe") else { return nil }
         let isRunning = running.isSame(as: file)
-        if file != refused || isRunning { refused = nil }
-        return isRunning || refused != nil ? nil : file
+        if file != refused?.file || isRunning { refused = nil }
+        guard let refused else { return isRunning ? nil : file }
+        return refused.retry.flatMap { now >= $0 ? file : nil }
     }
 
-    /// Leaves a file alone until it changes.
-    mutating func refuse(_ file: ProgramFile) { refused = file }
+    /// Leaves a file alone for the next of `retryPauses`; after the last, or without `mayRetry`, until it changes.
+    mutating func refuse(_ file: ProgramFile, mayRetry: Bool, now: Instant = Clock.monotonic()) {
+        let earlier: Int = refused.flatMap { $0.file == file ? $0.attempts : nil } ?? 0
+        let pause: Duration? = mayRetry ? Self.retryPauses.dropFirst(earlier).first : nil
+        refused = Refusal(file: file, attempts: earlier + 1, retry: pause.map { now + $0 })
+    }
 }

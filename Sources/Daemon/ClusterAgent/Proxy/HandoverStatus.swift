@@ -2,6 +2,8 @@
 struct HandoverStatus: Sendable {
     /// Why the new proxy did not take over.
     var fault: String?
+    /// Whether the agent will make another attempt with the same executable.
+    var willRetry: Bool = false
     /// Whether the new proxy waits for usable certificates and keys.
     var waitsForFiles: Bool = false
     /// The open connections of each earlier proxy that is still draining.
@@ -10,7 +12,8 @@ struct HandoverStatus: Sendable {
     var warnings: [String] {
         var warnings: [String] = []
         if let fault {
-            let rest: String = "the previous process keeps running until the executable changes again"
+            let end: String = willRetry ? "a further attempt succeeds" : "the executable changes again"
+            let rest: String = "the previous process keeps running until \(end)"
             warnings.append("the new haven-proxy did not take over: \(fault); \(rest)")
         }
         if waitsForFiles {

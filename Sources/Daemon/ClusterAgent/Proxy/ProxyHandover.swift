@@ -24,15 +24,6 @@ final class ProxyHandover {
     static let tendInterval = Duration.milliseconds(250)
     /// How much longer than it may one is waited for before it is killed.
     static let grace = Duration.seconds(5)
-    /// How long a new one may take for its greeting before others get their turn.
-    static let greetingPatience = Duration.milliseconds(100)
-
-    /// One that has started and has not taken over.
-    private struct Successor {
-        let child: ChildProcess
-        let file: ProgramFile
-        let deadline: Instant
-    }
 
     /// One that finishes what it has.
     private struct Leaving {
@@ -51,7 +42,7 @@ final class ProxyHandover {
     private let log: Logger
     private let invocation: (_ controlPath: String, _ threads: Int) -> Invocation
     private var watch: ProgramWatch
-    private var successor: Successor?
+    private var successor: ProxySuccessor?
     private var leaving: [Leaving] = []
     private var nextTend = Instant.zero
     /// The listeners as they were when those that leave were last looked after.
@@ -78,7 +69,12 @@ final class ProxyHandover {
 
     var news: HandoverStatus {
         let finishing: [Int] = leaving.map(\.connections).filter { $0 > 0 }
-        return HandoverStatus(fault: fault, waitsForFiles: waitsForFiles, finishing: finishing)
+        return HandoverStatus(
+            fault: fault,
+            willRetry: watch.willRetry,
+            waitsForFiles: waitsForFiles,
+            finishing: finishing
+        )
     }
     /// Whether an earlier proxy has clients that must follow what the running one finds out.
     var isFinishing: Bool { !leaving.isEmpty }
@@ -109,8 +105,8 @@ final class ProxyHandover {
         if successor == nil { startNewer(than: client) }
         guard let successor else { return nil }
         do {
-            guard let next = try greeting(of: successor) else { return nil }
-            try handOver(from: client, to: next, plan())
+            guard let next = try successor.greet(at: nextPath) else { return nil }
+            try handOver(from: client, to: next, of: successor, plan())
             let peer = try exchangePaths(client.hello.process)
             self.successor = nil
             fault = nil
@@ -120,7 +116,8 @@ final class ProxyHandover {
             complete(client, next, plan)
             return (next, successor.child)
         } catch {
-            refuse(successor.file, "\(error)")
+            // Another attempt is harmless unless it can cut connections again.
+            refuse(successor.file, "\(error)", mayRetry: !successor.hasPlan)
             return nil
         }
     }
@@ -132,38 +129,30 @@ final class ProxyHandover {
         }
         unlink(nextPath)
         do throws(SystemError) {
-            let child = try ChildProcess(invocation(nextPath, client.hello.threads))
-            let deadline = Clock.monotonic() + ProxySupervisor.startPatience
-            successor = Successor(child: child, file: file, deadline: deadline)
+            successor = try ProxySuccessor(invocation(nextPath, client.hello.threads), file: file)
             log.notice("haven-proxy: the executable has changed; starting a new process to take over")
         } catch {
             // Somebody has it open for writing: it is not whole yet.
-            if error.code != ETXTBSY { refuse(file, error.reason) }
-        }
-    }
-
-    /// Connects to the new one; nil while it is not ready.
-    private func greeting(of successor: Successor) throws -> ProxyClient? {
-        successor.child.progress()
-        if let exit = successor.child.exit { throw AgentFailure("it exited (\(exit))") }
-        do throws(ProxyControlError) {
-            return try ProxyClient(path: nextPath, deadline: Clock.monotonic() + Self.greetingPatience)
-        } catch {
-            if case .protocolBreach = error { throw error }
-            guard Clock.monotonic() >= successor.deadline else { return nil }
-            throw AgentFailure("it did not answer within \(ProxySupervisor.startPatience.milliseconds / 1000) s")
+            if error.code != ETXTBSY { refuse(file, error.reason, mayRetry: true) }
         }
     }
 
     /// Gives the new one everything; after this it listens beside the old one.
-    private func handOver(from old: ProxyClient, to next: ProxyClient, _ plan: ProxyPlan) throws {
+    private func handOver(
+        from old: ProxyClient,
+        to next: ProxyClient,
+        of successor: ProxySuccessor,
+        _ plan: ProxyPlan
+    ) throws {
         let patience = ProxySupervisor.patience
         // Each question has its own time: an answer of the old one that is not waited for would be taken for the next.
         var deadline: Instant { Clock.monotonic() + ProxySupervisor.patience(for: plan.listeners) }
         try next.takeSockets(of: old, deadline: deadline)
         try sticks.exchange(with: old, wantsAll: false, patience: patience)
         try sticks.teach(next, patience: patience)
-        let result = try next.apply(plan.following(old.status(deadline: deadline)), deadline: deadline)
+        let informed: ProxyPlan = try plan.following(old.status(deadline: deadline))
+        successor.hasPlan = true
+        let result = try next.apply(informed, deadline: deadline)
         if let refusal = result.refusal { throw AgentFailure("it rejected the listeners: \(refusal)") }
     }
 
@@ -205,9 +194,9 @@ final class ProxyHandover {
 
     private func leavingPath(_ process: Int32) -> String { "\(controlPath).\(process)" }
 
-    private func refuse(_ file: ProgramFile, _ reason: String) {
+    private func refuse(_ file: ProgramFile, _ reason: String, mayRetry: Bool) {
         drop()
-        watch.refuse(file)
+        watch.refuse(file, mayRetry: mayRetry)
         fault = reason
         log.error("haven-proxy: the new process did not take over, so the previous one keeps running: \(reason)")
     }

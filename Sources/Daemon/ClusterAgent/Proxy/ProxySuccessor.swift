@@ -1,0 +1,54 @@
+import LinuxIO
+import Primitives
+import Processes
+import ProxyControl
+
+/// A new `haven-proxy` that has started and has not taken over yet.
+final class ProxySuccessor {
+    /// How long a greeting is waited for while the process is idle, before the running proxy gets its turn again.
+    private static let greetingPatience: Duration = .milliseconds(100)
+
+    let child: ChildProcess
+    let file: ProgramFile
+    /// Whether it was sent the plan, and so may have accepted clients.
+    var hasPlan: Bool = false
+    /// The deadline of the start; after that, the time of the last sample.
+    private var overdueSince: Instant
+    private var starvation: StarvationWatch?
+
+    init(_ invocation: Invocation, file: ProgramFile) throws(SystemError) {
+        child = try ChildProcess(invocation)
+        self.file = file
+        overdueSince = Clock.monotonic() + ProxySupervisor.startPatience
+    }
+
+    /// Connects to its control socket; nil while it is still starting.
+    func greet(at path: String) throws -> ProxyClient? {
+        child.progress()
+        if let exit: ProcessExit = child.exit { throw AgentFailure("it exited (\(exit))") }
+        do throws(ProxyControlError) {
+            return try ProxyClient(
+                path: path,
+                deadline: Clock.monotonic() + Self.greetingPatience,
+                starvation: (child.pid, StarvationTolerance(allowance: ProxySupervisor.patience))
+            )
+        } catch {
+            if case .protocolBreach = error { throw error }
+            guard hangs() else { return nil }
+            throw AgentFailure("it did not answer within \(ProxySupervisor.startPatience.milliseconds / 1000) s")
+        }
+    }
+
+    /// Takes one sample per call instead of waiting, because the running proxy needs this thread meanwhile.
+    private func hangs() -> Bool {
+        let now: Instant = Clock.monotonic()
+        guard now >= overdueSince else { return false }
+        let wait: Duration = now - exchange(&overdueSince, with: now)
+        let (isBusy, cpuTime): (Bool, Duration) = (
+            ProcessActivity.isBusy(child.pid), ProcessActivity.cpuTime(child.pid)
+        )
+        if starvation != nil { return starvation?.observe(isBusy: isBusy, cpuTime: cpuTime, after: wait) == .hung }
+        starvation = StarvationWatch(allowance: ProxySupervisor.startPatience, isBusy: isBusy, cpuTime: cpuTime)
+        return false
+    }
+}
