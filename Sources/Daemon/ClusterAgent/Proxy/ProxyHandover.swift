@@ -39,6 +39,7 @@ final class ProxyHandover {
     private let controlPath: String
     private let hardStop: Duration
     private let sticks: StickDesk
+    private let tolerance: StarvationTolerance
     private let log: Logger
     private let invocation: (_ controlPath: String, _ threads: Int) -> Invocation
     private var watch: ProgramWatch
@@ -57,11 +58,12 @@ final class ProxyHandover {
         controlPath: String,
         hardStop: Duration,
         sticks: StickDesk,
+        tolerance: StarvationTolerance,
         log: Logger,
         invocation: @escaping (_ controlPath: String, _ threads: Int) -> Invocation
     ) {
         (self.controlPath, self.hardStop, self.sticks, self.log) = (controlPath, hardStop, sticks, log)
-        self.invocation = invocation
+        (self.tolerance, self.invocation) = (tolerance, invocation)
         watch = ProgramWatch(program: program)
     }
 
@@ -70,7 +72,7 @@ final class ProxyHandover {
     var news: HandoverStatus {
         let finishing: [Int] = leaving.map(\.connections).filter { $0 > 0 }
         return HandoverStatus(
-            fault: fault,
+            fault: watch.isRefused ? fault : nil,
             willRetry: watch.willRetry,
             waitsForFiles: waitsForFiles,
             finishing: finishing
@@ -106,6 +108,7 @@ final class ProxyHandover {
         guard let successor else { return nil }
         do {
             guard let next = try successor.greet(at: nextPath) else { return nil }
+            next.tolerateStarvation(tolerance)
             try handOver(from: client, to: next, of: successor, plan())
             let peer = try exchangePaths(client.hello.process)
             self.successor = nil
@@ -123,14 +126,12 @@ final class ProxyHandover {
     }
 
     private func startNewer(than client: ProxyClient) {
-        guard let file = watch.newer(than: client.hello.process) else {
-            if !watch.isRefused { fault = nil }
-            return
-        }
+        guard let file: ProgramFile = watch.newer(than: client.hello.process) else { return }
         unlink(nextPath)
         do throws(SystemError) {
             successor = try ProxySuccessor(invocation(nextPath, client.hello.threads), file: file)
-            log.notice("haven-proxy: the executable has changed; starting a new process to take over")
+            let cause: String = watch.isRefused ? "trying again" : "the executable has changed"
+            log.notice("haven-proxy: \(cause); starting a new process to take over")
         } catch {
             // Somebody has it open for writing: it is not whole yet.
             if error.code != ETXTBSY { refuse(file, error.reason, mayRetry: true) }
@@ -203,7 +204,11 @@ final class ProxyHandover {
 
     /// Ends a new one that has not taken over.
     func drop() {
-        if let successor { _ = try? successor.child.stop(.kill) }
+        if let successor {
+            _ = try? successor.child.stop(.kill)
+            // Entries that only the new process was sent count as delivered.
+            sticks.resendToProxy()
+        }
         successor = nil
         unlink(nextPath)
     }

@@ -5,8 +5,8 @@ import ProxyControl
 
 /// A new `haven-proxy` that has started and has not taken over yet.
 final class ProxySuccessor {
-    /// How long a greeting is waited for while the process is idle, before the running proxy gets its turn again.
-    private static let greetingPatience: Duration = .milliseconds(100)
+    /// The longest time for which one greeting keeps this thread from the running proxy.
+    private static let longestGreetingPatience: Duration = .milliseconds(800)
 
     let child: ChildProcess
     let file: ProgramFile
@@ -15,6 +15,8 @@ final class ProxySuccessor {
     /// The deadline of the start; after that, the time of the last sample.
     private var overdueSince: Instant
     private var starvation: StarvationWatch?
+    /// Grows with each timeout, or a slow process would only ever answer connections that are closed already.
+    private var greetingPatience: Duration = .milliseconds(100)
 
     init(_ invocation: Invocation, file: ProgramFile) throws(SystemError) {
         child = try ChildProcess(invocation)
@@ -27,13 +29,10 @@ final class ProxySuccessor {
         child.progress()
         if let exit: ProcessExit = child.exit { throw AgentFailure("it exited (\(exit))") }
         do throws(ProxyControlError) {
-            return try ProxyClient(
-                path: path,
-                deadline: Clock.monotonic() + Self.greetingPatience,
-                starvation: (child.pid, StarvationTolerance(allowance: ProxySupervisor.patience))
-            )
+            return try ProxyClient(path: path, deadline: Clock.monotonic() + greetingPatience)
         } catch {
             if case .protocolBreach = error { throw error }
+            if error == .timeout { greetingPatience = min(greetingPatience * 2, Self.longestGreetingPatience) }
             guard hangs() else { return nil }
             throw AgentFailure("it did not answer within \(ProxySupervisor.startPatience.milliseconds / 1000) s")
         }

@@ -143,6 +143,7 @@ final class ProxySupervisor: Sendable {
             controlPath: controlPath,
             hardStop: hardStop,
             sticks: sticks,
+            tolerance: tolerance,
             log: log,
             invocation: { self.invocation(program, controlPath: $0, threads: $1) }
         )

@@ -40,8 +40,13 @@ final class StickDesk: Sendable {
 
     /// Tells a process that knows nothing what the one before it knew: before its plan, and so before its first client.
     func teach(_ client: ProxyClient, patience: Duration) throws(ProxyControlError) {
-        mirrors.withLock { mirrors in for name in mirrors.keys { mirrors[name]?.restart(.proxy) } }
+        resendToProxy()
         while try exchange(with: client, wantsAll: false, patience: patience) {}
+    }
+
+    /// Makes the next exchanges send all entries again.
+    func resendToProxy() {
+        mirrors.withLock { mirrors in for name in mirrors.keys { mirrors[name]?.restart(.proxy) } }
     }
 
     /// Tells the proxy what is new elsewhere, and takes in what is new there.
