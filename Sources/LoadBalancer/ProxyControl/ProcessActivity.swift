@@ -29,3 +29,16 @@ public enum ProcessActivity {
         return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
     }
 }
+
+extension StarvationWatch {
+    /// Starts with a sample of `process`, whose deadline has just passed.
+    public init(allowance: Duration, sampling process: Int32) {
+        let isBusy: Bool = ProcessActivity.isBusy(process)
+        self.init(allowance: allowance, isBusy: isBusy, cpuTime: ProcessActivity.cpuTime(process))
+    }
+
+    /// Samples `process` after a further `wait` without an answer.
+    public mutating func sample(_ process: Int32, after wait: Duration) -> Verdict {
+        observe(isBusy: ProcessActivity.isBusy(process), cpuTime: ProcessActivity.cpuTime(process), after: wait)
+    }
+}

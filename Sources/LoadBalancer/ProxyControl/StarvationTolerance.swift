@@ -11,17 +11,9 @@ public struct StarvationTolerance: Sendable {
 
     /// Repeats `attempt`, which waits for the time that it is given; false if the process hangs before one succeeds.
     public func wait(for process: Int32, attempt: (Duration) -> Bool) -> Bool {
-        var watch: StarvationWatch = StarvationWatch(
-            allowance: allowance,
-            isBusy: ProcessActivity.isBusy(process),
-            cpuTime: ProcessActivity.cpuTime(process)
-        )
+        var watch: StarvationWatch = StarvationWatch(allowance: allowance, sampling: process)
         while !attempt(ControlChannel.slice) {
-            let verdict: StarvationWatch.Verdict = watch.observe(
-                isBusy: ProcessActivity.isBusy(process),
-                cpuTime: ProcessActivity.cpuTime(process),
-                after: ControlChannel.slice
-            )
+            let verdict: StarvationWatch.Verdict = watch.sample(process, after: ControlChannel.slice)
             if verdict == .hung { return false }
             if verdict == .starved { onStarved() }
         }

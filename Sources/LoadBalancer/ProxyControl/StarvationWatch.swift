@@ -6,9 +6,9 @@ public struct StarvationWatch {
     public enum Verdict: Sendable {
         /// It is runnable, and within its allowance.
         case late
-        /// It is runnable and past its allowance, but has had less than half that much CPU time.
+        /// It is runnable and past its allowance, but has run for less than half of the wait.
         case starved
-        /// It is blocked or stopped, has had enough CPU time to answer, or has starved for too long.
+        /// It is blocked or stopped, has run for at least half of the wait, or has starved for too long.
         case hung
     }
 
@@ -33,6 +33,7 @@ public struct StarvationWatch {
         waited += wait
         if isIdle || waited >= Self.longestWait { return .hung }
         if waited < allowance { return .late }
-        return cpuTime - initialCPUTime < allowance / 2 ? .starved : .hung
+        // A share, not an amount: on an overloaded node a healthy proxy reaches any amount by serving its clients.
+        return cpuTime - initialCPUTime < waited / 2 ? .starved : .hung
     }
 }

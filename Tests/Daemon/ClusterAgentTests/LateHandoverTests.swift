@@ -95,10 +95,10 @@ struct LateHandoverTests {
         let attempts = (0..<10_000).filter { second in
             let now = Instant.zero + .seconds(1 + second)
             guard let file = watch.newer(than: getpid(), now: now) else { return false }
-            watch.refuse(file, mayRetry: mayRetry, now: now)
+            watch.refuse(file, reason: "it exited", mayRetry: mayRetry, now: now)
             return true
         }
-        #expect(attempts == expected && !watch.willRetry)
+        #expect(attempts == expected && !watch.willRetry && watch.fault == "it exited")
     }
 
     @Test

@@ -19,14 +19,17 @@ struct StarvationWatchTests {
         #expect(verdicts(cpu: .milliseconds(percent)) == [.late: 39, .hung: 1])
     }
 
-    @Test
-    func `A starved proxy is waited for until it has had enough CPU time to answer`() {
-        #expect(verdicts(cpu: .milliseconds(10)) == [.late: 39, .starved: 160, .hung: 1])
+    @Test(arguments: [0, 10, 45])
+    func `A starved proxy is waited for until the limit, however much CPU time it adds up`(percent: Int) {
+        #expect(verdicts(cpu: .milliseconds(percent)) == [.late: 39, .starved: 560, .hung: 1])
     }
 
     @Test
-    func `The wait for a proxy that never runs is bounded`() {
-        #expect(verdicts(cpu: .zero) == [.late: 39, .starved: 560, .hung: 1])
+    func `A starved proxy that gets a processor and still does not answer is a hang`() {
+        var watch = StarvationWatch(allowance: .seconds(4), isBusy: true, cpuTime: .zero)
+        #expect(watch.observe(isBusy: true, cpuTime: .zero, after: .seconds(10)) == .starved)
+        #expect(watch.observe(isBusy: true, cpuTime: .seconds(9), after: .seconds(9)) == .starved)
+        #expect(watch.observe(isBusy: true, cpuTime: .seconds(10), after: .seconds(1)) == .hung)
     }
 
     @Test

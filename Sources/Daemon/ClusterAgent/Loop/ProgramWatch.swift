@@ -34,6 +34,7 @@ struct ProgramWatch {
     /// A file that did not take over.
     private struct Refusal {
         let file: ProgramFile
+        let reason: String
         let attempts: Int
         /// When it is tried again; nil for not before it changes.
         let retry: Instant?
@@ -46,7 +47,8 @@ struct ProgramWatch {
 
     init(program: String) { self.program = program }
 
-    var isRefused: Bool { refused != nil }
+    /// Why the program's file did not take over.
+    var fault: String? { refused?.reason }
     var willRetry: Bool { refused?.retry != nil }
 
     /// The program's file when it is another one than the process runs, and whole; nil otherwise, and between two looks.
@@ -63,9 +65,11 @@ struct ProgramWatch {
     }
 
     /// Leaves a file alone for the next of `retryPauses`; after the last, or without `mayRetry`, until it changes.
-    mutating func refuse(_ file: ProgramFile, mayRetry: Bool, now: Instant = Clock.monotonic()) {
+    mutating func refuse(_ file: ProgramFile, reason: String, mayRetry: Bool, now: Instant = Clock.monotonic()) {
         let earlier: Int = refused.flatMap { $0.file == file ? $0.attempts : nil } ?? 0
         let pause: Duration? = mayRetry ? Self.retryPauses.dropFirst(earlier).first : nil
-        refused = Refusal(file: file, attempts: earlier + 1, retry: pause.map { now + $0 })
+        refused = Refusal(file: file, reason: reason, attempts: earlier + 1, retry: pause.map { now + $0 })
     }
+
+    mutating func clearRefusal() { refused = nil }
 }

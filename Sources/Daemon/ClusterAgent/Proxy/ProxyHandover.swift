@@ -50,7 +50,6 @@ final class ProxyHandover {
     private var tended: [PlannedListener] = []
     /// What the running proxy said of stick tables since those that leave were told.
     private var heard: [String] = []
-    private var fault: String?
     private var waitsForFiles = false
 
     init(
@@ -72,7 +71,7 @@ final class ProxyHandover {
     var news: HandoverStatus {
         let finishing: [Int] = leaving.map(\.connections).filter { $0 > 0 }
         return HandoverStatus(
-            fault: watch.isRefused ? fault : nil,
+            fault: watch.fault,
             willRetry: watch.willRetry,
             waitsForFiles: waitsForFiles,
             finishing: finishing
@@ -106,21 +105,27 @@ final class ProxyHandover {
         waitsForFiles = false
         if successor == nil { startNewer(than: client) }
         guard let successor else { return nil }
+        // Another attempt is harmless until the new process may have accepted clients.
+        var mayRetry: Bool = true
         do {
             guard let next = try successor.greet(at: nextPath) else { return nil }
             next.tolerateStarvation(tolerance)
-            try handOver(from: client, to: next, of: successor, plan())
+            let informed: ProxyPlan = try prepare(next, from: client, plan())
+            mayRetry = false
+            let deadline: Instant = Clock.monotonic() + ProxySupervisor.patience(for: informed.listeners)
+            if let refusal: String = try next.apply(informed, deadline: deadline).refusal {
+                throw AgentFailure("it rejected the listeners: \(refusal)")
+            }
             let peer = try exchangePaths(client.hello.process)
             self.successor = nil
-            fault = nil
+            watch.clearRefusal()
             log.notice("haven-proxy: process \(successor.child.pid) has taken over from \(client.hello.process)")
             leave(peer, client, child)
             next.continueCounting(after: client, log: log)
             complete(client, next, plan)
             return (next, successor.child)
         } catch {
-            // Another attempt is harmless unless it can cut connections again.
-            refuse(successor.file, "\(error)", mayRetry: !successor.hasPlan)
+            refuse(successor.file, "\(error)", mayRetry: mayRetry)
             return nil
         }
     }
@@ -130,7 +135,7 @@ final class ProxyHandover {
         unlink(nextPath)
         do throws(SystemError) {
             successor = try ProxySuccessor(invocation(nextPath, client.hello.threads), file: file)
-            let cause: String = watch.isRefused ? "trying again" : "the executable has changed"
+            let cause: String = watch.fault != nil ? "trying again" : "the executable has changed"
             log.notice("haven-proxy: \(cause); starting a new process to take over")
         } catch {
             // Somebody has it open for writing: it is not whole yet.
@@ -138,23 +143,15 @@ final class ProxyHandover {
         }
     }
 
-    /// Gives the new one everything; after this it listens beside the old one.
-    private func handOver(
-        from old: ProxyClient,
-        to next: ProxyClient,
-        of successor: ProxySuccessor,
-        _ plan: ProxyPlan
-    ) throws {
+    /// Passes the sockets and stick tables to the new process, and returns the plan with the old one's server states.
+    private func prepare(_ next: ProxyClient, from old: ProxyClient, _ plan: ProxyPlan) throws -> ProxyPlan {
         let patience = ProxySupervisor.patience
         // Each question has its own time: an answer of the old one that is not waited for would be taken for the next.
         var deadline: Instant { Clock.monotonic() + ProxySupervisor.patience(for: plan.listeners) }
         try next.takeSockets(of: old, deadline: deadline)
         try sticks.exchange(with: old, wantsAll: false, patience: patience)
         try sticks.teach(next, patience: patience)
-        let informed: ProxyPlan = try plan.following(old.status(deadline: deadline))
-        successor.hasPlan = true
-        let result = try next.apply(informed, deadline: deadline)
-        if let refusal = result.refusal { throw AgentFailure("it rejected the listeners: \(refusal)") }
+        return try plan.following(old.status(deadline: deadline))
     }
 
     /// Tells the new one where the last clients of the old one went; after that it decides where all clients of a listener go.
@@ -197,8 +194,7 @@ final class ProxyHandover {
 
     private func refuse(_ file: ProgramFile, _ reason: String, mayRetry: Bool) {
         drop()
-        watch.refuse(file, mayRetry: mayRetry)
-        fault = reason
+        watch.refuse(file, reason: reason, mayRetry: mayRetry)
         log.error("haven-proxy: the new process did not take over, so the previous one keeps running: \(reason)")
     }
 

@@ -10,8 +10,6 @@ final class ProxySuccessor {
 
     let child: ChildProcess
     let file: ProgramFile
-    /// Whether it was sent the plan, and so may have accepted clients.
-    var hasPlan: Bool = false
     /// The deadline of the start; after that, the time of the last sample.
     private var overdueSince: Instant
     private var starvation: StarvationWatch?
@@ -43,11 +41,8 @@ final class ProxySuccessor {
         let now: Instant = Clock.monotonic()
         guard now >= overdueSince else { return false }
         let wait: Duration = now - exchange(&overdueSince, with: now)
-        let (isBusy, cpuTime): (Bool, Duration) = (
-            ProcessActivity.isBusy(child.pid), ProcessActivity.cpuTime(child.pid)
-        )
-        if starvation != nil { return starvation?.observe(isBusy: isBusy, cpuTime: cpuTime, after: wait) == .hung }
-        starvation = StarvationWatch(allowance: ProxySupervisor.startPatience, isBusy: isBusy, cpuTime: cpuTime)
+        if starvation != nil { return starvation?.sample(child.pid, after: wait) == .hung }
+        starvation = StarvationWatch(allowance: ProxySupervisor.startPatience, sampling: child.pid)
         return false
     }
 }
