@@ -18,7 +18,8 @@ enum KeepalivedFuzzTarget {
         let includes: KeepalivedIncludes = { pattern, _, _ in files.filter { $0.name == pattern } }
         guard let result: ImportedVirtualIPs = try? ImportedVirtualIPs(files: files, includes: includes) else { return }
         for finding in result.findings {
-            let count: Int = files.first { $0.name == finding.file }?.text.utf8.count { $0 == 0x0A } ?? -1
+            let text: String? = files.first { $0.name == finding.file }?.text
+            let count: Int = text?.utf8.count { $0 == 0x0A || $0 == 0x0D } ?? -1
             let isInFile: Bool = !finding.lines.isEmpty && finding.lines.allSatisfy { $0 >= 1 && $0 <= count + 1 }
             try BrokenPromise.unless(isInFile, "no such line: \(finding.reportLine)")
             try BrokenPromise.unless(
