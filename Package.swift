@@ -594,8 +594,8 @@ targets += group(
         shell(
             "Fuzzing",
             [
-                "Balancing", "ByteRegex", "Certificates", "ClusterModel", "ConfigurationSchema", "FenceProtocol",
-                "HAProxyConfig",
+                "Balancing", "ByteRegex", "Bytes", "Certificates", "ClusterModel", "ConfigurationSchema",
+                "FenceProtocol", "HAProxyConfig",
                 "HTTP1", "HTTP2", "ImportReport", "KeepalivedConfig", "LoadBalancerModel", "Primitives", "ProxyControl",
                 "ProxyProtocol", "RMCPPlus", "Redfish", "RuleLanguage", "Rules", "Statistics",
             ]

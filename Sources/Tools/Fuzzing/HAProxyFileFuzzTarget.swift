@@ -1,3 +1,4 @@
+import Bytes
 import HAProxyConfig
 import ImportReport
 import LoadBalancerModel
@@ -10,7 +11,7 @@ enum HAProxyFileFuzzTarget {
         let text: String = String(decoding: bytes, as: UTF8.self)
         let host: HAProxyHost = HAProxyHost(environment: ["A": "1 2", "E": ""], readFile: { _ in text })
         let imported: ImportedProxies = ImportedProxies(files: [HAProxyFile(name: "f", text: text)], host: host)
-        let lines: ClosedRange<Int> = 1...(bytes.count { $0 == 0x0A || $0 == 0x0D } + 1)
+        let lines: ClosedRange<Int> = 1...TextLines.split(text).count
         for finding in imported.findings {
             try BrokenPromise.unless(
                 !finding.lines.isEmpty && finding.lines.allSatisfy(lines.contains),

@@ -1,3 +1,4 @@
+import Bytes
 import ClusterModel
 import ConfigurationSchema
 import ImportReport
@@ -18,9 +19,8 @@ enum KeepalivedFuzzTarget {
         let includes: KeepalivedIncludes = { pattern, _, _ in files.filter { $0.name == pattern } }
         guard let result: ImportedVirtualIPs = try? ImportedVirtualIPs(files: files, includes: includes) else { return }
         for finding in result.findings {
-            let text: String? = files.first { $0.name == finding.file }?.text
-            let count: Int = text?.utf8.count { $0 == 0x0A || $0 == 0x0D } ?? -1
-            let isInFile: Bool = !finding.lines.isEmpty && finding.lines.allSatisfy { $0 >= 1 && $0 <= count + 1 }
+            let count: Int = files.first { $0.name == finding.file }.map { TextLines.split($0.text).count } ?? 0
+            let isInFile: Bool = !finding.lines.isEmpty && finding.lines.allSatisfy { $0 >= 1 && $0 <= count }
             try BrokenPromise.unless(isInFile, "no such line: \(finding.reportLine)")
             try BrokenPromise.unless(
                 !finding.reportLine.utf8.contains { $0 < 0x20 },
