@@ -14,6 +14,8 @@ from .steps import CHECKS, SETUP, Step
 
 LOG_TIMEOUT: float = 60
 GUEST_LOGS: dict[str, str] = {
+    # First, because the pressure averages decay.
+    "cpu": "cat /proc/pressure/cpu; top -H -b -n 1 -o TIME+",
     "journal": "journalctl --no-pager --output short-precise",
     "status": "haven status; systemctl --failed; systemctl list-jobs; ip address; nft list ruleset; ps axf",
     "haven": "tail -n 2000 /var/log/haven/*",
