@@ -296,12 +296,14 @@ targets += group(
     "Resources",
     [
         // The OCF resource agent API. Fence agents describe themselves in the same metadata format.
-        pure("OCF", ["ClusterModel", "Primitives", "ReplicatedState", "XML"]),
+        pure("OCF", ["ClusterModel", "FaultInjection", "Primitives", "ReplicatedState", "XML"]),
+        // Between the executor's operations and OCF calls, for the runner and the simulator.
+        pure("OCFOperations", ["ClusterModel", "OCF", "Recovery"]),
         shell(
             "ResourceRunner",
             [
-                "CLinux", "ClusterModel", "ConfigurationSchema", "LinuxIO", "Netlink", "OCF", "Primitives", "Processes",
-                "Recovery", "Supervision",
+                "CLinux", "ClusterModel", "ConfigurationSchema", "LinuxIO", "Netlink", "OCF", "OCFOperations",
+                "Primitives", "Processes", "Recovery", "Supervision",
             ]
         ),
         // Releases what a lease covered when the agent cannot.
@@ -568,8 +570,8 @@ targets += group(
         pure(
             "Simulation",
             [
-                "AdminAPI", "Bytes", "ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "Primitives",
-                "Recovery", "ReplicatedState", "RequestCore", "TransportCore",
+                "AdminAPI", "Bytes", "ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "OCF",
+                "OCFOperations", "Primitives", "Recovery", "ReplicatedState", "RequestCore", "TransportCore",
             ]
         ),
         program("simulate", ["FaultInjection", "Simulation", argumentParser]),

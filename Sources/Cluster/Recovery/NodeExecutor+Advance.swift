@@ -64,7 +64,7 @@ extension NodeExecutor {
             }
             return
         }
-        if abandonIfDue(&cell, pass.now, into: &effects) { return }
+        if abandonIfDue(&cell, pass.now, into: &effects) || delegatesStop(&cell, &pass) { return }
         // Both only restore what was, so they apply in maintenance too.
         adoptIfOrdered(&cell, &pass)
         if cell.phase == .found, hasOtherRole(name, cell) {
@@ -104,7 +104,7 @@ extension NodeExecutor {
             stop(&cell, name, pass.now, into: &effects)
         case .stopping:
             stop(&cell, name, pass.now, into: &effects)
-        case .killing: run(cell.isVerifying ? .probe : .kill, &cell, pass.now, into: &effects)
+        case .killing: run(cell.escalatedOperation, &cell, pass.now, into: &effects)
         case .starting: break
         }
     }
@@ -351,6 +351,7 @@ extension NodeExecutor {
         var operation = Operation(id: nextOperation, kind: kind, resource: resource, timeout: timeout)
         operation.isRequested = isRequested
         operation.leavesRunning = kind == .stop && isAbandoned(cell)
+        if case .killing = cell.phase { operation.followsKill = kind != .kill }
         operation.resumes = kind == .start && cell.isSuspended
         if kind == .stop, isRequested, !operation.leavesRunning { operation.drainTimeout = drainTimeout(of: cell) }
         operation.notification = kind == .notify ? cell.told : copies(beside: cell.resource, kind)

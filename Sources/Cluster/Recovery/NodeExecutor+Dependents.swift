@@ -49,6 +49,7 @@ extension NodeExecutor {
             guard var dependent = cells[other], !dependent.isDown, dependent.phase != .found,
                 !isHandsOff(other, dependent), dependent.phase != .unprobed || !hasFormerSelf(other, dependent)
             else { continue }
+            if dependent.awaitsInstanceStop { continue }
             if dependent.phase == .running { dependent.phase = .stopping(.restart) }
             if let operation = dependent.operation {
                 if operation.kind == .monitor || operation.kind == .start, !operation.isCancelled {
@@ -62,6 +63,21 @@ extension NodeExecutor {
             return true
         }
         return false
+    }
+
+    /// Stops the instance after a failed demotion, as Pacemaker does; returns whether the role waits for that.
+    mutating func delegatesStop(_ role: inout ResourceCell, _ pass: inout Pass) -> Bool {
+        guard role.awaitsInstanceStop, let copy: ResourceCopy = role.resource.copy else { return false }
+        if isHandsOff(role.resource.name, role) { return true }
+        let name: ResourceName = UnitName.copy(of: copy.resource, on: configuration?.node(node)?.name ?? "")
+        var instance: ResourceCell? = cells[name].flatMap { isHandsOff(name, $0) || hasFormerSelf(name, $0) ? nil : $0 }
+        let before: ResourceCell.Phase? = instance?.phase
+        role.delegateStop(to: &instance, now: pass.now)
+        if let instance { cells[name] = instance }
+        // This pass may have passed the instance, which can also end without an operation.
+        let hasChanged: Bool = instance?.phase != before || role.isDown
+        _ = pass.isDue(pass.now + (hasChanged ? .nanoseconds(1) : ExecutorLimits.reportInterval))
+        return role.awaitsInstanceStop
     }
 
     /// Whether the agent of a unit is at work on another part of it: a copy and its promoted role are one thing to it.

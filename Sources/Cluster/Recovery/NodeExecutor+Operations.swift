@@ -14,7 +14,7 @@ extension NodeExecutor {
         now: Instant
     ) -> Bool {
         guard var cell = cells[resource], let running = cell.operation, running.id == operation else { return false }
-        cell.operation = nil
+        (cell.operation, cell.hasExited) = (nil, false)
         switch (cell.phase, running.kind) {
         case (_, .notify): endNotification(&cell, outcome)
         case (_, .reload): endReload(&cell, outcome)
@@ -36,14 +36,19 @@ extension NodeExecutor {
             } else if !demotes(&cell, outcome, now: now) {
                 endMonitor(&cell, outcome, now: now)
             }
-        case (.stopping, .stop) where isAbandoned(cell): finishStop(&cell, .rest, now: now)
-        case (.stopping(let after), .stop): endStop(&cell, outcome, after, now: now)
-        case (.killing(let after), .kill), (.killing(let after), .probe):
-            endKill(&cell, running.kind, outcome, after, now: now)
+        case (.stopping, .stop) where isAbandoned(cell): cell.finishStop(.rest, now: now)
+        case (.stopping(let after), .stop): cell.endStop(outcome, after, now: now)
+        case (.killing(let after), cell.escalatedOperation): cell.escalate(outcome, after, faults, now: now)
+        case (.unknown, .probe) where outcome == .notRunning:
+            cell.finishStop(.rest, now: now)
+            cell.isProbeDue = isSuperseded(cell)
         // A monitor that ends after its resource was found dead: the stop is next.
         default: break
         }
         cells[resource] = cell
+        if cell.isDown, let copy: ResourceCopy = cell.resource.copy, !copy.isPromotion {
+            for role in roles(of: copy) { cells[role]?.instanceHasStopped(now: now) }
+        }
         return true
     }
 
@@ -111,6 +116,7 @@ extension NodeExecutor {
             cell.reason = String(reason.prefix(RecoveryLimits.longestReason))
             cell.phase = .stopping(.rest)
         case .timedOut, .cancelled: cell.phase = .stopping(.rest)
+        case .exited: (cell.phase, cell.hasExited) = (.stopping(.rest), true)
         }
         if cell.isStopping, isSuperseded(cell) { cell.isProbeDue = true }
     }
@@ -128,7 +134,8 @@ extension NodeExecutor {
         case .obstructed where circumstances.isUnderstood:
             cell.repetition += 1
             cell.phase = .stopping(.restart)
-        case .notRunning, .failed, .obstructed, .timedOut: failStart(&cell, "start: \(outcome.sentence)", now: now)
+        case .notRunning, .failed, .obstructed, .timedOut, .exited:
+            failStart(&cell, "start: \(outcome.sentence)", now: now)
         }
     }
 
@@ -169,7 +176,8 @@ extension NodeExecutor {
         case .obstructed where circumstances.isUnderstood:
             cell.isReviewed = false
             cell.nextMonitorAt = now + cell.resource.operations.monitorInterval.duration
-        case .notRunning, .failed, .obstructed, .timedOut: failRunning(&cell, "monitor: \(outcome.sentence)", now: now)
+        case .notRunning, .failed, .obstructed, .timedOut, .exited:
+            failRunning(&cell, "monitor: \(outcome.sentence)", now: now)
         }
     }
 
@@ -181,7 +189,7 @@ extension NodeExecutor {
     private mutating func demotes(_ cell: inout ResourceCell, _ outcome: OperationOutcome, now: Instant) -> Bool {
         switch outcome {
         case .failed, .timedOut: break
-        case .succeeded, .notRunning, .obstructed, .cancelled: return false
+        case .succeeded, .notRunning, .obstructed, .cancelled, .exited: return false
         }
         guard let copy = cell.resource.copy, !copy.isPromotion, configuration?.onFail(of: monitored(cell)) == .demote,
             let name = UnitName.promotions(of: copy.resource, copy.promoted).first(where: {
@@ -233,90 +241,6 @@ extension NodeExecutor {
         cell.runningSince = nil
         cell.nextMonitorAt = nil
     }
-
-    private func endStop(
-        _ cell: inout ResourceCell,
-        _ outcome: OperationOutcome,
-        _ after: ResourceCell.AfterStop,
-        now: Instant
-    ) {
-        switch outcome {
-        case .succeeded, .notRunning: finishStop(&cell, after, now: now)
-        case .failed, .obstructed, .timedOut, .cancelled:
-            cell.reason = "stop: \(outcome.sentence)"
-            failStop(&cell, after, now: now)
-        }
-    }
-
-    /// Applies the `on-fail` of a stop or demotion. By default the unit is killed, and its node is fenced if that fails too.
-    private func failStop(_ cell: inout ResourceCell, _ after: ResourceCell.AfterStop, now: Instant) {
-        let onFail = cell.resource.onStopFailure
-        if onFail == .ignore {
-            cell.fail(cell.reason, .ignored)
-            return finishStop(&cell, after, now: now)
-        }
-        if cell.resource.blocksAfterFailedStop {
-            if onFail == .standby { cell.response = .standby }
-            return leaveInDoubt(&cell, now: now)
-        }
-        if cell.resource.copy?.isPromotion == true, let response = onFail?.response, cell.response != response {
-            cell.fail(cell.reason, response)
-        }
-        cell.phase = .killing(after)
-    }
-
-    /// After a kill the resource is looked at: only what is seen to be gone counts as stopped.
-    private func endKill(
-        _ cell: inout ResourceCell,
-        _ kind: OperationKind,
-        _ outcome: OperationOutcome,
-        _ after: ResourceCell.AfterStop,
-        now: Instant
-    ) {
-        if kind == .kill {
-            cell.isVerifying = true
-            return
-        }
-        cell.isVerifying = false
-        if outcome == .notRunning { return finishStop(&cell, after, now: now) }
-        leaveInDoubt(&cell, now: now)
-    }
-
-    /// Counts a stop that did not work, and schedules its repetition.
-    private func leaveInDoubt(_ cell: inout ResourceCell, now: Instant) {
-        if cell.failedStops == 0 {
-            // What is being stopped is neither ignored nor left as it is any more.
-            let isOver = cell.response == .ignored || cell.response == .blocked
-            cell.fail(cell.reason, isOver ? nil : cell.response)
-        }
-        let pause = RecoveryLimits.pause(
-            ExecutorLimits.stopPause,
-            longest: ExecutorLimits.longestStopPause,
-            repetition: cell.failedStops
-        )
-        cell.failedStops += 1
-        cell.phase = .unknown(retryAt: now + pause)
-    }
-
-    private func finishStop(_ cell: inout ResourceCell, _ after: ResourceCell.AfterStop, now: Instant) {
-        (cell.failedStops, cell.isSuspended) = (0, false)
-        switch after {
-        case .rest: cell.close(.stopped)
-        case .fail: cell.close(cell.isWanted ? .failed : .stopped)
-        case .restart where cell.isWanted: cell.phase = .pausing(until: now + Self.restartPause(cell.repetition))
-        case .restart: cell.close(.stopped)
-        }
-    }
-
-    /// None the first time, so that a process that died is back at once; then growing.
-    private static func restartPause(_ repetition: Int) -> Duration {
-        guard repetition > 1 else { return .zero }
-        return RecoveryLimits.pause(
-            ExecutorLimits.restartPause,
-            longest: ExecutorLimits.longestRestartPause,
-            repetition: repetition - 2
-        )
-    }
 }
 
 extension OperationOutcome {
@@ -324,7 +248,7 @@ extension OperationOutcome {
     var sentence: String {
         switch self {
         case .succeeded: "done"
-        case .notRunning: "not running"
+        case .notRunning, .exited: "not running"
         case .failed(let reason), .obstructed(let reason): reason
         case .timedOut: "timed out"
         case .cancelled: "cancelled"

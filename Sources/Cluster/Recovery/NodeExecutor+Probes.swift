@@ -11,6 +11,8 @@ public struct ProbeRequests: Hashable, Sendable {
     var leavesRunning: Bool = false
     /// The units that are no longer configured and must stop, and that an earlier agent of this node may have started.
     var orphans: [Resource] = []
+    /// The units that are assigned to an earlier agent of this node; they are probed despite `resource-discovery`.
+    var inherited: Set<ResourceName> = []
 
     init() {}
 
@@ -19,9 +21,9 @@ public struct ProbeRequests: Hashable, Sendable {
         ledger = state.probes ?? ProbeLedger()
         version = state.version
         leavesRunning = state.leavesRunning(node, incarnation)
-        orphans = (ledger.unconfigured ?? [:]).values.filter { unit in
-            state.assignments[unit.name].map { $0.node == node && $0.incarnation < incarnation } == true
-                && state.probes?.abandoned.contains(UnitName.configured(unit.name)) != true
+        inherited = Set(state.assignments.filter { $1.node == node && $1.incarnation < incarnation }.keys)
+        orphans = (ledger.unconfigured ?? [:]).values.filter { [inherited] unit in
+            inherited.contains(unit.name) && state.probes?.abandoned.contains(UnitName.configured(unit.name)) != true
         }.sorted { $0.name < $1.name }
     }
 }
@@ -47,6 +49,8 @@ extension NodeExecutor {
         guard probeRequests.version == version, probeRequests.ledger.last > lastProbeRequest else { return }
         for name in names where probeRequests.ledger.request(for: name) > lastProbeRequest && units.contains(name) {
             cells[name]?.isProbeDue = true
+            // Without a sheet the request may be an old one from the replayed log.
+            if sheet != nil, cells[name]?.reportedState == .unknown { cells[name]?.isRefreshed = true }
             repeatFailedProbe(of: name)
         }
         lastProbeRequest = probeRequests.ledger.last
@@ -83,8 +87,15 @@ extension NodeExecutor {
         _ pass: inout Pass,
         into effects: inout [ExecutorEffect]
     ) -> Bool {
-        guard cell.isProbeDue, cell.phase != .unprobed, cell.awaitsProbe else { return false }
         let name: ResourceName = cell.resource.name
+        // What is unmanaged was stopped by its operator.
+        if cell.hasExited, cell.isStopping, isHandsOff(name, cell) { cell.close(.stopped) }
+        if cell.isRefreshed, case .unknown = cell.phase {
+            if !isAgentBusy(cell, into: &effects) { check(&cell, .probe, &pass, into: &effects) }
+            cell.isRefreshed = cell.operation == nil
+            return true
+        }
+        guard cell.isProbeDue, cell.phase != .unprobed, cell.awaitsProbe else { return false }
         let isKnown: Bool =
             cell.isDown
             ? hasOtherRole(name, cell) || hasFormerSelf(name, cell)

@@ -61,6 +61,7 @@ extension NodeExecutor {
         let steps: [ResourceName] = sequence?.steps.before(stopping: name).filter(\.awaitsStop).flatMap(\.firsts) ?? []
         return (successors(of: name, graph) + steps).contains { other in
             guard let cell: ResourceCell = cells[other], cell.isLeaving, !isHandsOff(other, cell) else { return false }
+            if cell.awaitsInstanceStop, UnitName.configured(other) == UnitName.configured(name) { return false }
             let mayBeLeft: Bool = sheet == nil ? cell.resource.multipleActive == .block : isTolerated(other)
             return cell.phase != .found || cell.isVoid || leaving || !mayBeLeft
         }

@@ -67,7 +67,9 @@ extension NodeExecutor {
         sequence = StartSequence(new)
         addressPath = AddressPath(new, graph: graph, sequence: sequence, node: node)
         isInMaintenance = new.isInMaintenance(node)
-        let configured = new.units(on: node) { cells[$0].map { !$0.isDown && $0.phase != .unprobed } ?? false }
+        let configured = new.units(on: node) {
+            probeRequests.inherited.contains($0) || cells[$0].map { !$0.isDown && $0.phase != .unprobed } ?? false
+        }
         units = Set(configured.map(\.name))
         // Also by the names that they may still run under since they were cloned.
         unmanaged = Set((configured + new.resources).lazy.filter { !$0.managed }.map(\.name))

@@ -30,6 +30,8 @@ public struct Operation: Hashable, Sendable {
     public var isRequested: Bool = false
     /// Whether a stop only ends the cluster's control, and the resource keeps running.
     public var leavesRunning: Bool = false
+    /// Whether a probe or stop verifies the kill after a failed stop.
+    public var followsKill: Bool = false
 
     /// States what every operation has.
     public init(id: UInt64, kind: OperationKind, resource: Resource, timeout: Duration) {
@@ -73,6 +75,8 @@ public enum OperationOutcome: Hashable, Sendable {
     case succeeded
     /// Of a probe or monitor: it does not run.
     case notRunning
+    /// Of a first probe: it does not run, but it ran under an earlier agent and no stop has succeeded since.
+    case exited
     /// It did not work, and why.
     case failed(String)
     /// The node's circumstances, such as a missing carrier, prevent it; the resource is not at fault.

@@ -35,6 +35,10 @@ package struct RecoveryFaults: Hashable, Sendable {
     @Planted package var forgetKillDelay: Bool
     /// A probe that has not answered counts as "not running".
     @Planted package var startBeforeProbes: Bool
+    /// After a failed stop and a kill, the probe of an OCF agent counts as proof.
+    @Planted package var trustProbeAfterKill: Bool
+    /// A stop that needed a kill is not counted as a failure.
+    @Planted package var hideKill: Bool
 
     /// None.
     package init() {}

@@ -57,8 +57,12 @@ struct ResourceCell: Sendable {
     var lateMonitors: UInt32 = 0
     /// Stops that failed in a row.
     var failedStops = 0
-    /// Whether the kill is done and only the look at its success is left.
-    var isVerifying = false
+    /// The next step in the phase `killing`.
+    var escalation: Escalation = .kill
+    /// Whether a probe was requested after its stop had failed: an operator may have stopped it by hand.
+    var isRefreshed: Bool = false
+    /// Whether its stop is due only because its probe ended with `exited`.
+    var hasExited: Bool = false
     /// The resource with new parameters that its agent was asked to take while it runs; nil where nobody asked.
     @Indirect var offered: Resource?
     /// What the agent is being told, or was told last.
@@ -86,7 +90,7 @@ struct ResourceCell: Sendable {
         case running
         /// A stop is under way.
         case stopping(AfterStop)
-        /// Its stop failed and it is being killed, then looked at.
+        /// Its stop failed, and `escalation` is due.
         case killing(AfterStop)
         /// Whether it runs is not known; its stop is tried again then.
         case unknown(retryAt: Instant)
@@ -210,6 +214,7 @@ struct ResourceCell: Sendable {
     mutating func close(_ phase: Phase) {
         self.phase = phase
         floor = max(floor, epoch)
+        hasExited = false
         (isVoid, isSuspended, needsRestart, hasFailedStart) = (false, false, false, false)
         runningSince = nil
         nextMonitorAt = nil

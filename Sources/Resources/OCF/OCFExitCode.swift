@@ -18,6 +18,8 @@ public struct OCFExitCode: RawRepresentable, Hashable, Sendable, CustomStringCon
     public static let notRunning = OCFExitCode(rawValue: 7)
     /// Running in the promoted role.
     public static let runningPromoted = OCFExitCode(rawValue: 8)
+    /// Failed in the promoted role.
+    public static let failedPromoted: OCFExitCode = OCFExitCode(rawValue: 9)
     /// Running, but likely to fail soon.
     public static let degraded = OCFExitCode(rawValue: 190)
     /// Promoted, but likely to fail soon.
@@ -73,18 +75,17 @@ public enum OCFVerdict: Hashable, Sendable {
     case success
     /// Cleanly not running, said by a monitor.
     case notRunning
+    /// Not running according to a probe, but no stop has succeeded since it ran.
+    case exited
     /// Anything else, in words for the operator.
     case failed(String)
 
-    /// Judges an exit code.
+    /// Judges an exit code alone; `RunEvidence` adds what the node knows.
     ///
     /// - Parameters:
     ///   - action: What was asked.
     ///   - code: What the agent returned.
     ///   - reason: What the agent gave as `ocf-exit-reason`, or nil.
-    ///   - isProbe: Whether a monitor only looks for what nobody started. What is not installed, or not usable with
-    ///     these parameters on this node, does not run here either (as Pacemaker has it).
-    ///   - wasStartRejected: Whether the resource is among the `RejectedStarts`.
     ///   - isPromotion: Whether a monitor asks for the promoted role: what runs without it does not count.
     ///   - mayLead: Whether what is looked at may be promoted: a database that can be written to beside the one that leads has
     ///     to be restarted.
@@ -92,8 +93,6 @@ public enum OCFVerdict: Hashable, Sendable {
         action: OCFAction,
         code: OCFExitCode,
         reason: String?,
-        isProbe: Bool = false,
-        wasStartRejected: Bool = false,
         isPromotion: Bool = false,
         mayLead: Bool = true
     ) {
@@ -105,8 +104,6 @@ public enum OCFVerdict: Hashable, Sendable {
         case (.demote, .notRunning): self = .notRunning
         case (.promote, .runningPromoted): self = .success
         case (_, .success): self = .success
-        case (.monitor, .notInstalled) where isProbe, (.monitor, .invalidParameter) where isProbe: self = .notRunning
-        case (.monitor, .notConfigured) where isProbe && wasStartRejected: self = .notRunning
         case (.monitor, .notRunning): self = .notRunning
         case (.monitor, .runningPromoted), (.monitor, .degraded), (.monitor, .degradedPromoted): self = .success
         default:

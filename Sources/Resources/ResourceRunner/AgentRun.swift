@@ -30,7 +30,7 @@ public struct AgentRun: Sendable {
         return switch outcome {
         case .failed(let reason), .obstructed(let reason): reason
         case .timedOut: "timed out"
-        case .succeeded, .notRunning, .cancelled: "interrupted"
+        case .succeeded, .notRunning, .exited, .cancelled: "interrupted"
         }
     }
 }

@@ -2,6 +2,7 @@ internal import CLinux
 internal import ClusterModel
 internal import LinuxIO
 internal import OCF
+internal import OCFOperations
 internal import Primitives
 internal import Processes
 internal import Recovery
@@ -16,7 +17,7 @@ final class OCFAgents {
     /// The resources for which nothing of an earlier agent goes on.
     private var settled: Set<ResourceName> = []
     private let output: AgentOutput
-    private var rejectedStarts: RejectedStarts = RejectedStarts()
+    private var evidence: EvidenceStore
 
     init(loop: EventLoop, settings: RunnerSettings) {
         self.loop = loop
@@ -31,6 +32,7 @@ final class OCFAgents {
         if let tools = settings.tools, (try? tools.install()) != nil { environment.tools = tools.directory }
         self.environment = environment
         calls = ProcessRecords(directory: settings.stateDirectory, kind: "operation")
+        evidence = EvidenceStore(directory: settings.stateDirectory)
         // As resource-agents' own tmpfiles entry makes it. Without it agents fail, and say so.
         try? Directories.make(environment.temporaryDirectory, mode: 0o1755)
     }
@@ -49,15 +51,8 @@ final class OCFAgents {
         watch: @escaping (ProgramOutcome) -> Void = { _ in },
         _ finish: @escaping Finish
     ) -> (() -> Void)? {
-        let isPromotion = operation.resource.copy?.isPromotion == true
-        let action: OCFAction
-        switch operation.kind {
-        case .probe, .monitor: action = .monitor
-        case .start: action = isPromotion ? .promote : .start
-        case .stop: action = isPromotion ? .demote : .stop
-        case .notify: action = .notify
-        case .reload: return reload(operation, specification, finish)
-        case .kill:
+        if operation.kind == .reload { return reload(operation, specification, finish) }
+        guard let action: OCFAction = OCFAction(operation) else {
             sweeps.kill(operation.resource.instance, group: nil) { finish($0, nil) }
             return nil
         }
@@ -116,7 +111,11 @@ final class OCFAgents {
         _ finish: @escaping Finish
     ) {
         guard let program = program(specification) else {
-            return finish(Self.outcomeWithoutAgent(operation.kind, environment, specification), nil)
+            // Nothing runs, so a record that cannot be written does no harm.
+            try? evidence.begin(action, of: operation)
+            let reason: String = Self.missing(environment, specification)
+            let outcome: OperationOutcome = evidence.end(action, of: operation, .missingAgent, reason: nil)
+            return finish(outcome == .notRunning ? outcome : .failed(reason), nil)
         }
         let settings = operation.resource.operations
         var variables = environment.variables(
@@ -168,6 +167,7 @@ final class OCFAgents {
         let resource = operation.resource.instance
         let isChange = action != .monitor
         do throws(SystemError) {
+            try evidence.begin(action, of: operation)
             if isChange { try calls.write(ProcessRecord(resource: resource, process: nil)) }
         } catch {
             // A full disk must not keep anything from being stopped.
@@ -182,7 +182,6 @@ final class OCFAgents {
             watch(outcome)
             let reason: String? = output.take(outcome, of: operation.resource, action)
             let (ended, code) = judge(operation, action, outcome, reason: reason)
-            rejectedStarts.record(action, of: operation.resource.name, code: code.map(OCFExitCode.init(rawValue:)))
             finish(ended, code)
         }
         if isChange, let pid = run.pid, let facts = ProcessFacts(of: pid) {
@@ -270,20 +269,7 @@ final class OCFAgents {
         let detail: String = reason.map { " (\($0))" } ?? ""
         switch outcome {
         case .ended(.exited(let code), _, _):
-            let verdict = OCFVerdict(
-                action: action,
-                code: OCFExitCode(rawValue: code),
-                reason: reason,
-                isProbe: operation.kind == .probe,
-                wasStartRejected: rejectedStarts.contains(operation.resource.name),
-                isPromotion: operation.resource.copy?.isPromotion == true,
-                mayLead: operation.mayLead
-            )
-            switch verdict {
-            case .success: return (.succeeded, code)
-            case .notRunning: return (.notRunning, code)
-            case .failed(let words): return (.failed(words), code)
-            }
+            return (evidence.end(action, of: operation, .code(OCFExitCode(rawValue: code)), reason: reason), code)
         case .ended(.killed(let signal), _, _):
             return (.failed("\(action.rawValue) failed: the agent was killed by signal \(signal)\(detail)"), nil)
         // Only for a monitor does a timeout mean something else than a failure.
@@ -291,6 +277,8 @@ final class OCFAgents {
             return (.failed("\(action.rawValue) timed out\(detail)"), nil)
         case .timedOut: return (.timedOut, nil)
         case .cancelled: return (.cancelled, nil)
+        case .notStarted(let error) where [ENOENT, EACCES, ENOEXEC].contains(error.code):
+            return (evidence.end(action, of: operation, .missingAgent, reason: error.description), nil)
         case .notStarted(let error): return (.failed("\(action.rawValue) failed: \(error)"), nil)
         }
     }
@@ -317,19 +305,6 @@ final class OCFAgents {
         else { return nil }
         let path = environment.program(provider: specification.provider, type: specification.type)
         return access(path, X_OK) == 0 ? path : nil
-    }
-
-    /// On a node that lacks the agent, its resource cannot run, and has nothing to stop.
-    private static func outcomeWithoutAgent(
-        _ kind: OperationKind,
-        _ environment: OCFEnvironment,
-        _ specification: OCFSpecification
-    ) -> OperationOutcome {
-        switch kind {
-        case .probe, .monitor: .notRunning
-        case .stop, .kill, .notify: .succeeded
-        case .start, .reload: .failed(missing(environment, specification))
-        }
     }
 
     private static func missing(_ environment: OCFEnvironment, _ specification: OCFSpecification) -> String {

@@ -178,13 +178,13 @@ struct ExecutorResourceTests {
     }
 
     @Test
-    func `A kill that worked after a failed stop is as good as a stop`() {
+    func `A kill that worked after a failed stop ends a process, and counts as a failure`() {
         var script = Self.running()
         script.order(["vip": 6], 2)
         script.end("stop app", .failed("stuck"))
         script.end("kill app", .failed("it had gone"))
         script.end("probe app", .notRunning)
-        #expect(script.states.first == "app@5 stopped")
+        #expect(script.states.first == "app@5 stopped 1")
     }
 
     @Test

@@ -129,30 +129,8 @@ struct OCFTests {
         #expect(verdict(.stop, 7) == .failed("stop failed: not running"))
         #expect(verdict(.monitor, 5) == .failed("monitor failed: not installed"))
         #expect(verdict(.monitor, 77) == .failed("monitor failed: exit code 77, which the OCF API does not define"))
-        for wasStartRejected in [true, false] {
-            let probe = OCFVerdict(
-                action: .monitor,
-                code: .notConfigured,
-                reason: nil,
-                isProbe: true,
-                wasStartRejected: wasStartRejected
-            )
-            #expect((probe == .notRunning) == wasStartRejected)
-        }
         let explained = OCFVerdict(action: .start, code: OCFExitCode(rawValue: 6), reason: "no ip")
         #expect(explained == .failed("start failed: not configured (no ip)"))
-    }
-
-    @Test(
-        arguments: [([6, 6], true), ([1, 6], false), ([nil, 6], false), ([0, 6], false), ([6, 1], false)]
-            as [([Int32?], Bool)]
-    )
-    func `Only a start and a stop that were both rejected have started nothing`(codes: [Int32?], isRejected: Bool) {
-        var starts = RejectedStarts()
-        for (action, code) in zip([OCFAction.start, .stop], codes) {
-            starts.record(action, of: "db", code: code.map(OCFExitCode.init(rawValue:)))
-        }
-        #expect(starts.contains("db") == isRejected && !starts.contains("other"))
     }
 
     @Test

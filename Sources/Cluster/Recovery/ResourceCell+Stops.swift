@@ -1,0 +1,125 @@
+import ClusterModel
+import Primitives
+import ReplicatedState
+
+/// What follows a stop or a demotion (docs/internals/safety.md#proof-of-a-stop).
+extension ResourceCell {
+    /// The next step after a failed stop or demotion.
+    enum Escalation: Hashable, Sendable {
+        /// A promoted role ends with the stop of its instance; `isGone` if the demotion answered "not running".
+        case instanceStop(isGone: Bool)
+        case kill
+        case probe
+        /// Only an OCF agent knows what its resource has besides processes, so its stop must succeed.
+        case secondStop
+    }
+
+    /// Whether it is a promoted role that the stop of its instance must not wait for.
+    var awaitsInstanceStop: Bool {
+        if case .killing = phase, case .instanceStop = escalation { true } else { false }
+    }
+
+    /// The operation that is due in the phase `killing`.
+    var escalatedOperation: OperationKind {
+        switch escalation {
+        case .instanceStop, .kill: .kill
+        case .probe: .probe
+        case .secondStop: .stop
+        }
+    }
+
+    private var isPromotion: Bool { resource.copy?.isPromotion == true }
+
+    /// The response to an earlier failure, unless the stop has ended it.
+    private var remainingResponse: FailureResponse? { response == .ignored || response == .blocked ? nil : response }
+
+    mutating func endStop(_ outcome: OperationOutcome, _ after: AfterStop, now: Instant) {
+        switch outcome {
+        case .notRunning where isPromotion: (phase, escalation) = (.killing(after), .instanceStop(isGone: true))
+        case .succeeded, .notRunning: finishStop(after, now: now)
+        case .failed, .obstructed, .timedOut, .cancelled, .exited:
+            reason = "stop: \(outcome.sentence)"
+            failStop(after, now: now)
+        }
+    }
+
+    /// Applies the `on-fail` of a stop or demotion.
+    private mutating func failStop(_ after: AfterStop, now: Instant) {
+        let onFail: OnFail? = resource.onStopFailure
+        if onFail == .ignore {
+            fail(reason, .ignored)
+            return finishStop(after, now: now)
+        }
+        if resource.blocksAfterFailedStop {
+            if onFail == .standby { response = .standby }
+            return leaveInDoubt(now: now)
+        }
+        if isPromotion, failedStops == 0 { fail(reason, onFail?.response ?? remainingResponse) }
+        (phase, escalation) = (.killing(after), isPromotion ? .instanceStop(isGone: false) : .kill)
+    }
+
+    /// Takes the result of `escalatedOperation`.
+    mutating func escalate(_ outcome: OperationOutcome, _ after: AfterStop, _ faults: RecoveryFaults, now: Instant) {
+        // For the other classes the kill is a stop of Haven's own, and the probe reads the real state.
+        let hasAgent: Bool = if case .ocf = resource.kind { true } else { false }
+        switch (escalation, outcome) {
+        case (.kill, _) where outcome == .succeeded || !hasAgent: escalation = .probe
+        case (.probe, .notRunning) where hasAgent && !faults.trustProbeAfterKill: escalation = .secondStop
+        case (.probe, .notRunning), (.secondStop, .succeeded):
+            if failedStops == 0, !isPromotion, !faults.hideKill { fail("\(reason); it was killed", remainingResponse) }
+            finishStop(after, now: now)
+        // It never ran here.
+        case (.secondStop, .notRunning): finishStop(after, now: now)
+        default: leaveInDoubt(now: now)
+        }
+    }
+
+    /// Has the instance of this promoted role stop; nil stands for one that cannot, so that the role is killed.
+    mutating func delegateStop(to instance: inout ResourceCell?, now: Instant) {
+        guard case .killing(let after) = phase, case .instanceStop(let isGone) = escalation else { return }
+        switch instance?.phase {
+        case .running: instance?.phase = .stopping(.restart)
+        case .found: instance?.phase = .stopping(.rest)
+        case .unprobed, .starting, .stopping, .killing: break
+        case .unknown: if instance?.resource.blocksAfterFailedStop == false { failedStops = max(failedStops, 1) }
+        case .stopped, .failed, .pausing, nil: if isGone { finishStop(after, now: now) } else { escalation = .kill }
+        }
+    }
+
+    /// Ends a promoted role that has waited for this.
+    mutating func instanceHasStopped(now: Instant) {
+        if awaitsInstanceStop, case .killing(let after) = phase { finishStop(after, now: now) }
+    }
+
+    /// Counts a failed stop, and schedules its repetition.
+    private mutating func leaveInDoubt(now: Instant) {
+        if failedStops == 0 { fail(reason, remainingResponse) }
+        let pause: Duration = RecoveryLimits.pause(
+            ExecutorLimits.stopPause,
+            longest: ExecutorLimits.longestStopPause,
+            repetition: failedStops
+        )
+        failedStops += 1
+        phase = .unknown(retryAt: now + pause)
+    }
+
+    mutating func finishStop(_ after: AfterStop, now: Instant) {
+        (failedStops, isSuspended, isRefreshed) = (0, false, false)
+        switch after {
+        case .rest: close(.stopped)
+        case .fail: close(isWanted ? .failed : .stopped)
+        case .restart where isWanted: phase = .pausing(until: now + restartPause)
+        case .restart: close(.stopped)
+        }
+    }
+
+    /// None the first time, so that a process that died is back at once; then growing.
+    private var restartPause: Duration {
+        guard repetition > 1 else { return .zero }
+        return RecoveryLimits.pause(
+            ExecutorLimits.restartPause,
+            longest: ExecutorLimits.longestRestartPause,
+            repetition: repetition - 2
+        )
+    }
+}
