@@ -1,5 +1,6 @@
 import Consensus
 import NodeCore
+import OCF
 
 /// A mistake that is built into the cores, with the number of runs within which the simulation must notice it.
 public struct PlantedBug: Sendable {
@@ -15,6 +16,7 @@ public struct PlantedBug: Sendable {
     enum Mistake: Sendable {
         case consensus(@Sendable (inout PlantedFaults) -> Void)
         case recovery(@Sendable (inout NodeFaults) -> Void)
+        case agents(@Sendable (inout RunEvidence.Faults) -> Void)
         case transport(TransportTrial.Mistake)
     }
 
@@ -111,6 +113,7 @@ extension ClusterOptions {
         switch mistake {
         case .consensus(let plant): plant(&machines.faults)
         case .recovery(let plant): plant(&faults)
+        case .agents(let plant): plant(&agentFaults)
         case .transport, nil: break
         }
     }

@@ -10,7 +10,7 @@ extension Trial {
 extension ClusterOptions {
     /// Chooses `fence-grace`, the delay of a fence device, and whether operators change the grace.
     mutating func drawGrace(seed: UInt64, isMixed: Bool) {
-        // It is the only setting of the newest protocol level.
+        // It is the only setting above protocol level 3.
         changesGrace = seed >= Trial.firstGraceSeed || faults.ignoreClusterLevel
         guard !isMixed else { return }
         guard seed >= Trial.firstGraceSeed else {

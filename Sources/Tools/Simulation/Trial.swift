@@ -96,7 +96,7 @@ public struct Trial: Sendable {
         let mayHaveOrders = isMixed == nil || mistake != nil
         let mayHaveClone = isMixed == nil && !drawnMixed && mistake == nil
         let isMixed = isMixed ?? drawnMixed
-        if isMixed { options.mixLevels(machines: count + options.spares, &random) }
+        if isMixed { options.mixLevels(machines: count + options.spares, seed: seed, &random) }
         if count > 2 { options.drawWatchdogs(seed: seed, isMixed: isMixed) }
         if !isMixed, mayHaveOrders { options.drawOrders(seed: seed) }
         if mayHaveClone { Self.drawClones(seed: seed, into: &options) }
@@ -112,6 +112,7 @@ public struct Trial: Sendable {
         options.drawGrace(seed: seed, isMixed: isMixed)
         if seed >= Self.firstGraceSeed { options.drawSyncTimes(seed: seed) }
         options.drawRequests(seed: seed, isMixed: isMixed)
+        options.drawAgents(seed: seed, isMixed: isMixed)
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/internals/safety.md,
         // docs/guide/quorum.md), and nothing that rests on one history would mean anything. So controllers lie only
@@ -311,10 +312,11 @@ extension ClusterOptions {
     }
 
     /// Machines begin with one of the two versions each, in a cluster that was set up by the older one.
-    fileprivate mutating func mixLevels(machines: Int, _ random: inout SeededGenerator) {
+    fileprivate mutating func mixLevels(machines: Int, seed: UInt64, _ random: inout SeededGenerator) {
+        if seed >= Trial.firstExitCodeSeed { olderLevel = 4 }
         clusterLevel = nil
         for machine in 1...UInt8(machines) {
-            levels[NodeID(machine)] = UInt8.random(in: ProtocolLevel.newest - 1...ProtocolLevel.newest, using: &random)
+            levels[NodeID(machine)] = UInt8.random(in: 0...1, using: &random) == 0 ? olderLevel : ProtocolLevel.newest
         }
     }
 }

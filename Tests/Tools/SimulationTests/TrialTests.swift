@@ -25,6 +25,11 @@ struct TrialTests {
         expectSound(Trial(seed: Trial.firstLateStopSeed + offset, seconds: 15))
     }
 
+    @Test(arguments: RunLength.isLong ? Array(0..<200) : [1, 5, 13, 22] as [UInt64])
+    func `No exit code of a resource agent lets a resource run twice`(offset: UInt64) {
+        expectSound(Trial(seed: Trial.firstExitCodeSeed + offset, seconds: 15))
+    }
+
     /// Proof of a death let one entry commit, and acting on that at once the next ones, which were applied before it.
     @Test
     func `Entries are applied in their order, also when applying one commits others (seed 2985)`() {

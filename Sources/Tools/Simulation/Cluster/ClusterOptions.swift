@@ -1,6 +1,7 @@
 public import ClusterModel
 import Consensus
 package import NodeCore
+import OCF
 public import Primitives
 import Recovery
 
@@ -36,6 +37,9 @@ public struct ClusterOptions: Sendable {
     var sendsRequests: Bool = false
     /// Mistakes to be found.
     package var faults: NodeFaults = NodeFaults()
+    var agentFaults: RunEvidence.Faults = RunEvidence.Faults()
+    /// The protocol level of the older version in a run that mixes two.
+    var olderLevel: UInt8 = 3
 
     /// A cluster in which nothing fails.
     public init(_ configuration: ClusterConfiguration) {

@@ -52,6 +52,7 @@ extension ClusterSimulator {
         host.knownVersion = core.state.version
         host.keepsContacts = false
         host.operations = [:]
+        host.agents.restart(bootedAt: host.poweredOnAt, faults: options.agentFaults)
         // The new agent replaces the kernel's tables, and holds nothing.
         suspendAddresses(index)
         host.killed = []

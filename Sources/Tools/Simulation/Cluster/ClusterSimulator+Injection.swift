@@ -213,6 +213,10 @@ extension ClusterSimulator {
             for place in places { killProcess(name, place) }
             return true
         }
+        if fault.kind != .agentHangs, fault.length.isMultiple(of: 2) {
+            let answer = SimulatedAgents.answers[fault.amount % SimulatedAgents.answers.count]
+            hosts[index].runner.broken = .init(answer: answer, until: until)
+        }
         note(index, "\(fault.kind.rawValue) \(fault.amount) for \(fault.length) ms")
         return true
     }

@@ -87,7 +87,7 @@ extension ClusterSimulator {
         guard host.isMember, host.isPowered else { return false }
         let isUpgrade = host.level < ProtocolLevel.newest
         guard isUpgrade || fault.amount % Self.upgradesToDowngrade == 0 else { return false }
-        setLevel(index, isUpgrade ? host.level + 1 : host.level - 1)
+        setLevel(index, isUpgrade ? ProtocolLevel.newest : options.olderLevel)
         queue.insert(.start(index), at: until)
         return true
     }

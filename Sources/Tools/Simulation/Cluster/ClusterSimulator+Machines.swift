@@ -21,13 +21,13 @@ extension ClusterSimulator {
             if !operation.resumes { starts += 1 }
             observer.starts(name, on: host, at: now)
             checkProbes(beforeStartOf: operation.resource, on: host)
-            activate(operation, index)
         }
+        SimulatedRunner(host: host, operation: operation, now: now).begin()
         if operation.kind == .notify { notifications += 1 }
         if operation.kind == .stop, !operation.leavesRunning { stopsOf[name, default: 0] += 1 }
         if operation.kind == .start || operation.kind == .stop { host.moves += 1 }
         let isAddress = if case .virtualIP = operation.resource.kind { true } else { false }
-        if !isAddress, fails(host.runner.hangs) {
+        if !isAddress, host.runner.hangs.hits(at: now, &random) {
             let patience = min(operation.timeout, Self.longestHang)
             hangsEndAt = max(hangsEndAt, now + patience.nanoseconds)
             let end = Happening.operationEnds(index, host.disk.incarnation, operation.id, .timedOut)
@@ -64,85 +64,20 @@ extension ClusterSimulator {
         guard host.isPowered, host.disk.incarnation == incarnation, host.agent != nil,
             let operation = host.operations.removeValue(forKey: id)
         else { return }
-        let outcome =
+        let runner: SimulatedRunner = SimulatedRunner(host: host, operation: operation, now: now)
+        if end != .done { runner.interrupt(&random) }
+        let outcome: OperationOutcome =
             switch end {
-            case .done: self.end(of: operation, index)
-            case .cancelled: interrupted(operation, index, .cancelled)
-            case .timedOut: interrupted(operation, index, .timedOut)
+            case .done: runner.end(&random)
+            case .cancelled: .cancelled
+            case .timedOut: .timedOut
             }
-        if outcome != .succeeded, operation.kind != .probe {
+        if operation.kind == .start { observer.needsActivityCheck = true }
+        if outcome != (operation.kind == .probe ? .notRunning : .succeeded) {
             note(index, "\(operation.kind.rawValue) \(operation.resource.name): \(outcome)")
         }
         let input = NodeInput.operationEnded(operation.resource.name, operation: id, outcome)
         queue.insert(.tell(index, incarnation, input), at: now)
-    }
-
-    /// A start that was interrupted may have done its work, or not.
-    private mutating func interrupted(
-        _ operation: Operation,
-        _ index: Int,
-        _ outcome: OperationOutcome
-    ) -> OperationOutcome {
-        let isKilled = hosts[index].killed.remove(operation.id) != nil
-        if operation.kind == .start, Bool.random(using: &random), !isKilled { activate(operation, index) }
-        return outcome
-    }
-
-    private mutating func activate(_ operation: Operation, _ index: Int) {
-        let host = hosts[index]
-        let activity = SimulatedHost.Activity(
-            incarnation: host.disk.incarnation,
-            startedBy: operation.id,
-            history: host.history,
-            isSilent: host.silencedStarts.contains(operation.id) && observer.isAddress(operation.resource.name)
-        )
-        host.active[operation.resource.name] = activity
-        host.deaths.remove(operation.resource.name)
-        observer.needsActivityCheck = true
-    }
-
-    private mutating func end(of operation: Operation, _ index: Int) -> OperationOutcome {
-        let host = hosts[index]
-        let name = operation.resource.name
-        let isAddress = if case .virtualIP = operation.resource.kind { true } else { false }
-        if isAddress, host.noCarrierUntil > now, operation.kind == .start || operation.kind == .monitor {
-            return .obstructed("no carrier")
-        }
-        switch operation.kind {
-        case .probe:
-            if host.runner.probes[operation.resource.instance]?.fails == true { return .failed("confused") }
-            let names = host.activeNames(of: operation.resource)
-            return names.isEmpty ? .notRunning : .succeeded
-        case .start:
-            if host.killed.remove(operation.id) != nil || fails(host.runner.failedStarts) { return .failed("no") }
-            activate(operation, index)
-            return .succeeded
-        case .monitor:
-            if UnitName.isPromotion(name), host.active[name] == nil,
-                let role = host.activeNames(of: operation.resource).min()
-            {
-                // It was adopted as this role.
-                host.active[name] = host.active.removeValue(forKey: role)
-            }
-            let isThere = host.active[name] != nil
-            // Only a monitor of what is meant to run lies: what is seen after a stop or a kill, or by a probe, is the
-            // proof that nothing runs, and no cluster can do without one.
-            guard !isAddress, fails(host.runner.lies) else { return isThere ? .succeeded : .notRunning }
-            return isThere ? .failed("sick") : .succeeded
-        case .notify: return fails(host.runner.lies) ? .failed("deaf") : .succeeded
-        case .reload: return fails(host.runner.lies) ? .failed("stubborn") : .succeeded
-        case .stop where operation.leavesRunning:
-            host.active[name]?.manualSince = 0
-            return .succeeded
-        case .stop, .kill:
-            if !isAddress, fails(host.runner.failedStops) { return .failed("stuck") }
-            for name in host.activeNames(of: operation.resource) { host.active[name] = nil }
-            return .succeeded
-        }
-    }
-
-    private mutating func fails(_ rate: SimulatedHost.Runner.Rate) -> Bool {
-        rate.until > now && random.hits(perMille: rate.perMille)
     }
 
     mutating func dropAddresses(_ index: Int) {

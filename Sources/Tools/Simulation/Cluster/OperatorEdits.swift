@@ -47,6 +47,13 @@ enum OperatorEdits {
             }
         default:
             for index in configuration.resources.indices {
+                if case .ocf(var agent) = configuration.resources[index].kind,
+                    agent.provider == SimulatedAgents.provider
+                {
+                    agent.parameters["number"] = String(number % 200)
+                    configuration.resources[index].kind = .ocf(agent)
+                    return
+                }
                 guard case .process(var process) = configuration.resources[index].kind else { continue }
                 process.environment["NUMBER"] = String(number % 200)
                 configuration.resources[index].kind = .process(process)
@@ -71,7 +78,7 @@ enum OperatorEdits {
 
     static func isCareLeft(_ configuration: ClusterConfiguration) -> Bool {
         configuration.properties.maintenanceMode || configuration.nodes.contains(where: \.maintenance)
-            || !configuration.resources.allSatisfy(\.managed)
+            || !configuration.resources.allSatisfy { $0.managed && $0.operations.onFail != .ignore }
             || configuration.fenceDevices.contains { $0.disabled != nil }
     }
 
@@ -79,6 +86,10 @@ enum OperatorEdits {
         configuration.properties.maintenanceMode = false
         for index in configuration.nodes.indices { configuration.nodes[index].maintenance = false }
         for index in configuration.resources.indices { configuration.resources[index].managed = true }
+        // Nothing restarts a resource whose failures are ignored.
+        for index in configuration.resources.indices where configuration.resources[index].operations.onFail == .ignore {
+            configuration.resources[index].operations.onFail = nil
+        }
         // A controller that lied is looked at, and does not lie for ever.
         for index in configuration.fenceDevices.indices { configuration.fenceDevices[index].disabled = nil }
     }

@@ -2,6 +2,7 @@ import AdminAPI
 import ClusterModel
 import Consensus
 import NodeCore
+import OCF
 import Primitives
 import Recovery
 import ReplicatedState
@@ -113,6 +114,9 @@ final class SimulatedHost {
     var operations: [UInt64: Operation] = [:] { didSet { changes += 1 } }
     /// How often `active`, `deaths` and `operations` were written: what follows from them holds until this is another number.
     private(set) var changes = 0
+    var agents: SimulatedAgents = SimulatedAgents()
+    /// What was active before its latest start, so that a failure of that start does not end it.
+    var startedTwice: Set<ResourceName> = []
     /// Starts that the guard has killed.
     var killed: Set<UInt64> = []
     /// Operations that were under way when the addresses were suspended.
@@ -211,7 +215,22 @@ final class SimulatedHost {
         struct Rate: Sendable {
             var perMille = 0
             var until: TrueTime = 0
+
+            func hits(at now: TrueTime, _ random: inout SeededGenerator) -> Bool {
+                until > now && random.hits(perMille: perMille)
+            }
         }
+
+        /// OCF agents that give the same answer to every action.
+        struct Broken: Sendable {
+            var answer: RunEvidence.Answer
+            var until: TrueTime = .max
+            var endsWithKill: Bool = false
+        }
+
+        var broken: Broken?
+
+        func answer(at now: TrueTime) -> RunEvidence.Answer? { broken.flatMap { $0.until > now ? $0.answer : nil } }
 
         var hangs = Rate()
         var failedStarts = Rate()
