@@ -1,7 +1,7 @@
 /// What systemd says of a unit: the output of `systemctl show`, whose words are those of org.freedesktop.systemd1(5).
 public struct SystemdUnitState: Hashable, Sendable {
     /// The properties to ask for.
-    public static let properties = "LoadState,ActiveState,Result,Job"
+    public static let properties = "LoadState,ActiveState,Result,Job,KillMode,TasksCurrent"
 
     /// How a unit stands.
     public enum Condition: Hashable, Sendable {
@@ -13,6 +13,8 @@ public struct SystemdUnitState: Hashable, Sendable {
         case inactive
         /// It ended by itself, and how, such as `exit-code`.
         case failed(String)
+        /// Its stop has timed out and left processes, as with `SendSIGKILL=no` or a blocked disk.
+        case lingering
         /// This machine has no such unit.
         case missing
     }
@@ -33,7 +35,12 @@ public struct SystemdUnitState: Hashable, Sendable {
             condition = .changing
             return
         }
+        // With the other kill modes, processes are meant to outlive the unit.
+        let hasSurvivors: Bool =
+            ["control-group", "mixed"].contains(values["KillMode"])
+            && values["TasksCurrent"].flatMap { Int($0) } ?? 0 > 0
         switch values["ActiveState"] {
+        case "failed" where values["Result"] == "timeout" && hasSurvivors: condition = .lingering
         case "active", "reloading", "refreshing": condition = .active
         case "activating", "deactivating", "maintenance": condition = .changing
         case "failed": condition = .failed(String(values["Result"] ?? ""))

@@ -24,6 +24,8 @@ final class SystemdCall {
     private var stopJob: SystemdStopJob?
     /// What systemctl reported about a start that failed.
     private var startFailure: String?
+    /// Whether the unit ran before a stop, so that a timeout in its state is that of this stop.
+    var wasActive: Bool = false
     private var whenActive: ([Substring]) -> Void = { _ in }
 
     init(
@@ -122,7 +124,9 @@ final class SystemdCall {
     /// What the unit's condition means after this operation; nil while that is not known.
     private func judge(_ condition: SystemdUnitState.Condition) -> OperationOutcome? {
         switch (operation.kind, condition) {
-        case (_, .changing): nil
+        case (_, .changing), (.kill, .lingering): nil
+        case (_, .lingering): .failed("\(unit) has timed out, and its processes still run")
+        case (.stop, .failed("timeout")) where wasActive: .failed("\(unit) exceeded its TimeoutStopSec")
         case (.probe, .active), (.monitor, .active), (.start, .active): .succeeded
         case (.probe, _), (.monitor, .inactive): .notRunning
         case (.stop, .active), (.kill, .active): .failed("stop failed: \(unit) is still active or was restarted")

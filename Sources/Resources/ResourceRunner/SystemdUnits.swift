@@ -65,7 +65,7 @@ final class SystemdUnits {
             // While systemd stops the agent, the ordering would queue this stop behind the agent's own. The reload
             // is unconditional, because an earlier attempt may have removed the file and got no further.
             dropIn.remove()
-            active.remove(unit.name)
+            call.wasActive = active.remove(unit.name) != nil
             // The queued stop job keeps systemd from restarting what is killed.
             let kill: [[String]] = [["stop", "--no-block", unit.name], ["kill", "--signal=SIGKILL", unit.name]]
             call.begin([SystemdReloads.words] + (operation.kind == .kill ? kill : []) + [["stop", unit.name]])

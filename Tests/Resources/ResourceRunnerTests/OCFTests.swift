@@ -202,11 +202,30 @@ struct OCFTests {
         #expect(try await stand.run(.probe, resource("misfit")) == .notRunning)
         let absent = ocf(scratch.resource("a"), "test", "Absent")
         #expect(try await stand.run(.probe, absent) == .notRunning)
-        #expect(try await stand.run(.stop, absent) == .succeeded)
+        #expect(try await stand.run(.stop, absent) == .notRunning)
         let path = "\(scratch.path)/ocf/resource.d/test/Absent"
         #expect(
             try await stand.run(.start, absent) == .failed("the agent ocf:test:Absent is not installed (\(path))")
         )
+    }
+
+    @Test
+    func `A resource whose agent has gone is not stopped, also for the next havend`() async throws {
+        let first = try scriptedStand()
+        let app = resource("")
+        #expect(try await first.run(.start, app) == .succeeded)
+        let second = try scriptedStand()
+        guard case .ocf(let agent) = app.kind else { throw CancellationError() }
+        let path = "\(scratch.path)/ocf/resource.d/test/\(agent.type)"
+        try #require(chmod(path, 0o644) == 0)
+        let missing = OperationOutcome.failed("the agent ocf:test:\(agent.type) is not installed (\(path))")
+        for stand in [first, second] {
+            for kind in [OperationKind.probe, .stop] { #expect(try await stand.run(kind, app) == missing) }
+        }
+        try #require(chmod(path, 0o755) == 0)
+        #expect(try await second.run(.probe, app) == .exited)
+        #expect(try await second.run(.stop, app) == .succeeded)
+        #expect(try await scriptedStand().run(.probe, app) == .notRunning)
     }
 
     @Test

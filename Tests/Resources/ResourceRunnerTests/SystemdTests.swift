@@ -29,6 +29,7 @@ struct SystemdTests {
             "once.service": "ExecStart=/bin/true\nType=oneshot",
             "slow.service": "ExecStartPre=/bin/sleep 1000\nExecStart=/bin/sleep 1000",
             "stubborn.service": "ExecStart=/bin/sh -c 'trap \"\" TERM; while :; do sleep 1; done'\nTimeoutStopSec=600",
+            "killed.service": "ExecStart=/bin/sleep 1000\nKillSignal=SIGCONT\nTimeoutStopSec=100ms",
         ]
         systemd = try PrivateSystemd(scratch, units: units.mapValues { Self.plain + $0 + "\n" })
         stand = try Stand(scratch, systemd: (systemd.systemctl, systemd.directory))
@@ -135,6 +136,14 @@ struct SystemdTests {
         #expect(try await stand.run(.stop, stubborn, within: .milliseconds(500)) == .timedOut)
         #expect(try await stand.run(.kill, stubborn) == .succeeded)
         #expect(try await stand.run(.probe, stubborn) == .notRunning)
+    }
+
+    @Test
+    func `A stop that systemd ends with a kill has failed, once`() async throws {
+        #expect(try await stand.run(.start, unit("killed")) == .succeeded)
+        #expect(try await stand.run(.stop, unit("killed")) == .failed("killed exceeded its TimeoutStopSec"))
+        #expect(try await stand.run(.probe, unit("killed")) == .notRunning)
+        #expect(try await stand.run(.stop, unit("killed")) == .succeeded)
     }
 
     @Test(arguments: [

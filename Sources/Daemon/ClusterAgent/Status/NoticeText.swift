@@ -16,7 +16,9 @@ enum NoticeText {
         case .waitsForLease(let node): "waits until the lease of \(name(node)) has expired"
         case .waitsForStop(let node): "is being stopped on \(name(node)) first"
         case .waitsForDrain(let node): "is stopped on \(name(node)) once requests in flight have finished"
-        case .stopFailed(let node): "its stop failed on \(name(node)), so it may still run there"
+        case .stopFailed(let node):
+            "its stop failed on \(name(node)), so it may still run there; repair it, or stop it by hand and run: "
+                + "haven resource refresh"
         case .probeFailed(let node, let reason):
             "cannot be probed or stopped on \(name(node)), so it may run there (\(reason)); check its parameters"
         case .waitsForProbe(let node): "waits for its probe on \(name(node))"

@@ -12,6 +12,7 @@ struct ResourceJournal {
         let unit: ResourceEvents.Unit
         let transition: ResourceEvents.Transition
         let beganAt: Int64
+        let isKill: Bool
     }
 
     private let events: ResourceEvents
@@ -34,12 +35,17 @@ struct ResourceJournal {
         let transition: ResourceEvents.Transition
         switch operation.kind {
         case .start: transition = operation.resumes ? .resumed : .started
-        case .stop: transition = .stopped
-        case .kill: transition = .killed
+        case .stop: transition = operation.followsKill ? .killed : .stopped
+        case .kill:
+            // Only the agent's next stop shows whether the kill of an OCF resource has worked.
+            if case .ocf = operation.resource.kind { return }
+            transition = .killed
         case .probe, .monitor, .notify, .reload: return
         }
         let unit: ResourceEvents.Unit = ResourceEvents.Unit(operation.resource.name, operation.resource)
-        pending[unit.name] = (operation.id, Pending(unit: unit, transition: transition, beganAt: time))
+        pending[unit.name] = (
+            operation.id, Pending(unit: unit, transition: transition, beganAt: time, isKill: operation.kind == .kill)
+        )
     }
 
     mutating func ended(
@@ -52,9 +58,11 @@ struct ResourceJournal {
         exitCodes[resource] = outcome == .succeeded ? nil : exitCode
         guard let (id, begun): (UInt64, Pending) = pending[resource], id <= operation else { return nil }
         // Whether a kill has worked shows in the probe that follows it.
-        if begun.transition == .killed, id == operation { return nil }
+        if begun.isKill, id == operation { return nil }
         pending[resource] = nil
-        guard begun.transition == .killed ? outcome == .notRunning : id == operation else { return nil }
+        guard begun.isKill ? outcome == .notRunning : id == operation else { return nil }
+        // It never ran here.
+        if begun.transition == .killed, !begun.isKill, outcome == .notRunning { return nil }
         let isStart: Bool = begun.transition == .started || begun.transition == .resumed
         guard outcome == .succeeded || outcome == .notRunning && !isStart else { return nil }
         if isStart, begun.unit.isVirtualIP { answering.insert(begun.unit) } else { answering.remove(begun.unit) }

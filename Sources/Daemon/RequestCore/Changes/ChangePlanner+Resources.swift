@@ -93,7 +93,12 @@ extension ChangePlanner {
         let names: [ResourceName] = members?.flatMap(state.configuration.unitNames) ?? state.failures.keys.sorted()
         let failed: [ResourceName] = names.filter { state.failures[$0] != nil }
         if failed.isEmpty { return Plan([], note: "there were no failures") }
-        return Plan(failed.prefix(NodeCore.mostRequests / 2).map { .cleanup(resource: $0, node: target) })
+        // As in Pacemaker, a probe then decides about a failed stop: the operator may have finished it by hand.
+        let inDoubt: [ResourceName] = failed.filter { unit in
+            state.probesDecide && state.failures[unit]?.contains { $1.stopFailed && $0 == target ?? $0 } == true
+        }
+        let probes: [Change] = inDoubt.isEmpty ? [] : [.refresh(inDoubt.map(UnitName.configured))]
+        return Plan(probes + failed.prefix(NodeCore.mostRequests / 2).map { .cleanup(resource: $0, node: target) })
     }
 
     func restart(_ name: ResourceName, on nodeName: NodeName?) throws(Refusal) -> Plan {

@@ -111,11 +111,13 @@ struct TimelineEventTests {
             (Self.database, .start, .succeeded, 0), (role, .start, .succeeded, 0), (role, .stop, .notRunning, 7),
             (Self.database, .monitor, .succeeded, 0), (Self.database, .kill, .succeeded, 0),
             (Self.database, .probe, .succeeded, 0), (Self.database, .kill, .succeeded, 0),
-            (Self.database, .probe, .notRunning, 7),
+            (Self.database, .probe, .notRunning, 7), (Self.database, .stop, .succeeded, 0),
             (Self.database, .stop, .failed("no"), 5),
         ]
         for (number, (resource, kind, outcome, code)) in steps.enumerated() {
-            journal.began(Operation(id: UInt64(number), kind: kind, resource: resource, timeout: .zero), time: 1)
+            var operation = Operation(id: UInt64(number), kind: kind, resource: resource, timeout: .zero)
+            operation.followsKill = number > 0 && steps[number - 1].1 == .probe
+            journal.began(operation, time: 1)
             events.append(journal.ended(UInt64(number), of: resource.name, outcome, exitCode: code, time: 2))
         }
         var report = NodeReport(
