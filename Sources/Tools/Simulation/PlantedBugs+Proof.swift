@@ -44,7 +44,7 @@ extension PlantedBug {
         simulator.configure { configuration in
             configuration.resources.removeAll { $0.name != "solo" }
             configuration.colocations = []
-            configuration.useUnreliableAgents()
+            SimulatedAgents.install(in: &configuration.resources)
         }
         try simulator.run(for: .seconds(2))
         guard let index: Int = simulator.hosts.firstIndex(where: { $0.active["solo"] != nil }) else {

@@ -11,7 +11,7 @@ extension ClusterOptions {
     mutating func drawAgents(seed: UInt64, isMixed: Bool) {
         var random: SeededGenerator = SeededGenerator(seed: seed ^ 0x0CF0_C0DE)
         guard seed >= Trial.firstExitCodeSeed, Int.random(in: 0..<4, using: &random) > 0 else { return }
-        configuration.useUnreliableAgents()
+        SimulatedAgents.install(in: &configuration.resources)
         guard !isMixed, Bool.random(using: &random) else { return }
         for (index, resource) in configuration.resources.enumerated() {
             guard case .ocf = resource.kind else { continue }

@@ -260,13 +260,13 @@ struct OCFTests {
         }
         #expect(isNamed)
         let second = try Stand(scratch, ocfRoot: "\(scratch.path)/ocf")
-        #expect(try await second.run(.probe, resource) == .notRunning)
+        #expect(try await second.run(.probe, resource) == .exited)
         #expect(ProcessTable.members(of: resource.name, group: nil) == [])
         #expect(access("\(scratch.path)/run/resources/\(resource.name).operation", F_OK) != 0)
         // Its number may be another's now.
         try scratch.write("run/resources/\(resource.name).operation", "haven-process-1 \(getpid()) 1\n")
         let third = try Stand(scratch, ocfRoot: "\(scratch.path)/ocf")
-        #expect(try await third.run(.probe, resource) == .notRunning)
+        #expect(try await third.run(.probe, resource) == .exited)
     }
 
     @Test

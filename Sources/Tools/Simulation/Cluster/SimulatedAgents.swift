@@ -28,15 +28,13 @@ struct SimulatedAgents: Sendable {
         evidence = bootedAt == boot ? evidence.mapValues { RunEvidence(mayRun: $0.mayRun) } : [:]
         (boot, self.faults) = (bootedAt, faults)
     }
-}
 
-extension ClusterConfiguration {
     /// Turns all resources but the virtual IPs into OCF resources that answer with exit codes.
-    mutating func useUnreliableAgents() {
+    static func install(in resources: inout [Resource]) {
         for index in resources.indices {
             if case .virtualIP = resources[index].kind { continue }
             let agent: OCFSpecification = OCFSpecification(
-                provider: SimulatedAgents.provider,
+                provider: provider,
                 type: resources[index].name
             )
             resources[index].kind = .ocf(agent)
