@@ -102,12 +102,12 @@ struct LevelTests {
     func `An older version does not start on what a newer one wrote, and says why`() throws {
         let disk = try #require(LoneLeader()).disk
         let words =
-            "this node supports at most protocol level 1, but the cluster is at protocol level 4: install the "
-            + "version of Haven that the other nodes run"
+            "this node supports at most protocol level 1, but the cluster is at protocol level "
+            + "\(ProtocolLevel.newest): install the version of Haven that the other nodes run"
         #expect(try #require(LoneLeader(level: 1, disk: disk)).stops == [words])
         #expect(try #require(LoneLeader(disk: disk)).stops.isEmpty)
         // The same from a snapshot.
-        let state = ClusterState(configuration: LoneLeader.configuration, level: 4)
+        let state = ClusterState(configuration: LoneLeader.configuration, level: ProtocolLevel.newest)
         var compacted = DurableState()
         compacted.term = 1
         compacted.snapshot = Snapshot(

@@ -1,4 +1,5 @@
 import AdminAPI
+import ClusterModel
 import Foundation
 import Lab
 import Processes
@@ -63,7 +64,9 @@ extension IntegrationTests {
                 """
             for host in cluster.lab.hosts { try TestCluster.shell(host, install, input: Self.agent) }
             try cluster.haven("ctl1", "cluster", "setup", "--start", "pair", "ctl1", "ctl2")
-            try cluster.waitUntil("both are online", on: "ctl1") { $0.online.count == 2 && $0.level == 4 }
+            try cluster.waitUntil("both are online", on: "ctl1") {
+                $0.online.count == 2 && $0.level == ProtocolLevel.newest
+            }
             let bmc =
                 "haven stonith create bmc fence_haven_ipmi ip=10.99.2.99 username=haven password=@/etc/haven-lab/ctl1.password"
             #expect(

@@ -4,6 +4,7 @@ import Foundation
 package enum Fixture: String, CaseIterable, Sendable {
     case first = "aee1648"
     case second = "2f510368"
+    case third = "fa9ad1b4"
 
     package var directory: String { "\(Checkout.root)/Tests/Fixtures/\(rawValue)" }
 
@@ -12,6 +13,7 @@ package enum Fixture: String, CaseIterable, Sendable {
         switch self {
         case .first: 2
         case .second: 3
+        case .third: 4
         }
     }
 

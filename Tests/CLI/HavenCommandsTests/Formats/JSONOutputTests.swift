@@ -103,20 +103,20 @@ struct JSONOutputTests {
         if release == .first { #expect(stored == Set(Self.outputs.map(\.command) + ["lab status"])) }
     }
 
-    /// Many commands of 2f510368 need a consistent configuration, which the sampled responses are not.
-    @Test
-    func `The outputs for the example cluster keep their keys`() throws {
+    /// Many commands since 2f510368 need a consistent configuration, which the sampled responses are not.
+    @Test(arguments: Fixture.allCases.dropFirst())
+    func `The outputs for the example cluster keep their keys`(release: Fixture) throws {
         let harness: CommandLineHarness = try JSONReferenceTests.harness()
         func printed(_ command: String) -> String {
             harness.run("\(command) --json").output.split(separator: "\n").map { $0.drop { $0 == " " } }.joined()
         }
-        try Fixture.second.record("output/example-cluster.tsv") {
+        try release.record("output/example-cluster.tsv") {
             ListedCommand.all.filter { $0.options.contains("--json") }.map(\.path)
                 .filter { $0 != "plan" && !JSONReferenceTests.testedElsewhere.contains(where: $0.hasPrefix) }
                 .map { path in JSONReferenceTests.arguments[path].map { "\(path) \($0)" } ?? path }
                 .map { "\($0)\t\(printed($0))" }
         }
-        for line in try Fixture.second.lines("output/example-cluster.tsv") {
+        for line in try release.lines("output/example-cluster.tsv") {
             let fields: [String] = line.components(separatedBy: "\t")
             let current: Set<String> = try JSONValue(printed(fields[0])).shape()
             #expect(try JSONValue(fields[1]).shape().subtracting(current) == [], "\(fields[0])")

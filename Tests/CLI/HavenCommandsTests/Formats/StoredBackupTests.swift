@@ -5,9 +5,9 @@ import Testing
 
 @Suite
 struct StoredBackupTests {
-    @Test
-    func `A backup of 2f510368 is read and written again unchanged`() throws {
-        let text: String = try Fixture.second.text("backup.txt")
+    @Test(arguments: Fixture.allCases.dropFirst())
+    func `A backup of a release is read and written again unchanged`(release: Fixture) throws {
+        let text: String = try release.text("backup.txt")
         #expect(try BackupFile(parsing: text, name: "backup.txt").text() + "\n" == text)
     }
 }

@@ -174,6 +174,7 @@ struct BinaryFormatTests {
                 ("shutdown-sessions", .shutdownSessions), ("feed", .feed),
             ]
         }
+        if release.protocolLevel >= 4 { kinds += [("table-request", .tableRequest), ("table", .tablePage)] }
         let rows = try kinds.map { ($0, try ControlFrame($1, [7], descriptorCount: 2).encoded) }
         let stored = try Self.table("proxy-frames.txt", of: release, recording: rows)
         #expect(stored == Dictionary(uniqueKeysWithValues: rows))
@@ -182,7 +183,7 @@ struct BinaryFormatTests {
             let frame = try #require(try ControlFrame.take(from: &bytes))
             #expect(frame.kind == kind && frame.descriptorCount == 2 && frame.payload == Array("[7]".utf8))
         }
-        // The proxy of both releases has version 7, and outlives its agent.
+        // The proxy of every release has version 7, and outlives its agent.
         #expect((ProxyHello.oldestVersion...ProxyHello.currentVersion).contains(7))
     }
 

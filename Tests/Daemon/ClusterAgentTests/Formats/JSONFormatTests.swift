@@ -70,10 +70,16 @@ struct JSONFormatTests {
         Format("proxy-shutdown-sessions", SessionShutdown.self),
     ]
 
+    private static let thirdFormats: [Format] = [
+        Format("proxy-table-request", TableQuery.self),
+        Format("proxy-table", TablePage.self),
+    ]
+
     static func formats(of release: Fixture) -> [Format] {
         switch release {
         case .first: firstFormats
         case .second: firstFormats + secondFormats
+        case .third: firstFormats + secondFormats + thirdFormats
         }
     }
 
@@ -104,7 +110,8 @@ struct JSONFormatTests {
             try #require(WireCodec.codec.decodeCommand(Array($0.utf8)))
         }
         let current = try Sampler.samples(of: Command.self).filter { $0.change.level <= release.protocolLevel }
-        #expect(Set(stored.map(kind)).count == (release == .first ? 25 : 30))
+        let counts: [Fixture: Int] = [.first: 25, .second: 30, .third: 39]
+        #expect(Set(stored.map(kind)).count == counts[release])
         #expect(Set(current.map(kind)).subtracting(stored.map(kind)) == [], "a new kind needs a new protocol level")
     }
 

@@ -97,6 +97,7 @@ final class Sampler {
         case is Bool.Type: return !isMinimal
         case is Double.Type: return Double(nextNumber()) + 0.5
         case is ClosedRange<Int>.Type: return 1...nextNumber()
+        case is Range<Int64>.Type: return Range<Int64>(uncheckedBounds: (1, 2))
         case is IPAddress.Type: return IPAddress(isMinimal ? "192.0.2.7" : "2001:db8::7") as Any
         case is DecisionNumber.Type: return DecisionNumber("7.3") as Any
         default: return ()

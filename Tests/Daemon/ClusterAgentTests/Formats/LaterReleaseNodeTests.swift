@@ -16,19 +16,19 @@ import Timeline
 
 @testable import ClusterAgent
 
-/// The files of a node of 2f510368, with the values that Tests/Fixtures/2f510368/made-by.sh gave them.
+/// The files of a node of each release after the first, with the values that its made-by.sh gave them.
 @Suite
-final class SecondReleaseNodeTests {
+final class LaterReleaseNodeTests {
     private let root: TemporaryDirectory
     private var paths: AgentPaths { AgentPaths(state: "\(root)/var/lib/haven", run: "\(root)/run/haven") }
 
     init() throws {
         root = try TemporaryDirectory()
-        try Fixture.second.unpack(into: root.path)
     }
 
-    @Test
-    func `Snapshot and log give the cluster that the release reported`() throws {
+    @Test(arguments: Fixture.allCases.dropFirst())
+    func `Snapshot and log give the cluster that the release reported`(release: Fixture) throws {
+        try release.unpack(into: root.path)
         let directory = StateDirectory(path: paths.state)
         let recovered = try DurableStore.open(in: directory).recover()
         let durable = try #require(DurableState(recovered, StoreSeal.load(from: directory, for: recovered)))
@@ -41,17 +41,23 @@ final class SecondReleaseNodeTests {
             #expect(WireCodec.encode(command) == bytes)
             _ = state.apply(command)
         }
-        let status = try JSONDecoder().decode(StatusView.self, from: Data(Fixture.second.text("status.json").utf8))
+        let status = try JSONDecoder().decode(StatusView.self, from: Data(release.text("status.json").utf8))
         #expect(WireCodec.digest(state) == UInt64(status.digest, radix: 16))
-        #expect(state.version == status.version && state.protocolLevel == 3)
-        #expect(state.configuration.listeners.map(\.name) == ["public", "page", "api"])
+        #expect(state.version == status.version && state.protocolLevel == release.protocolLevel)
+        let added: [String] = release == .second ? [] : ["tls", "synced"]
+        #expect(state.configuration.listeners.map(\.name) == ["public", "page"] + added + ["api"])
+        if release.protocolLevel >= 4 {
+            #expect(state.certificates?.count == 2 && state.configuration.sync != nil)
+            #expect(state.configuration.notifyScripts?.count == 1 && state.configuration.properties.fenceGrace == 8000)
+        }
         #expect(state.assignments["Worker"]?.node == NodeID(1))
         #expect(state.fences[NodeID(3)]?.outcome == .verified)
         #expect(state.keptVersions?.entries.map(\.version).max() == status.version)
     }
 
-    @Test
-    func `Every event and every decision is read`() throws {
+    @Test(arguments: Fixture.allCases.dropFirst())
+    func `Every event and every decision is read`(release: Fixture) throws {
+        try release.unpack(into: root.path)
         let directory: String = paths.state + "/timeline"
         let name: String = try #require(FileManager.default.contentsOfDirectory(atPath: directory).first)
         let lines: Int = try String(contentsOfFile: "\(directory)/\(name)", encoding: .utf8).count { $0 == "\n" }
@@ -63,12 +69,17 @@ final class SecondReleaseNodeTests {
         #expect(files > 0 && store.entries().compactMap { store.decision($0.number) }.count == files)
     }
 
-    @Test
-    func `The identity, the lease and the guard's list are read`() throws {
+    @Test(arguments: Fixture.allCases.dropFirst())
+    func `The identity, the lease and the guard's list are read`(release: Fixture) throws {
+        try release.unpack(into: root.path)
         #expect(try Data(Identity.load(paths.identity).encoded()) == Data(contentsOf: URL(filePath: paths.identity)))
         let lease = try LeaseWord.open(path: paths.lease)
-        #expect(lease.end?.nanoseconds == 2_446_058_882_898 && lease.lastPass.nanoseconds == 2_444_372_156_178)
-        #expect(lease.retention?.nanoseconds == 2_456_058_882_898)
+        let times: [Fixture: [Int]] = [
+            .second: [2_446_058_882_898, 2_444_372_156_178, 2_456_058_882_898],
+            .third: [2_381_792_947_271, 2_380_124_495_560, 2_399_792_947_271],
+        ]
+        let stored: [Instant] = [lease.end, lease.lastPass, lease.retention].compactMap { $0 }
+        #expect(stored.map { Int($0.nanoseconds) } == times[release])
         guard case .list(let list) = GuardList.read(paths.guardList) else { throw CocoaError(.fileReadCorruptFile) }
         #expect(list.addresses.map(\.description) == ["10.99.0.40"] && list.others.contains("Worker"))
     }
