@@ -45,6 +45,8 @@ public struct ColocationGraph: Sendable {
     /// Every resource after all that it follows.
     private(set) var order: [Int] = []
     private var requirements: [Requirement] = []
+    /// The units that are judged as a whole.
+    public private(set) var groups: EffectiveGroups = EffectiveGroups()
 
     /// Reads a configuration.
     ///
@@ -104,6 +106,12 @@ public struct ColocationGraph: Sendable {
         }
         order = sorted(primaries) { _ in true }
         requirements = effectiveRequirements(own)
+        groups = EffectiveGroups(configuration, self)
+    }
+
+    /// Whether an edge keeps two units on the same node, of which neither is a clone instance.
+    func joinsSingleInstances(_ edge: Edge) -> Bool {
+        edge.score == .infinity && !edge.isOneOfSeveral && copies[edge.resource] == nil && copies[edge.with] == nil
     }
 
     /// What a resource must run with and is started after, directly.
@@ -187,7 +195,8 @@ public struct ColocationGraph: Sendable {
     /// Nil for what is no unit: a resource that was cloned may still run as it did before, under what it required then.
     public func effectiveRequirement(of unit: ResourceName) -> Requirement? {
         guard let position = positions[unit], copies[position] == nil || names[position] != unit else { return nil }
-        return requirements[position]
+        // Other dependents do not inherit this: a node's guard and an older leader must agree on their requirement.
+        return groups.waitingAddresses.contains(unit) ? .fencing : requirements[position]
     }
 
     /// All units, each after all that it follows.

@@ -1,4 +1,5 @@
 import ClusterModel
+import LoadBalancerModel
 import Placement
 import Primitives
 import ReplicatedState
@@ -17,6 +18,15 @@ struct BanRetries: Sendable {
             isPromotion = UnitName.isPromotion(unit)
         }
     }
+
+    /// What a retry on another node does to the resources that would have to move there too.
+    private enum Cost {
+        case free
+        case disruptive
+    }
+
+    /// Up to this retry, each one may move the working members of a group; after it, only every power of two.
+    private static let promptGroupRetries: Int = 4
 
     /// Each ban is lifted until its record changes.
     private var lifted: [FailurePlace: FailureRecord] = [:]
@@ -38,9 +48,18 @@ struct BanRetries: Sendable {
     mutating func review(_ plan: PlacementPlan, _ graph: ColocationGraph, _ round: inout Round) {
         if round.state.failures.isEmpty, retries.isEmpty, due.isEmpty { return }
         var bans: [Subject: [FailurePlace]] = [:]
-        for (unit, records) in round.state.failures where isStranded(unit, plan) {
-            for (node, record) in records where canLift(record, of: unit, on: node, plan, graph) {
-                bans[Subject(unit), default: []].append(FailurePlace(resource: unit, node: node))
+        for unit in round.state.failures.keys where isStranded(unit, plan) {
+            for node in plan.input.configuration.nodes.map(\.id) {
+                let chain: Set<ResourceName> = Precedence.reached(from: [unit]) { dependent in
+                    graph.mandatoryPrimaries(of: dependent, on: node) { plan.node(of: $0) == node }
+                }
+                let absent: Set<ResourceName> = chain.filter { plan.node(of: $0) != node }
+                let liftable: [FailurePlace] = absent.map { FailurePlace(resource: $0, node: node) }
+                    .filter { canLift($0, round.state) }
+                guard !liftable.isEmpty, let cost = cost(ofMoving: absent.subtracting([unit]), for: unit, plan, graph)
+                else { continue }
+                // The timer also runs for a retry that is skipped.
+                bans[Subject(unit), default: []] += cost == .free || mayMoveGroup(of: unit) ? liftable : []
             }
         }
         let failing: Set<Subject> = Set(round.state.failures.keys.map(Subject.init))
@@ -71,21 +90,43 @@ struct BanRetries: Sendable {
         }
     }
 
-    private func canLift(
-        _ record: FailureRecord,
-        of unit: ResourceName,
-        on node: NodeID,
+    private func canLift(_ ban: FailurePlace, _ state: ClusterState) -> Bool {
+        guard let record: FailureRecord = state.failures[ban.resource]?[ban.node], !record.stopFailed,
+            record.response?.lasts != true, lifted[ban] == nil,
+            state.configuration.failureTimeout(of: ban.resource) != nil,
+            let resource: Resource = state.configuration.resource(named: ban.resource)
+        else { return false }
+        let threshold: Int = state.configuration.migrationThreshold(of: resource) ?? .max
+        return record.response == .fatalStart || record.countAgainstNode >= threshold
+    }
+
+    private func mayMoveGroup(of unit: ResourceName) -> Bool {
+        let count: Int = retries[Subject(unit)] ?? 0
+        return count <= Self.promptGroupRetries || count.nonzeroBitCount == 1
+    }
+
+    /// Nil if the primaries must stay: a retry does not drag another service from node to node.
+    private func cost(
+        ofMoving primaries: Set<ResourceName>,
+        for unit: ResourceName,
         _ plan: PlacementPlan,
         _ graph: ColocationGraph
-    ) -> Bool {
-        guard !record.stopFailed, record.response?.lasts != true,
-            lifted[FailurePlace(resource: unit, node: node)] == nil,
-            let resource = plan.input.configuration.resource(named: unit)
-        else { return false }
-        let threshold: Int = plan.input.configuration.migrationThreshold(of: resource) ?? .max
-        guard record.response == .fatalStart || record.countAgainstNode >= threshold else { return false }
-        // A retry must not drag a working primary, such as a virtual IP, from node to node.
-        return graph.mandatoryPrimaries(of: unit, on: node) { plan.node(of: $0) == node }
-            .allSatisfy { plan.node(of: $0) == node }
+    ) -> Cost? {
+        guard primaries.allSatisfy({ graph.groups.areColocated($0, unit) }) else { return nil }
+        let moving: Set<ResourceName> = Precedence.reached(from: Array(primaries)) { graph.mandatoryFollowers(of: $0) }
+        let working: Set<ResourceName> = moving.filter {
+            plan.node(of: $0) != nil && !isAddressWithoutListener($0, plan.input.configuration)
+        }
+        let isOwn: (ResourceName) -> Bool = { graph.groups.areGrouped($0, unit) }
+        if primaries.allSatisfy(isOwn) { return working.isEmpty ? .free : .disruptive }
+        // An address outside the group may have clients that Haven does not know.
+        return working.allSatisfy(isOwn) ? .disruptive : nil
+    }
+
+    private func isAddressWithoutListener(_ unit: ResourceName, _ configuration: ClusterConfiguration) -> Bool {
+        guard case .virtualIP(let virtual)? = configuration.resource(named: unit)?.kind else { return false }
+        return !configuration.listeners.contains {
+            $0.hasWildcardBind || $0.binds.contains { $0.address == virtual.address }
+        }
     }
 }

@@ -1,4 +1,5 @@
 import ClusterModel
+import Placement
 import Primitives
 import ReplicatedState
 
@@ -86,7 +87,7 @@ extension RecoveryCore {
         case .lease:
             var over = max(leaseOverAt + (faults.forgetGrace ? .zero : grace), recoverByLeaseAt)
             // Where a watchdog is the last to end it, it has its time from the end of the lease on.
-            if !isAddress(resource, configuration) {
+            if !graph.groups.isIndependentAddress(resource) {
                 let times: GraceTimes = round.state.longestGraceTimes
                 // The node may have missed the change after which it is no longer fenced first.
                 let delay: Duration =

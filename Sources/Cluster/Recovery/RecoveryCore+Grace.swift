@@ -82,7 +82,7 @@ extension RecoveryCore {
     private func outlastsLease(_ unit: ResourceName, _ graph: ColocationGraph, _ state: ClusterState) -> Bool {
         switch state.configuration.requirement(of: unit, in: graph) {
         case .fencing: true
-        case .lease: state.graceTimes.stopDelay > .zero && !isAddress(unit, state.configuration)
+        case .lease: state.graceTimes.stopDelay > .zero && !graph.groups.isIndependentAddress(unit)
         case .nothing: state.configuration.resource(named: unit)?.copy?.node != nil
         }
     }

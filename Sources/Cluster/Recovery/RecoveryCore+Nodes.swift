@@ -154,8 +154,7 @@ extension RecoveryCore {
             // Its proxy may have marked servers down meanwhile.
             if nodes.values[index].isReportStale { result[nodes.keys[index]]?.version = nil }
         }
-        let starting: Int = result.values.count { $0.version == nil }
-        return starting > 0 && starting < result.count || result.values.contains(where: \.isImpaired) ? result : nil
+        return result.forPlacement
     }
 
     private func currentPlaces(_ round: Round) -> [ResourceName: CurrentPlace] {

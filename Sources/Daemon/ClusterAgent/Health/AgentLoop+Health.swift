@@ -15,6 +15,7 @@ struct HealthSampler {
     fileprivate static let shortestInterval: Duration = .milliseconds(50)
 
     fileprivate var tracker: ReadinessTracker = ReadinessTracker()
+    fileprivate var localPools: LocalPoolWatch = LocalPoolWatch()
     fileprivate var proxy: ProxyCondition = .unknown
     fileprivate var checks: [String: NodeCheckState] = [:]
     fileprivate var isIsolated: Bool = false
@@ -50,6 +51,8 @@ extension AgentLoop {
             resources: core.state.configuration.resources,
             now: now
         )
+        report.readiness.localPools =
+            health.localPools.report(condition, planned: proxy.planned, state: core.state, on: core.id, now: now)
         if exchange(&health.report, with: report) != report { feed(.health(report)) }
     }
 

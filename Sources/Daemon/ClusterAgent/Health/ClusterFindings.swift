@@ -71,10 +71,12 @@ struct ClusterFindings {
             !own.findings.contains(where: { $0.code == .proxyDown })
         else { return [] }
         var unserved: [ResourceName: Set<String>] = [:]
-        for (resource, faults) in own.readiness.listeners {
+        let readiness: [NodeID: NodeReadiness] = core.reports.filter { core.isHeard($0.key) }
+            .compactMapValues(\.health?.readiness).discountingLocalPools
+        for (resource, faults) in readiness[node.id]?.listeners ?? [:] {
             guard let holder: NodeID = core.state.assignments[resource]?.node else { continue }
             let names: Set<String> = faults.failed.subtracting(
-                core.reports[holder]?.health?.readiness.listeners[resource]?.all ?? []
+                (readiness[holder] ?? core.reports[holder]?.health?.readiness)?.listeners[resource]?.all ?? []
             )
             if !names.isEmpty { unserved[resource] = names }
         }
@@ -87,7 +89,7 @@ struct ClusterFindings {
                 subject: node.name,
                 node: node.name,
                 text,
-                cause: own.readiness.listeners[first]?.reason
+                cause: readiness[node.id]?.listeners[first]?.reason
             )
         ]
     }

@@ -94,7 +94,7 @@ struct ListenerWatch {
         guard !reports.contains(where: { $0.status == .up }) else {
             return .uncertain
         }
-        let round: Duration = listener.servers.map { checkRound(of: $0, in: listener) }.max() ?? .zero
+        let round: Duration = checkRound(of: listener)
         record.uncertainUntil = now + round
         guard !candidates.isEmpty, candidates.allSatisfy({ $1.status == .down && $1.lastCheck?.result.isPass != true })
         else {
@@ -104,6 +104,11 @@ struct ListenerWatch {
         let wait: Duration = candidates.map { confirmation(of: $0, $1, in: listener) }.max() ?? .zero
         guard now >= since + wait, now >= record.changedAt + round else { return .uncertain }
         return .noServer("it reaches no server of \(listener.name)")
+    }
+
+    /// The time in which every node checks all servers of a listener and reports the results.
+    static func checkRound(of listener: Listener) -> Duration {
+        listener.servers.map { checkRound(of: $0, in: listener) }.max() ?? .zero
     }
 
     /// The time in which every node checks a server and reports the result.

@@ -33,7 +33,10 @@ struct ResourceForecast {
         names = configured + Set(state.assignments.keys).subtracting(configured).sorted()
         var supposed: ClusterState = state
         supposed.configuration = wanted
-        let requirements: [ResourceName: Requirement] = wanted.requirements()
+        var requirements: [ResourceName: Requirement] = wanted.requirements()
+        if !lost.isEmpty, wanted.properties.stonithEnabled {
+            for address in ColocationGraph(wanted).groups.waitingAddresses { requirements[address] = .fencing }
+        }
         for (name, assignment) in state.assignments
         where lost.contains(assignment.node) && requirements[name] == .fencing && supposed.lacksFencing(assignment.node)
         {

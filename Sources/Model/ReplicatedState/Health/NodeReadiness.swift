@@ -51,6 +51,8 @@ public struct NodeReadiness: Hashable, Codable, Sendable {
     public var listeners: [ResourceName: Faults] = [:]
     /// The node checks.
     public var checks: Faults = Faults()
+    /// Nil for none, and below protocol level 5.
+    public var localPools: LocalPools?
 
     /// Whether anything can count against the node.
     public var isImpaired: Bool { !listeners.isEmpty || checks != Faults() }
