@@ -58,6 +58,14 @@ takeover-lab: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages takeover
 	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Takeover/run $(SITES)
 
+# PostgreSQL, Redis and Galera through crashes and power cuts: Haven must keep every write that Pacemaker keeps. Needs
+# root. SITES=paf and EVENTS=crash select parts, HAVEN_BIN=directory tests those programs without a build. See
+# docs/internals/database-lab.md.
+.PHONY: database-lab
+database-lab: ground $(if $(HAVEN_BIN),,build)
+	@.ci/system-packages takeover databases
+	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Takeover/databases/run
+
 # Syncs a haproxy.cfg of our own (edge), OpenStack-Ansible's and kolla-ansible's to a lab cluster, changes it, renews a
 # certificate and drains servers with Ansible, under load. Needs root. SITES=kolla selects one, HAVEN_BIN=directory
 # tests those programs without a build.

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# What both sites share: lab hosts with an API server each, and the clients. `run` sets LAB, and observe.sh VIP and HOSTS.
+# What the sites share: lab hosts, API servers and the clients. The caller sets LAB and HOSTS.
 sites=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 
 on() {
@@ -10,7 +10,7 @@ on() {
 
 must() {
   "$@" >/dev/null && return
-  echo "takeover-lab: the set-up failed: $*" >&2
+  echo "the set-up failed: $*" >&2
   exit 2
 }
 
@@ -20,7 +20,7 @@ within() {
   shift
   while ! "$@" &>/dev/null; do
     ((SECONDS < deadline)) || return 1
-    sleep 0.3
+    sleep "${POLL_SECONDS:-0.3}"
   done
 }
 
@@ -49,12 +49,18 @@ EOF
 # Usage: boot_hosts UNIT...   Lab hosts lack the distribution's units, and cannot apply some of their settings.
 boot_hosts() {
   local host unit
-  must haven lab up --lab "$LAB" --systemd
+  must haven lab up --lab "$LAB" --systemd --hosts "$(IFS=,; echo "${HOSTS[*]}")"
   for host in "${HOSTS[@]}"; do
     for unit; do
       write "$host" "/etc/systemd/system/$unit" \
         < <(sed '/^PrivateTmp=/d; /^OOMScoreAdjust=/d; /^BindReadOnlyPaths=/d' "/lib/systemd/system/$unit")
     done
+  done
+}
+
+start_api_servers() {
+  local host
+  for host in "${HOSTS[@]}"; do
     write "$host" /etc/site/api.py <"$sites/api.py"
     api_unit "$host" api 5000
     must on "$host" sysctl net.ipv4.ip_nonlocal_bind=1

@@ -59,6 +59,7 @@ holds_address() { on "$1" ip -o address show to "$VIP" | grep -q .; }
 site_keepalived() {
   local host pem
   boot_hosts haproxy.service keepalived.service
+  start_api_servers
   pem=$(openssl req -x509 -newkey rsa:2048 -noenc -subj /CN=site.test -days 200 -keyout - 2>/dev/null)
   for host in ctl2 ctl1 ctl3; do
     write "$host" /etc/haproxy/api.pem <<<"$pem"

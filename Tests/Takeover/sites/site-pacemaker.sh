@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154
 # Pacemaker with a clone of HAProxy, a promotable Redis, a single service and fencing. Location preferences keep the
 # virtual IP and the primary on ctl2, and the service on ctl3. Sourced by `run`.
-# shellcheck source=hosts.sh
-. "$(dirname "${BASH_SOURCE[0]}")/hosts.sh"
+# shellcheck source=pacemaker.sh
+. "$(dirname "${BASH_SOURCE[0]}")/pacemaker.sh"
 
 haproxy_file() {
   cat <<EOF
@@ -37,17 +37,6 @@ $(servers 5000 "weight 20")
 EOF
 }
 
-# The token timeout is the one loss that `run` expects. A lab host may not use real-time priority.
-corosync_file() {
-  local host
-  printf '%s\n' 'totem {' 'version: 2' 'cluster_name: site' 'token: 12000' '}' \
-    'quorum {' 'provider: corosync_votequorum' '}' 'system {' 'move_to_root_cgroup: no' 'sched_rr: no' '}' 'nodelist {'
-  for host in "${HOSTS[@]}"; do
-    printf '%s\n' 'node {' "name: $host" "nodeid: ${host#ctl}" "ring0_addr: 10.99.1.1${host#ctl}" '}'
-  done
-  echo '}'
-}
-
 # Usage: redis_file HOST   The replicas connect to the primary by its node's name.
 redis_file() {
   cat <<EOF
@@ -59,11 +48,7 @@ EOF
 }
 
 configure() {
-  local host
-  for host in "${HOSTS[@]}"; do
-    staged stonith create "bmc-$host" fence_ipmilan "pcmk_host_list=$host" "ip=10.99.2.20${host#ctl}" lanplus=true \
-      cipher=3 username=haven "password=$(on ctl1 cat "/etc/haven-lab/$host.password")"
-  done
+  stage_fence_devices
   staged resource create balancer systemd:haproxy clone interleave=true
   staged resource create address ocf:heartbeat:IPaddr2 "ip=$VIP" cidr_netmask=24
   staged resource create volume systemd:volume op monitor interval=20s
@@ -72,31 +57,23 @@ configure() {
   staged constraint location address prefers "$HOLDER=500"
   staged constraint location volume prefers ctl3=500
   staged constraint location cache-clone rule role=Promoted score=5000 '#uname' eq "$HOLDER"
-  must on ctl1 cibadmin --replace --scope configuration --xml-file /run/staged.xml
+  push_staged
 }
-
-staged() { must on ctl1 pcs -f /run/staged.xml "$@"; }
-
-all_are_online() { [ "$(on ctl1 crm_mon --output-as=xml | grep -c '<node name=.* online="true"')" = ${#HOSTS[@]} ]; }
 
 is_primary() { on client timeout 3 redis-cli -h "$1" info replication | grep -q '^connected_slaves:2'; }
 
 site_pacemaker() {
   local host
   boot_hosts dbus.{socket,service} {corosync,pacemaker,haproxy}.service
+  start_api_servers
   for host in "${HOSTS[@]}"; do
     api_unit "$host" volume 9000
     write "$host" /etc/haproxy/haproxy.cfg < <(haproxy_file)
-    write "$host" /etc/corosync/corosync.conf < <(corosync_file)
     write "$host" /etc/redis/redis.conf < <(redis_file "$host")
     # A host starts with a copy of the computer's state.
-    must on "$host" find /var/lib/pacemaker/cib /var/lib/redis -type f -delete
-    must on "$host" systemctl daemon-reload
-    must on "$host" systemctl start dbus
-    must on "$host" systemctl --quiet enable --now corosync pacemaker
+    must on "$host" find /var/lib/redis -type f -delete
   done
-  must within 120 all_are_online
-  must on ctl1 pcs cluster cib /run/staged.xml
+  start_pacemaker
   configure
   must within 180 is_primary "$(address_of "$HOLDER")"
   must within 60 is_primary "$VIP"
