@@ -66,6 +66,8 @@ struct FenceDeviceWordsTests {
     @Test
     func `Delays and what becomes of the node are the cluster's own, and are written as they are read`() throws {
         let words = ["pcmk_delay_base=5", "pcmk_delay_max=10s", "pcmk_reboot_action=off", "pcmk_host_list=a"]
+        let slow: FenceDevice = try parse("pcmk_monitor_timeout=120", "pcmk_host_list=a").device
+        #expect(try FenceDeviceWords.update(slow, words: []).device.monitorTimeout == 120_000)
         let limit = try parse("pcmk_action_limit=-1", "pcmk_host_list=a").device
         #expect(limit.actionLimit == FenceDevice.unlimitedActions && limit.parameters.isEmpty)
         #expect(try parse("pcmk_action_limit=2", "pcmk_host_list=a").device.actionLimit == 2)

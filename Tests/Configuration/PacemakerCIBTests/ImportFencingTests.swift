@@ -118,6 +118,7 @@ struct ImportFencingTests {
         #expect(slowest.configuration.properties.stonithTimeout == 600_000)
         #expect(slowest.findings.contains { $0.kind == .warning && $0.element == "stonith-timeout" })
         #expect(try imported([("pcmk_action_limit", "-1")]).configuration.fenceDevices[0].actionLimit == -1)
+        #expect(try imported([("pcmk_monitor_timeout", "2m")]).configuration.fenceDevices[0].monitorTimeout == 120_000)
         #expect(try imported([("pcmk_action_limit", "0")]).lost.count == 1)
     }
 

@@ -266,6 +266,8 @@ enum ClusterFilePage {
                 """,
                 "pcmk_delay_max": "The upper bound of a random delay, up to 5m.",
                 "pcmk_reboot_action": "`off` leaves a fenced node off; with `reboot`, `stonith-action` decides.",
+                "pcmk_monitor_timeout":
+                    "How long each request of a check may take: 1s to 1h (default 20s). Requires protocol level 5.",
                 "pcmk_action_limit":
                     "Concurrent requests from one node to the device: 1 (default) to 256, or -1 for any.",
                 "disabled": "`true` keeps the cluster from using the device.",

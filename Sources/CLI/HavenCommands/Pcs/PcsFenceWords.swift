@@ -60,6 +60,8 @@ struct PcsFenceWords {
         if setting.name == "action", ["off", "reboot"].contains(setting.value.lowercased()) {
             parameters.append("pcmk_reboot_action=\(setting.value.lowercased())")
             notes.append("\(word) is stored as pcmk_reboot_action=\(setting.value.lowercased())")
+        } else if setting.name == "pcmk_monitor_timeout" {
+            parameters.append(word)
         } else if setting.name == "stonith-timeout" || (isOwn && setting.name.hasSuffix("_timeout")) {
             notes.append("\(setting.name) is ignored: the property stonith-timeout limits each fence")
         } else if isOwn, setting.name.hasSuffix("_retries") {

@@ -33,8 +33,7 @@ extension Lowering {
                 diagnostics.append(Diagnostic(entry.keyPosition, "\(what) fences no node", remedy: remedy))
             }
         }
-        for name in ["pcmk_delay_base", "pcmk_delay_max", "pcmk_reboot_action", "pcmk_action_limit", "pcmk_host_check"]
-        {
+        for name in FenceDeviceWords.optionNames {
             guard let text = optionalText(name, &reader) else { continue }
             if name == "pcmk_host_check", text.text == "static-list", device.targets.isEmpty {
                 diagnostics.append(Diagnostic(text.at, "\(what) has no \"nodes\"", remedy: "add nodes: [controller1]"))

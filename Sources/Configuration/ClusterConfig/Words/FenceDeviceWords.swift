@@ -105,6 +105,12 @@ public enum FenceDeviceWords {
 
     private static let hostWords: Set<String> = ["pcmk_host_list", "pcmk_host_map"]
 
+    /// The names that `set(option:_:of:)` accepts.
+    static let optionNames: [String] = [
+        "pcmk_delay_base", "pcmk_delay_max", "pcmk_reboot_action", "pcmk_action_limit", "pcmk_monitor_timeout",
+        "pcmk_host_check",
+    ]
+
     /// Reads a setting that the cluster itself uses; whatever it does not know belongs to the agent.
     ///
     /// - Returns: Whether it was one.
@@ -128,6 +134,7 @@ public enum FenceDeviceWords {
                 let remedy = "use static-list, dynamic-list, status or none"
                 throw WordProblem(name, "\(name) cannot be \"\(value)\"", remedy: remedy)
             }
+        case "pcmk_monitor_timeout": device.monitorTimeout = try Values.time(name, value, .seconds)
         case "pcmk_action_limit":
             let isUnlimited = value == "\(FenceDevice.unlimitedActions)"
             device.actionLimit =
@@ -147,6 +154,9 @@ public enum FenceDeviceWords {
             settings.append(Setting(name: "pcmk_reboot_action", value: wanted.rawValue))
         }
         if let limit = device.actionLimit { settings.append(Setting(name: "pcmk_action_limit", value: "\(limit)")) }
+        if let time: Milliseconds = device.monitorTimeout {
+            settings.append(Setting(name: "pcmk_monitor_timeout", value: "\(time)"))
+        }
         if let check = device.hostCheck { settings.append(Setting(name: "pcmk_host_check", value: check.rawValue)) }
         return settings
     }
@@ -170,7 +180,8 @@ public enum FenceDeviceWords {
         case _ where name.hasPrefix("pcmk_"):
             let remedy =
                 "supported: pcmk_host_list, pcmk_host_map, pcmk_host_check, pcmk_delay_base, pcmk_delay_max, "
-                + "pcmk_action_limit and pcmk_reboot_action; timeouts come from the property stonith-timeout"
+                + "pcmk_action_limit, pcmk_monitor_timeout and pcmk_reboot_action; "
+                + "other timeouts come from the property stonith-timeout"
             throw WordProblem(name, "\"\(name)\" is not supported", remedy: remedy)
         case _ where Secret.isNamed(name):
             guard let source = SecretSource(value) else {

@@ -65,7 +65,11 @@ struct FencingImport {
         let pairs = findings.settings(element.children("instance_attributes"), of: label, areNamedFreely: true).pairs
         var timing: [(name: String, line: Int)] = []
         for pair in pairs {
-            if pair.name.hasPrefix("pcmk_"), ["_timeout", "_retries"].contains(where: pair.name.hasSuffix) {
+            if pair.name == "pcmk_monitor_timeout", let time: Milliseconds = Milliseconds(pacemaker: pair.value),
+                ConfigurationLimits.fenceMonitorTimeout.contains(time)
+            {
+                device.monitorTimeout = time
+            } else if pair.name.hasPrefix("pcmk_"), ["_timeout", "_retries"].contains(where: pair.name.hasSuffix) {
                 noteTimeout(pair, of: name)
                 timing.append((pair.name, pair.line))
             } else {
@@ -327,22 +331,4 @@ struct FencingImport {
             findings.note(line, "stonith-timeout", reason)
         }
     }
-}
-
-extension FenceDevice {
-    /// The agents for a single BMC, by the beginning of their names.
-    ///
-    /// An import cannot read their metadata.
-    private static let singleHostAgents: [String] = [
-        "fence_alom", "fence_amt", "fence_haven_", "fence_idrac", "fence_ilo", "fence_imm", "fence_ipmilan",
-        "fence_rcd_serial", "fence_redfish", "fence_rsa", "fence_rsb",
-    ]
-
-    /// Whether it powers off the same host whichever node is named.
-    fileprivate var controlsOneHost: Bool {
-        fixedPlug != nil || agent == "fence_drac"
-            || agent != "fence_ilo_moonshot" && Self.singleHostAgents.contains(where: agent.hasPrefix)
-    }
-
-    fileprivate var fixedPlug: String? { parameters["plug"] ?? parameters["port"] }
 }

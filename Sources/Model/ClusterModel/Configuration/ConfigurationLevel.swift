@@ -9,7 +9,8 @@ extension ClusterConfiguration {
         var level: UInt8 = ClusterProperties.options.level(of: properties, atLeast: needsSecondLevel ? 2 : 1)
         for section in ConfigurationSection.all { level = max(level, section.level(self)) }
         for alert in alerts ?? [] { level = max(level, alert.level) }
-        if level < 3, fenceDevices.contains(where: \.isAskedForHosts) || hasThirdLevelOrders { level = 3 }
+        if level < 3, hasThirdLevelOrders { level = 3 }
+        for device in fenceDevices { level = max(level, device.level) }
         for resource in resources { level = resource.level(atLeast: level) }
         for clone in clones ?? [] { level = ResourceClone.options.level(of: clone, atLeast: level) }
         if sync != nil { level = max(level, SyncRecord.protocolLevel) }
@@ -20,7 +21,6 @@ extension ClusterConfiguration {
     /// The parts that have no option table.
     private var needsSecondLevel: Bool {
         locations.contains { $0.discovery != nil } || colocations.contains { $0.influence != nil }
-            || fenceDevices.contains(where: \.needsSecondLevel)
             || nodes.contains { $0.watchdogFailed != nil || $0.attributes != nil || $0.utilization != nil }
     }
 }
@@ -39,7 +39,13 @@ extension Resource {
 }
 
 extension FenceDevice {
-    fileprivate var needsSecondLevel: Bool {
+    fileprivate var level: UInt8 {
+        if monitorTimeout != nil { return 5 }
+        if isAskedForHosts { return 3 }
+        return needsSecondLevel ? 2 : 1
+    }
+
+    private var needsSecondLevel: Bool {
         delay != nil || longestDelay != nil || fencedNodes != nil || disabled != nil || actionLimit != nil
     }
 }

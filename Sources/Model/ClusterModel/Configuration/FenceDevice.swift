@@ -28,6 +28,8 @@ public struct FenceDevice: Hashable, Codable, Sendable {
     /// `pcmk_action_limit`: how many requests of one node it takes at a time; nil for one, `unlimitedActions` for any
     /// number.
     public var actionLimit: Int?
+    /// `pcmk_monitor_timeout`: how long each request of a check may take; nil for the default.
+    public var monitorTimeout: Milliseconds?
     /// Why it is not used; nil while it is.
     public var disabled: DisabledDevice?
 

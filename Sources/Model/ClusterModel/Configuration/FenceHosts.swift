@@ -19,6 +19,9 @@ public struct FenceHosts: Hashable, Codable, Sendable {
     /// Why the last request failed, without secrets; nil if it succeeded.
     public var failure: String?
 
+    /// Whether a failure has left the device without any node.
+    public var isMissing: Bool { nodes.isEmpty && failure != nil }
+
     /// Creates an answer.
     public init(nodes: [NodeName], failure: String? = nil) {
         self.nodes = nodes

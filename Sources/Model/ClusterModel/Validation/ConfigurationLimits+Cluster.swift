@@ -39,6 +39,8 @@ extension ConfigurationLimits {
 
     /// `stonith-timeout`.
     public static let stonithTimeout: ClosedRange<Milliseconds> = 5000...600_000
+    /// `pcmk_monitor_timeout`.
+    public static let fenceMonitorTimeout: ClosedRange<Milliseconds> = 1000...3_600_000
     /// `pcmk_action_limit`, apart from -1 for no limit.
     public static let actionLimit: ClosedRange<Int> = 1...256
     /// The delay before a fence: `pcmk_delay_base`, `pcmk_delay_max`, `priority-fencing-delay`.

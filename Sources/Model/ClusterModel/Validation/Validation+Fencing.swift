@@ -1,6 +1,24 @@
 import ConfigurationSchema
 import Primitives
 
+extension FenceDevice {
+    fileprivate func checkLimits(_ place: ConfigurationPlace, _ findings: inout Findings) {
+        for (name, delay) in [("pcmk_delay_base", delay), ("pcmk_delay_max", longestDelay)] {
+            guard let delay else { continue }
+            findings.checkRange(delay, ConfigurationLimits.fencingDelay, name, place)
+        }
+        if let longestDelay, longestDelay < delay ?? 0 {
+            findings.add(place, "pcmk_delay_max \(longestDelay) is below pcmk_delay_base")
+        }
+        if let actionLimit, actionLimit != Self.unlimitedActions {
+            findings.checkRange(actionLimit, ConfigurationLimits.actionLimit, "pcmk_action_limit", place)
+        }
+        if let monitorTimeout {
+            findings.checkRange(monitorTimeout, ConfigurationLimits.fenceMonitorTimeout, "pcmk_monitor_timeout", place)
+        }
+    }
+}
+
 /// How nodes are powered off.
 extension ClusterConfiguration {
     func validateFenceDevices(_ findings: inout Findings) {
@@ -8,6 +26,7 @@ extension ClusterConfiguration {
         findings.checkCount(fenceDevices.count, ConfigurationLimits.fenceDevices, whole)
         let nodeNames = Set(nodes.map(\.name))
         var names = Set<String>()
+        let conflicts: [PlugConflict] = PlugConflict.all(in: fenceDevices)
         for (index, device) in fenceDevices.enumerated() {
             let place = ConfigurationPlace(.fenceDevices, index: index, label: "fence device \"\(device.name)\"")
             findings.checkName(device.name, place.at("name"))
@@ -34,21 +53,10 @@ extension ClusterConfiguration {
                 findings.checkKnown(target, nodeNames, "node", place.at("targets"))
                 findings.checkText(word, "the plug of node \"\(target)\"", place.at("targets"))
             }
-            checkDelays(of: device, place, &findings)
-            if let limit = device.actionLimit, limit != FenceDevice.unlimitedActions {
-                let range = ConfigurationLimits.actionLimit
-                findings.checkRange(limit, range, "pcmk_action_limit", place.at("parameters"))
+            device.checkLimits(place.at("parameters"), &findings)
+            for conflict in conflicts where conflict.second.device == device.name {
+                findings.add(place.at("targets"), conflict.description, remedy: PlugConflict.remedy)
             }
-        }
-    }
-
-    private func checkDelays(of device: FenceDevice, _ place: ConfigurationPlace, _ findings: inout Findings) {
-        for (name, delay) in [("pcmk_delay_base", device.delay), ("pcmk_delay_max", device.longestDelay)] {
-            guard let delay else { continue }
-            findings.checkRange(delay, ConfigurationLimits.fencingDelay, name, place.at("parameters"))
-        }
-        if let longest = device.longestDelay, longest < device.delay ?? 0 {
-            findings.add(place.at("parameters"), "pcmk_delay_max \(longest) is below pcmk_delay_base")
         }
     }
 
