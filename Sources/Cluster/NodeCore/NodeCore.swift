@@ -57,9 +57,8 @@ public struct NodeCore: Sendable {
 
     var quorumFencing: QuorumFencing = QuorumFencing()
     var absences: Absences = Absences()
-    var fenceLoops: FenceLoopGuard = FenceLoopGuard()
-    var powerOns: PowerOnWatch
-    var deviceAudit: FenceDeviceAudit
+    var fences: FenceRouter
+    var systemUUIDs: SystemUUIDRecorder = SystemUUIDRecorder()
 
     var disk: DiskWatch = DiskWatch()
     var circumstances: CircumstanceTracker = CircumstanceTracker()
@@ -135,8 +134,7 @@ public struct NodeCore: Sendable {
             codec: codec
         )
         self.contacts = ContactDiscovery(own: id, contacts: contacts, now: now)
-        powerOns = PowerOnWatch(own: id)
-        deviceAudit = FenceDeviceAudit(own: id)
+        fences = FenceRouter(own: id)
         quorumFencing.restoreConfirmations(from: durable)
     }
 
@@ -170,7 +168,7 @@ public struct NodeCore: Sendable {
         case .message(let message, let from): receive(message, from: from, now: now, into: &effects)
         case .peerSession(let peer, let incarnation, let session, let level):
             withdrawFences(of: peer, before: incarnation, into: &effects)
-            deviceAudit.heard(peer, incarnation, now: now)
+            fences.audit.heard(peer, incarnation, now: now)
             peers.establish(PeerRegistry.Session(incarnation: incarnation, id: session, level: level), with: peer)
             step(.peerSession(peer, incarnation), now: now, into: &effects)
             updateLiveness(of: peer, now: now, into: &effects)
@@ -205,16 +203,16 @@ public struct NodeCore: Sendable {
             execute(.processExited(resource, startedBy: startedBy, reason: reason), now: now, into: &effects)
         case .touched(let resource): execute(.touched(resource), now: now, into: &effects)
         case .fenceEnded(let node, let incarnation, let failure, let devices, let offAfter):
-            if failure == nil { deviceAudit.fenced(node, incarnation, by: devices, offAfter: offAfter) }
-            fenceEnded(node, incarnation, failure: failure, now: now, into: &effects)
-        case .powerRead(let query, let isOff): powerRead(query, isOff: isOff, now: now, into: &effects)
+            if failure == nil { fences.audit.fenced(node, incarnation, by: devices, offAfter: offAfter) }
+            routeFences(now: now, into: &effects) { $0.ended(node, incarnation, failure: failure, $1, into: &$2) }
+        case .powerRead(let query, let isOff):
+            routeFences(now: now, into: &effects) { $0.powerRead(query, isOff: isOff, by: $1.own, into: &$2) }
         case .fenceDevicesChecked(let number, let failure):
             deviceCheckEnded(number, failure: failure, now: now, into: &effects)
-        case .fenceable(let nodes, let checks):
-            // It comes back by this node's report, as from every other node.
-            let devices = DeviceChecks(fenceable: nodes.sorted(), checks: checks)
-            execute(.devices(devices), now: now, into: &effects)
-        case .fenceHosts(let device, let hosts): record(hosts, of: device, now: now, into: &effects)
+        // It comes back by this node's report, as from every other node.
+        case .deviceChecks(let checks): execute(.devices(checks), now: now, into: &effects)
+        case .fenceHosts(let device, let hosts):
+            routeFences(now: now, into: &effects) { $0.listed(hosts, by: device, $1, into: &$2) }
         case .watchdog(let armed): execute(.watchdog(armed), now: now, into: &effects)
         case .arbiterAnswered(let address, let sent):
             step(.arbiterAnswered(address, sent: sent), now: now, into: &effects)
@@ -230,14 +228,14 @@ public struct NodeCore: Sendable {
     private mutating func finishInput(now: Instant, into effects: inout [NodeEffect]) {
         updateHeardElsewhere(now: now, into: &effects)
         proposeHousekeeping(now: now, into: &effects)
-        takeOverPowerOns(now: now, into: &effects)
+        pollFences(now: now, into: &effects)
         leaveIfDone(now: now, into: &effects)
         if !executor.needsFormerDefinition, snapshots.takeOutdated() { consensus.isSnapshotDue = true }
         updateDeadline()
     }
 
     private mutating func updateDeadline() {
-        let others: Instant? = .earlier(quorumFencing.deadline, .earlier(timers.deadline, disk.deadline))
+        let others: Instant? = .earliest(quorumFencing.deadline, fences.deadline, timers.deadline, disk.deadline)
         nextDeadline = .earliest(consensus.nextDeadline, recovery?.nextDeadline, executor.nextDeadline, others)
     }
 
@@ -279,6 +277,9 @@ public struct NodeCore: Sendable {
             take(sheet, from: peer, now: now, into: &effects)
         case .report(let report):
             if peers.accepts(report, from: peer) { take(report, now: now, into: &effects) }
+        case .fence(let message):
+            guard consensus.sharesHistory(with: peer) else { return }
+            routeFences(now: now, into: &effects) { $0.receive(message, from: peer, $1, into: &$2) }
         case .contacts(let list): take(list, from: peer, now: now, into: &effects)
         }
     }

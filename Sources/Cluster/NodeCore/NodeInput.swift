@@ -59,10 +59,9 @@ public enum NodeInput: Sendable {
     case powerRead(PowerQuery, isOff: Bool?)
     /// The devices of a `checkFenceDevices` were all asked; nil: each answered.
     case fenceDevicesChecked(number: UInt64, failure: String?)
-    /// The other nodes each of which some fence device could power off at its last real check from here, and the checks
-    /// for the operator.
-    case fenceable(Set<NodeID>, checks: [DeviceCheck] = [])
-    /// A fence device with this definition has named its nodes. Only the leader takes it.
+    /// The results of this node's device checks, and its DMI UUID.
+    indirect case deviceChecks(DeviceChecks)
+    /// A fence device with this definition has named its nodes.
     indirect case fenceHosts(FenceDevice, FenceHosts)
     /// This node's watchdog was armed, or (nil) is not any more.
     case watchdog(ArmedWatchdog?)
@@ -86,6 +85,8 @@ public enum PeerMessage: Hashable, Sendable {
     indirect case report(NodeReport)
     /// Who is part of the cluster, for a node that was away when that changed.
     indirect case contacts(ContactList)
+    /// The delegation of a fence.
+    indirect case fence(FenceMessage)
 }
 
 extension PeerMessage {
@@ -96,6 +97,7 @@ extension PeerMessage {
     public var level: UInt8 {
         switch self {
         case .contacts: Self.contactsLevel
+        case .fence: FenceMessage.protocolLevel
         case .consensus, .sheet, .report: ProtocolLevel.first
         }
     }
@@ -151,6 +153,8 @@ public enum NodeEffect: Sendable {
     case powerOn(node: NodeID, [FenceDevice])
     /// Send no "off" any more to a node that this node was powering off: it does not lead any more, or the node is back.
     case withdrawFence(node: NodeID, incarnation: Incarnation)
+    /// End a fence now and do not power the node on: an operator confirmed that it is off. `fenceEnded` follows.
+    case abortFence(node: NodeID, incarnation: Incarnation)
     /// Log in to the devices of each of these nodes, and answer by `fenceDevicesChecked`: none is powered off unless all
     /// can be.
     case checkFenceDevices(number: UInt64, [FenceCheck])

@@ -7,6 +7,9 @@ public struct PowerQuery: Hashable, Sendable {
     public let node: NodeID
     /// Identifies the request, so that a late answer does not count for a later loss.
     public let sentAt: Instant
+
+    /// Creates a query.
+    public init(node: NodeID, sentAt: Instant) { (self.node, self.sentAt) = (node, sentAt) }
 }
 
 /// The waits of lost nodes before they are fenced, during which their BMCs are polled.

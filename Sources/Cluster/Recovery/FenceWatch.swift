@@ -71,7 +71,7 @@ public struct FenceWatch: Sendable {
 
     /// How many devices are asked at once; each check is a process of its own.
     public static let mostChecks = 4
-    /// How long each question of a check may take; never longer than the interval.
+    /// How long each question of a check may take without `pcmk_monitor_timeout`; never longer than the interval.
     public static let longestCheck = Duration.seconds(20)
     /// How long beyond its time-out an answer is waited for: whoever runs the agent needs time to end it.
     public static let answerGrace = Duration.seconds(5)
@@ -191,7 +191,7 @@ public struct FenceWatch: Sendable {
             return ($0.dueAt, $0.device.name) < ($1.dueAt, $1.device.name)
         }
         for entry in due.prefix(max(0, Self.mostChecks - running.count)) {
-            let timeout = min(Self.longestCheck, interval)
+            let timeout: Duration = entry.device.monitorTimeout?.duration ?? min(Self.longestCheck, interval)
             let name = entry.device.name
             let nodes = levels.values.filter { $0.devices.contains { $0.contains(name) } }.map(\.name).sorted()
             let whole = timeout * (nodes.count + 1) + Self.answerGrace

@@ -1,7 +1,7 @@
 public import ClusterModel
 public import Primitives
 
-/// Decides when the leader asks the fence devices without a static host list for their nodes.
+/// Decides when a node asks the fence devices without a static host list for their nodes.
 ///
 /// A device is asked when it, the set of nodes or the leader has changed, and then every `stonith-check-interval`. After
 /// a failure it is asked with a growing back-off, because devices lock accounts after repeated failed logins.
@@ -75,7 +75,8 @@ public struct HostListWatch: Sendable {
         for device in chosen {
             entries[device.name]?.dueAt = nil
             // One agent call for each node, two for an unknown name, and one for the metadata.
-            running[device.name] = now + FenceWatch.longestCheck * (nodes.count + 3) + FenceWatch.answerGrace
+            let timeout: Duration = device.monitorTimeout?.duration ?? FenceWatch.longestCheck
+            running[device.name] = now + timeout * (nodes.count + 3) + FenceWatch.answerGrace
         }
         return chosen
     }

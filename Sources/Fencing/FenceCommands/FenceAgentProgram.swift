@@ -79,6 +79,11 @@ public struct FenceAgentProgram {
         case "list", "list-status": say("N/A")
         case "validate-all": _ = try device(values)
         case "status", "monitor": return try check(action, values)
+        case "identify":
+            switch try device(values).perform(.identify) {
+            case .staysOff(let failure), .failed(let failure): throw failure
+            case .done(_, let identity): say(identity.systemUUIDs.joined(separator: "\n"))
+            }
         case "off": return try change(.off, values, "Powered OFF")
         case "on": return try change(.on, values, "Powered ON")
         case "reboot": return try change(.reboot, values, "Rebooted")
@@ -96,8 +101,9 @@ public struct FenceAgentProgram {
         case .done(let isOn, let identity):
             if isTrue(values["verbose"]) { say("Controller: \(identity)") }
             guard action == "status" else { return 0 }
-            say(isOn == true ? "Status: ON" : "Status: OFF")
-            return isOn == true ? 0 : 2
+            guard let isOn else { throw FenceFailure("the BMC reported no power state") }
+            say(isOn ? "Status: ON" : "Status: OFF")
+            return isOn ? 0 : 2
         }
     }
 

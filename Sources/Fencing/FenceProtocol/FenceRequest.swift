@@ -14,6 +14,8 @@ public enum FenceAction: String, Sendable {
     case monitor
     /// Prints the plugs of the device.
     case list
+    /// Prints the UUIDs that a BMC reports for its host, one per line; only the built-in agents have it.
+    case identify
     /// Prints what the agent is.
     case metadata
 
@@ -72,9 +74,9 @@ public struct FenceRequest: Sendable {
             values["nodename"] = node
             for name in Self.plugNames(metadata) { values[name] = device.plug(of: node) }
         }
-        // The agent's waits end before ours, so that it can still say what went wrong. It would wait for ever when it
-        // believes that Pacemaker started it.
-        if metadata?.parameter("power_timeout") != nil { values["power_timeout"] = String(Self.powerTimeout(time)) }
+        for (name, seconds) in Self.timeouts(of: device.agent, within: time) where metadata?.parameter(name) != nil {
+            values[name] = String(seconds)
+        }
         if metadata?.parameter("disable_timeout") != nil { values["disable_timeout"] = "0" }
         values.merge(device.parameters) { _, given in given }
         values.merge(device.secrets.mapValues(\.exposed)) { _, given in given }
@@ -101,9 +103,21 @@ public struct FenceRequest: Sendable {
         return [["plug", "port"].first { metadata.parameter($0) != nil }].compactMap { $0 }
     }
 
-    /// The agent's own limit for a change of power, in seconds: 20 as agents have by default, less when there is less
-    /// time than that and the 5 s that log-in and reading take.
-    static func powerTimeout(_ time: Duration) -> Int64 { min(20, max(1, time.components.seconds - 5)) }
+    /// The agent's own timeouts in seconds, which replace its defaults of a few seconds.
+    ///
+    /// Pacemaker turns them off. These end just before the agent is killed, so that it can report the cause, and
+    /// does not wait for ever if its caller dies.
+    private static func timeouts(of agent: String, within time: Duration) -> [String: Int64] {
+        let seconds: Int64 = time.components.seconds
+        let limit: Int64 = max(1, seconds - 1)
+        switch agent {
+        // These add their login timeout, and the sequence repeats them while time is left.
+        case "fence_haven_ipmi", "fence_haven_redfish": return ["power_timeout": min(20, max(1, seconds - 5))]
+        // It sleeps for the whole power timeout before it reads the state.
+        case "fence_alom": return ["login_timeout": limit, "shell_timeout": limit, "power_timeout": min(20, limit / 3)]
+        default: return ["login_timeout": limit, "shell_timeout": limit, "power_timeout": limit]
+        }
+    }
 }
 
 /// What a fence agent answered.
@@ -116,7 +130,7 @@ public enum FenceAnswer: Hashable, Sendable {
     case on
     /// The power is off.
     case off
-    /// `list` printed this.
+    /// `list` or `identify` printed this.
     case listed([UInt8])
     /// Nothing is known, for this reason; another try may help.
     case failed(String)

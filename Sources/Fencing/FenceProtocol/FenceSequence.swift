@@ -26,6 +26,8 @@ public struct FenceSequence: Sendable {
         case timePassed
         /// The fence has lost its purpose: no "off" is sent from now on, neither a first nor another one.
         case withdrawn
+        /// An operator confirmed that the node is off: the fence ends now, without verification or power-on.
+        case aborted
         /// Another fence of the node begins: it is not powered on any more.
         case superseded
     }
@@ -60,7 +62,7 @@ public struct FenceSequence: Sendable {
 
     /// The time between two readings.
     public static let readingInterval = Duration.seconds(1)
-    /// How long powering on again may take.
+    /// How long powering on again may take, unless the timeout is longer.
     public static let powerOnLimit = Duration.seconds(40)
     /// How often "off" is sent again to a node that was found on after it.
     public static let mostRepetitions = 3
@@ -77,6 +79,7 @@ public struct FenceSequence: Sendable {
     private var level = 0
     /// The place of the level's first device.
     private var first = 0
+    private var levelBegan: Instant = Instant(nanoseconds: 0)
     private var shareEnd = Instant(nanoseconds: 0)
     private var step = Step.idle
     private var repetitions = 0
@@ -139,6 +142,13 @@ public struct FenceSequence: Sendable {
             isWithdrawn = true
             fail(into: &effects)
         case (.withdrawn, _): isWithdrawn = true
+        case (.aborted, .done): break
+        case (.aborted, .poweringOn):
+            step = .done
+            effects += [.poweredOn(failure: Self.withdrawal), .ended]
+        case (.aborted, _):
+            isWithdrawn = true
+            fail(into: &effects)
         case (.superseded, .poweringOn):
             step = .done
             effects += [.poweredOn(failure: "the node is being fenced again"), .ended]
@@ -183,6 +193,7 @@ public struct FenceSequence: Sendable {
             passLevel()
             return startLevel(now: now, into: &effects)
         }
+        levelBegan = now
         repetitions = 0
         lastTrouble = ""
         powerOff(0, isRepetition: false, into: &effects)
@@ -232,6 +243,7 @@ public struct FenceSequence: Sendable {
         case .done, .provenOff:
             // At once: the second round keeps its distance from the first.
             guard !isRepetition, device + 1 < levels[level].devices.count else {
+                if !isRepetition { reserveVerificationTime(now: now) }
                 return read(0, rounds: 0, into: &effects)
             }
             if isWithdrawn { return failHalfway(Self.withdrawal, by: device + 1, now: now, into: &effects) }
@@ -242,6 +254,12 @@ public struct FenceSequence: Sendable {
             failHalfway(reason, by: device, now: now, into: &effects)
         case .on, .off, .listed: failHalfway("the agent answered off with a power status", by: device, now: now, into: &effects)
         }
+    }
+
+    /// Each round of readings may be as slow as the power-off was, which must not fail a fence that succeeded in time.
+    private mutating func reserveVerificationTime(now: Instant) {
+        let extra: Duration = max(.zero, (now - levelBegan + Self.readingInterval) * 2 - (shareEnd - now))
+        (shareEnd, deadline) = (shareEnd + extra, deadline + extra)
     }
 
     private mutating func read(_ device: Int, rounds: Int, into effects: inout [Effect]) {
@@ -297,7 +315,7 @@ public struct FenceSequence: Sendable {
 
     private mutating func powerOn(_ device: Int, now: Instant, into effects: inout [Effect]) {
         step = .poweringOn(device)
-        effects.append(.run(device: first + device, .on, deadline: now + Self.powerOnLimit))
+        effects.append(.run(device: first + device, .on, deadline: now + max(Self.powerOnLimit, timeout)))
     }
 
     private mutating func onAnswered(

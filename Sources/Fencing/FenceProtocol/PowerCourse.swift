@@ -65,7 +65,7 @@ public struct PowerCourse: Sendable {
         self.deadline = deadline
         target =
             switch task {
-            case .check, .monitor: nil
+            case .check, .monitor, .identify: nil
             case .off, .reboot: .off
             case .on: .on
             case .diagnosticInterrupt: .interrupt

@@ -37,6 +37,8 @@ public enum PowerInput: Sendable {
     case timePassed
     /// The task has lost its purpose: no "off" is sent from now on. One that was sent is still verified.
     case withdrawn
+    /// The task ends now; not even an unanswered "off" is repeated.
+    case aborted
 }
 
 /// What a `PowerDialogue` wants to be done.

@@ -4,6 +4,8 @@ public enum PowerTask: Hashable, Sendable {
     case check
     /// The same, and looks whether the user may switch the power where that takes questions of its own.
     case monitor
+    /// Logs in and reads the UUID of the host.
+    case identify
     /// Powers off and proves it.
     case off
     /// Powers on and waits until it is.

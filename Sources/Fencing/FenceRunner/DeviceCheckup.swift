@@ -24,12 +24,12 @@ public struct DeviceCheckup: Sendable {
         _ device: FenceDevice,
         nodes: [NodeName],
         isUrgent: Bool = false,
-        timeout: Duration = DeviceCheckup.standardTimeout
+        timeout: Duration? = nil
     ) {
         self.device = device
         self.nodes = nodes
         self.isUrgent = isUrgent
-        self.timeout = timeout
+        self.timeout = timeout ?? device.monitorTimeout?.duration ?? Self.standardTimeout
     }
 }
 
@@ -37,6 +37,7 @@ public struct DeviceCheckup: Sendable {
 final class DeviceCheckRun {
     private let checkup: DeviceCheckup
     private let queue: DeviceQueue
+    private let identities: IdentityGuard
     private let completion: (Result<DeviceReport, FenceFailure>) -> Void
     private let began = Clock.monotonic()
     private var questions: ArraySlice<(FenceAction, NodeName?)>
@@ -46,10 +47,12 @@ final class DeviceCheckRun {
     init(
         _ checkup: DeviceCheckup,
         _ queue: DeviceQueue,
+        _ identities: IdentityGuard,
         _ completion: @escaping (Result<DeviceReport, FenceFailure>) -> Void
     ) {
         self.checkup = checkup
         self.queue = queue
+        self.identities = identities
         self.completion = completion
         let readings = checkup.nodes.sorted().map { (FenceAction.status, NodeName?.some($0)) }
         questions =
@@ -65,19 +68,36 @@ final class DeviceCheckRun {
 
     /// Asks the next question; the queue keeps this alive until it is answered.
     func next() {
-        guard let (action, node) = questions.popFirst() else {
-            return completion(.success(DeviceReport(took: Clock.monotonic() - began, powers: powers)))
-        }
+        guard let (action, node) = questions.popFirst() else { return finish() }
+        let deadline: Instant = Clock.monotonic() + checkup.timeout
         queue.ask(
             action,
             node: node,
             device: checkup.device,
             checkup.isUrgent ? .fence : .check,
-            deadline: Clock.monotonic() + checkup.timeout
-        ) { self.take($0, of: node) }
+            deadline: deadline
+        ) { self.take($0, of: node, deadline: deadline) }
     }
 
-    private func take(_ answer: FenceAnswer, of node: NodeName?) {
+    /// Reads the system UUID in the time that the status has left, unless a fence is waiting.
+    private func identify(_ node: NodeName, deadline: Instant) {
+        if checkup.isUrgent || checkup.readsOnly { return next() }
+        let time: Duration = deadline - Clock.monotonic()
+        if identities.refresh(checkup.device, for: node, .check, within: time, completion: next) == nil { next() }
+    }
+
+    private func finish() {
+        var report: DeviceReport = DeviceReport(took: Clock.monotonic() - began, powers: powers)
+        for node in powers.keys {
+            if identities.verdict(on: checkup.device, for: node) == .matches { report.identified.insert(node) }
+            guard let reason: String = identities.objection(to: checkup.device, for: node) else { continue }
+            if checkup.device.targets.count == 1 { return completion(.failure(FenceFailure(reason, .lasting))) }
+            report.powers[node] = .unknown(reason)
+        }
+        completion(.success(report))
+    }
+
+    private func take(_ answer: FenceAnswer, of node: NodeName?, deadline: Instant) {
         switch (answer, node) {
         case (.done, _):
             isLoggedIn = true
@@ -85,7 +105,7 @@ final class DeviceCheckRun {
         case (.on, let node?), (.off, let node?):
             isLoggedIn = true
             powers[node] = answer == .on ? .on : .off
-            next()
+            identify(node, deadline: deadline)
         case (.failed(let reason), let node?) where isLoggedIn,
             (.hopeless(let reason, .lasting), let node?) where isLoggedIn:
             // The device is in order; it is about this node.

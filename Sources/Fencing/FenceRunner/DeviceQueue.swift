@@ -22,7 +22,7 @@ final class DeviceQueue {
         var timer: EventLoop.Token?
         var isRunning = false
         /// Takes its purpose away while it runs.
-        var withdrawal: (() -> Void)?
+        var withdrawal: Cancel?
         var gaveWay = false
     }
 
@@ -50,7 +50,7 @@ final class DeviceQueue {
         _ urgency: DeviceTurns.Urgency,
         deadline: Instant,
         completion: @escaping (FenceAnswer) -> Void
-    ) -> () -> Void {
+    ) -> Cancel {
         count += 1
         let number = count
         var question = Question(
@@ -75,8 +75,11 @@ final class DeviceQueue {
             finish(number, .failed("more than \(DeviceTurns.mostRequests) requests are queued for fence devices"))
         }
         carryOut(effects)
-        return { self.withdraw(number) }
+        return { self.cancel(number, $0) }
     }
+
+    /// Runs `body` after the caller has returned, like the completion of a request.
+    func later(_ body: @escaping () -> Void) { loop.schedule(at: Clock.monotonic()) { body() } }
 
     private func carryOut(_ effects: [DeviceTurns.Effect]) {
         for effect in effects {
@@ -84,7 +87,7 @@ final class DeviceQueue {
             case .begin(let number): begin(number)
             case .interrupt(let number):
                 questions[number]?.gaveWay = true
-                questions[number]?.withdrawal?()
+                questions[number]?.withdrawal?(.withdraw)
             }
         }
     }
@@ -110,10 +113,10 @@ final class DeviceQueue {
         finish(number, question.action.isReading ? .failure(reason, .gaveWay) : .failed(reason))
     }
 
-    private func withdraw(_ number: UInt64) {
+    private func cancel(_ number: UInt64, _ extent: Cancellation) {
         guard let question = questions[number] else { return }
         if question.isRunning {
-            question.withdrawal?()
+            question.withdrawal?(extent)
         } else {
             finish(number, .failed("\(question.action.rawValue) was not sent"))
         }
@@ -128,7 +131,6 @@ final class DeviceQueue {
         // One that had its answer in spite of that is as good as any.
         let isCut = question.gaveWay && answer.failure != nil
         let last = isCut ? .failure("interrupted because fencing needed the device", .gaveWay) : answer
-        // Later, so that nothing is answered before `ask` returns.
-        loop.schedule(at: Clock.monotonic()) { question.completion(last) }
+        later { question.completion(last) }
     }
 }

@@ -54,19 +54,19 @@ final class FenceAgents {
         device: FenceDevice,
         deadline: Instant,
         completion: @escaping (FenceAnswer) -> Void
-    ) -> () -> Void {
+    ) -> Cancel {
         if let withdrawal = clients.ask(action, node: node, device: device, deadline: deadline, completion: completion)
         {
             return withdrawal
         }
         guard let path = path(of: device.agent) else {
             completion(.failure(notFound(device.agent), .lasting))
-            return {}
+            return { _ in }
         }
         let call = Call()
         describe(path, deadline: deadline) { [self] described in
             let metadata = try? described.get()
-            if let metadata, metadata.action(action.rawValue) == nil {
+            if let metadata, action != .identify, metadata.action(action.rawValue) == nil {
                 return completion(.failure("\(device.agent) has no action \"\(action.rawValue)\"", .lasting))
             }
             if call.isWithdrawn { return completion(.failed("\(action.rawValue) was not sent")) }
@@ -79,9 +79,9 @@ final class FenceAgents {
                 }
             } catch { completion(.failure(error.description, .lasting)) }
         }
-        return {
+        return { extent in
             call.isWithdrawn = true
-            if action.isReading || action == .on { call.run?.cancel() }
+            if action != .off || extent == .abort { call.run?.cancel() }
         }
     }
 
@@ -144,7 +144,7 @@ final class FenceAgents {
         mask: Redactor
     ) -> FenceAnswer {
         switch outcome {
-        case .ended(.exited(0), let output, _) where action == .list:
+        case .ended(.exited(0), let output, _) where action == .list || action == .identify:
             // A cut could turn the name of one host into that of another.
             return output.dropped == 0 ? .listed(output.bytes) : .failed("list printed more than \(listSize) bytes")
         case .ended(.exited(let code), _, let errors):

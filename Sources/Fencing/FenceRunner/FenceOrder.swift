@@ -58,6 +58,8 @@ public struct DeviceReport: Hashable, Sendable {
     public var took: Duration
     /// The power of the nodes that were asked for.
     public var powers: [NodeName: PowerReading]
+    /// The nodes whose DMI UUID the device reported.
+    public var identified: Set<NodeName> = []
 }
 
 /// Why a fence agent or device is not usable; for the operator, without secrets.

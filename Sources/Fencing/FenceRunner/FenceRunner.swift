@@ -1,4 +1,5 @@
 public import ClusterModel
+public import FenceProtocol
 public import LinuxIO
 public import OCF
 internal import Supervision
@@ -38,7 +39,13 @@ public final class FenceRunner: Sendable {
     /// Takes an order back as far as that goes: no "off" is sent for it from now on.
     ///
     /// One that was sent cannot be called back; what becomes of it is still found out and reported.
-    public func withdraw(order: UInt64) { _ = worker.post(.withdraw(order)) }
+    public func withdraw(order: UInt64) { worker.deliver(.withdraw(order)) }
+
+    /// Ends an order now: its agent is killed, nothing is verified, and the node is not powered on.
+    public func abort(order: UInt64) { worker.deliver(.abort(order)) }
+
+    /// Sets the UUIDs that the BMCs are compared with.
+    public func expect(_ identities: NodeIdentities) { worker.deliver(.identities(identities)) }
 
     /// Powers a node off.
     public func fence(_ order: FenceOrder) {

@@ -11,6 +11,8 @@ final class FenceWorker {
     enum Message: Sendable {
         case fence(FenceOrder)
         case withdraw(UInt64)
+        case abort(UInt64)
+        case identities(NodeIdentities)
         case check(DeviceCheckup, @Sendable (Result<DeviceReport, FenceFailure>) -> Void)
         case hosts(HostRequest, @Sendable (FenceHosts) -> Void)
         case describe(String, @Sendable (Result<AgentMetadata, FenceFailure>) -> Void)
@@ -21,6 +23,7 @@ final class FenceWorker {
     private let loop: EventLoop
     private let agents: FenceAgents
     private let queue: DeviceQueue
+    private let identityGuard: IdentityGuard
     private let sink: @Sendable (FenceEvent) -> Void
     private var orders: [UInt64: Execution] = [:]
 
@@ -31,10 +34,8 @@ final class FenceWorker {
         let devices: [FenceDevice]
         let began: Instant
         var sequence: FenceSequence
-        /// Takes the purpose of the "off" under way away.
-        var withdrawal: (() -> Void)?
-        /// Ends the "on" under way.
-        var cancelPowerOn: (() -> Void)?
+        /// The latest request to a device.
+        var request: (action: FenceAction, cancel: Cancel)?
     }
 
     /// How many orders are carried out at a time: more than there are nodes in a cluster.
@@ -44,6 +45,7 @@ final class FenceWorker {
         self.loop = loop
         self.agents = agents
         queue = DeviceQueue(agents: agents, loop: loop)
+        identityGuard = IdentityGuard(queue: queue)
         self.sink = sink
     }
 
@@ -52,8 +54,13 @@ final class FenceWorker {
         case .fence(let order): begin(order)
         case .withdraw(let order):
             advance(order, .withdrawn)
-            orders[order]?.withdrawal?()
-        case .check(let checkup, let completion): DeviceCheckRun(checkup, queue, completion).next()
+            // The readings that verify an "off" go on.
+            if let request = orders[order]?.request, request.action == .off { request.cancel(.withdraw) }
+        case .abort(let order):
+            orders[order]?.request?.cancel(.abort)
+            advance(order, .aborted)
+        case .identities(let identities): identityGuard.identities = identities
+        case .check(let checkup, let completion): DeviceCheckRun(checkup, queue, identityGuard, completion).next()
         case .hosts(let request, let completion):
             HostQueryRun.start(request, agents: agents, queue: queue, completion: completion)
         case .describe(let agent, let completion): agents.describe(agent: agent) { completion($0) }
@@ -73,7 +80,7 @@ final class FenceWorker {
         }
         // What an earlier fence still does about it would keep the device busy, and switch the node on at the wrong moment.
         for (id, other) in orders where other.order.node == order.node {
-            other.cancelPowerOn?()
+            if let request = other.request, request.action == .on { request.cancel(.withdraw) }
             advance(id, .superseded)
         }
         let began = Clock.monotonic()
@@ -114,17 +121,15 @@ final class FenceWorker {
     private func execute(_ effect: FenceSequence.Effect, of execution: Execution) {
         let order = execution.order
         switch effect {
-        case .run(let device, let action, let deadline):
-            let withdrawal = queue.ask(
-                action,
-                node: order.node,
-                device: execution.devices[device],
-                action == .on ? .powerOn : .fence,
-                deadline: deadline
-            ) { [weak self] in self?.advance(order.id, .answered($0)) }
-            // What proves an "off" that was sent goes on.
-            orders[order.id]?.withdrawal = action == .off ? withdrawal : nil
-            orders[order.id]?.cancelPowerOn = action == .on ? withdrawal : nil
+        case .run(let index, let action, let deadline):
+            let device: FenceDevice = execution.devices[index]
+            let urgency: DeviceTurns.Urgency = action == .on ? .powerOn : .fence
+            let answered: (FenceAnswer) -> Void = { [weak self] in self?.advance(order.id, .answered($0)) }
+            let cancel: Cancel =
+                action == .off
+                ? identityGuard.powerOff(order.node, by: device, deadline: deadline, completion: answered)
+                : queue.ask(action, node: order.node, device: device, urgency, deadline: deadline, completion: answered)
+            orders[order.id]?.request = (action, cancel)
         case .verified(let level):
             let took = Clock.monotonic() - execution.began
             let names = order.plan.levels[level].map(\.name)

@@ -58,8 +58,8 @@ final class HostQueryRun {
         switch step {
         case .ended(let hosts): completion(hosts)
         case .ask(let action, let node):
-            let deadline: Instant = Clock.monotonic() + DeviceCheckup.standardTimeout
-            queue.ask(action, node: node, device: device, .check, deadline: deadline) { answer in
+            let timeout: Duration = device.monitorTimeout?.duration ?? DeviceCheckup.standardTimeout
+            queue.ask(action, node: node, device: device, .check, deadline: Clock.monotonic() + timeout) { answer in
                 self.perform(self.query.next(after: answer))
             }
         }

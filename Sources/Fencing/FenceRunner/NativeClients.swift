@@ -24,7 +24,7 @@ final class NativeClients {
         device: FenceDevice,
         deadline: Instant,
         completion: @escaping (FenceAnswer) -> Void
-    ) -> (() -> Void)? {
+    ) -> Cancel? {
         guard let agent = NativeAgent(rawValue: device.agent) else { return nil }
         do {
             let time = deadline - Clock.monotonic()
@@ -36,7 +36,7 @@ final class NativeClients {
             return try begin(action, on: controller.expecting(known), of: device.name, deadline, completion)
         } catch {
             loop.schedule(at: Clock.monotonic()) { completion(.failure("\(error)", .lasting)) }
-            return {}
+            return { _ in }
         }
     }
 
@@ -46,12 +46,13 @@ final class NativeClients {
         of device: String,
         _ deadline: Instant,
         _ completion: @escaping (FenceAnswer) -> Void
-    ) throws(FenceFailure) -> () -> Void {
+    ) throws(FenceFailure) -> Cancel {
         let task: PowerTask =
             switch action {
             case .off: .off
             case .on: .on
             case .monitor: .monitor
+            case .identify: .identify
             case .status, .list, .metadata: .check
             }
         return try controller.begin(task, until: deadline, on: loop) { [weak self] outcome in
@@ -60,16 +61,17 @@ final class NativeClients {
                 if controller.keepsController, let guid = identity.guid {
                     self?.memory.note(guid, of: device, at: controller.address)
                 }
-                completion(Self.answer(to: action, isOn: isOn == true))
+                completion(Self.answer(to: action, isOn: isOn, identity))
             case .staysOff(let failure), .failed(let failure): completion(.failure(failure.reason, failure.kind))
             }
         }
     }
 
-    private static func answer(to action: FenceAction, isOn: Bool) -> FenceAnswer {
+    private static func answer(to action: FenceAction, isOn: Bool?, _ identity: NativeIdentity) -> FenceAnswer {
         switch action {
         case .off: .provenOff
-        case .status: isOn ? .on : .off
+        case .status: isOn.map { $0 ? .on : .off } ?? .failed("the BMC reported no power state")
+        case .identify: .listed(Array(identity.systemUUIDs.joined(separator: "\n").utf8))
         case .on, .monitor, .list, .metadata: .done
         }
     }

@@ -67,8 +67,20 @@ public struct NativeDevice: Hashable, Sendable {
 public struct NativeIdentity: Hashable, Sendable, CustomStringConvertible {
     /// The GUID of an IPMI controller.
     let guid: Random128?
+    /// The values that may be the DMI UUID of the host.
+    public let systemUUIDs: [String]
     /// The text form, for the operator.
     public let description: String
+
+    fileprivate init(ipmi identity: ControllerIdentity) {
+        (guid, description) = (identity.guid, identity.description)
+        systemUUIDs = [identity.systemGUID, identity.guid].compactMap { $0?.description }
+    }
+
+    fileprivate init(redfish identity: SystemIdentity) {
+        (guid, description) = (nil, identity.description)
+        systemUUIDs = identity.uuid.map { [$0.description] } ?? []
+    }
 }
 
 extension NativeDevice {
@@ -89,9 +101,9 @@ extension NativeDevice {
         until deadline: Instant? = nil,
         on loop: EventLoop,
         report: @escaping (Outcome) -> Void
-    ) throws(FenceFailure) -> () -> Void {
+    ) throws(FenceFailure) -> Cancel {
         let start = Clock.monotonic() + ([.off, .reboot].contains(task) ? delay : .zero)
-        let ownDeadline = start + loginTimeout + ([.check, .monitor].contains(task) ? .zero : powerTimeout)
+        let ownDeadline = start + loginTimeout + ([.check, .monitor, .identify].contains(task) ? .zero : powerTimeout)
         let deadline = min(deadline ?? ownDeadline, ownDeadline)
         let address = address
         switch service {
@@ -100,16 +112,16 @@ extension NativeDevice {
             return PowerConversation(operation, from: start, on: loop) { loop, report throws(SystemError) in
                 try DatagramWire(to: address, on: loop, report: report)
             } report: {
-                report($0.translated({ NativeIdentity(guid: $0.guid, description: $0.description) }, kind: \.kind))
-            }.withdraw
+                report($0.translated(NativeIdentity.init(ipmi:), kind: \.kind))
+            }.cancel
         case .redfish(let login, let trust, let host):
             let context = try ServiceContext(trust, host: host)
             let operation = Redfish.PowerOperation(task, login: login, deadline: deadline)
             return PowerConversation(operation, from: start, on: loop) { loop, report throws(SystemError) in
                 try SecureConnection(to: address, context, on: loop, handler: report)
             } report: {
-                report($0.translated({ NativeIdentity(guid: nil, description: $0.description) }, kind: \.kind))
-            }.withdraw
+                report($0.translated(NativeIdentity.init(redfish:), kind: \.kind))
+            }.cancel
         }
     }
 

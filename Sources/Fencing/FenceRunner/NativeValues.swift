@@ -1,3 +1,4 @@
+internal import FenceProtocol
 internal import Primitives
 internal import RMCPPlus
 internal import Redfish

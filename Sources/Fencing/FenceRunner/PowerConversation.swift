@@ -43,7 +43,7 @@ final class PowerConversation<Dialogue: PowerDialogue> {
     }
 
     /// The task has lost its purpose.
-    func withdraw() { take(.withdrawn) }
+    func cancel(_ extent: Cancellation) { take(extent == .abort ? .aborted : .withdrawn) }
 
     private func take(_ input: PowerInput) {
         var effects: [Dialogue.Effect] = []

@@ -19,6 +19,9 @@ struct Command: Hashable, Sendable {
         Command(networkFunction: 6, code: 0x3C, data: session.littleBytes)
     }
 
+    /// Get System GUID (22.14).
+    static let systemGUID: Command = Command(networkFunction: 6, code: 0x37, data: [])
+
     /// Get Chassis Status (28.2).
     static let chassisStatus = Command(networkFunction: 0, code: 0x01, data: [])
 

@@ -62,6 +62,7 @@ public struct PowerOperation: PowerDialogue {
         // The kernel could not send something, or heard that it did not arrive; an answer may come yet.
         case .disconnected(let reason), .untrusted(let reason): networkTrouble = reason
         case .connected: break
+        case .aborted: return fail(.withdrawn, now: now, into: &effects)
         case .withdrawn: if course.withdraw() { return fail(.withdrawn, now: now, into: &effects) }
         case .timePassed:
             session.timePassed(now: now, into: &events)
@@ -85,6 +86,12 @@ public struct PowerOperation: PowerDialogue {
         case .answered(let command, let answer):
             if command == .chassisStatus {
                 read(answer, now: now, into: &effects)
+            } else if command == .systemGUID {
+                // The command is optional.
+                if answer.completion == .done, answer.data.count == 16 {
+                    identity?.systemGUID = Random128(controllerBytes: answer.data)
+                }
+                succeed(isOn: nil, now: now, into: &effects)
             } else {
                 controlled(answer, now: now, into: &effects)
             }
@@ -106,6 +113,7 @@ public struct PowerOperation: PowerDialogue {
     /// Gives the command that has not been accepted yet, else reads.
     private mutating func proceed(now: Instant, into effects: inout [Effect]) {
         resumeAt = nil
+        if course.task == .identify { return ask(.systemGUID, now: now, into: &effects) }
         guard let command = course.nextCommand else { return ask(.chassisStatus, now: now, into: &effects) }
         if command == .off, course.isWithdrawn { return fail(.withdrawn, now: now, into: &effects) }
         course.sent()

@@ -7,6 +7,8 @@ public struct ControllerIdentity: Hashable, Sendable, CustomStringConvertible {
     public let guid: Random128
     /// The cipher suite that was used.
     public let suite: CipherSuite
+    /// The answer to Get System GUID in wire order, if the task asked for it; `guid` may be that of the BMC itself.
+    public internal(set) var systemGUID: Random128?
 
     /// The text form.
     public var description: String { "GUID \(guid), cipher suite \(suite.rawValue)" }

@@ -1,3 +1,4 @@
+public import FenceProtocol
 public import Primitives
 
 /// Who logs in to a service, and which of its systems that is about.
@@ -73,37 +74,4 @@ public enum SystemChoice: Hashable, Sendable {
     case preferring(String)
     /// The one at this path.
     case at(ResourcePath)
-}
-
-/// A machine's UUID (SMBIOS 7.2.1).
-public struct SystemUUID: Hashable, Sendable, CustomStringConvertible {
-    private let number: Random128
-
-    /// Reads 32 hexadecimal digits, with dashes or without; nil for anything else, and for those that say "not set".
-    public init?(_ text: String) {
-        guard let number = Random128(text.filter { $0 != "-" }) else { return nil }
-        guard [0, .max].allSatisfy({ number.high != $0 || number.low != $0 }) else { return nil }
-        self.number = number
-    }
-
-    /// The text form, with dashes.
-    public var description: String {
-        var text = number.description
-        for place in [20, 16, 12, 8] { text.insert("-", at: text.index(text.startIndex, offsetBy: place)) }
-        return text
-    }
-
-    /// Whether both name one machine: firmware differs on the byte order of the first three fields, and no two machines
-    /// differ by that alone.
-    func isSame(as other: SystemUUID) -> Bool {
-        number.low == other.number.low
-            && (number.high == other.number.high || Self.swapped(number.high) == other.number.high)
-    }
-
-    private static func swapped(_ high: UInt64) -> UInt64 {
-        let first = UInt32(truncatingIfNeeded: high >> 32).byteSwapped
-        let second = UInt16(truncatingIfNeeded: high >> 16).byteSwapped
-        let third = UInt16(truncatingIfNeeded: high).byteSwapped
-        return UInt64(first) << 32 | UInt64(second) << 16 | UInt64(third)
-    }
 }

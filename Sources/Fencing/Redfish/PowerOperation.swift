@@ -67,6 +67,7 @@ public struct PowerOperation: PowerDialogue {
         case .received(let bytes): conversation.receive(bytes, now: now, into: &events)
         case .disconnected(let reason): conversation.disconnected(reason, now: now, into: &events)
         case .untrusted(let reason): fail(.untrusted(reason), into: &effects)
+        case .aborted: fail(.withdrawn, into: &effects)
         case .withdrawn: if course.withdraw() { fail(.withdrawn, into: &effects) }
         case .timePassed:
             conversation.timePassed(now: now, into: &events)

@@ -1,3 +1,5 @@
+internal import FenceProtocol
+
 /// A page of the list of a service's systems.
 struct SystemList: Hashable, Sendable {
     let members: [ResourcePath]

@@ -97,6 +97,7 @@ extension ClusterState {
         case .drain(let resource, let epoch, let scope): setDrain(scope, of: resource, epoch: epoch)
         case .restart(let resource, let node): return requestRestart(of: resource, on: node)
         case .adopt(let node, let incarnation, let decided, let units): adopt(units, by: node, incarnation, at: decided)
+        case .systemUUIDs(let uuids): systemUUIDs = uuids
         case .fenceHosts(let device, let decided, let hosts): setFenceHosts(hosts, of: device, at: decided)
         case .storeCertificate(let certificate): return store(certificate)
         case .removeCertificate(let path, let force): return removeCertificate(path, force: force)

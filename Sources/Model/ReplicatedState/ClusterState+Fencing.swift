@@ -42,12 +42,7 @@ extension ClusterState {
         if isProvenDead(node, incarnation), !hadResources {
             return .refused("\(known.name) is already known to be off")
         }
-        let time = command.proposedAt
-        var record = FenceRecord(incarnation: incarnation, reason: "an operator confirmed it", orderedAt: time)
-        record.outcome = .verified
-        record.endedAt = time
-        record.request = command.request
-        open(record, of: node)
+        open(FenceRecord(confirming: incarnation, by: command), of: node)
         withdrawAll(from: node, upTo: incarnation)
         return .applied(version)
     }
@@ -143,4 +138,14 @@ extension ClusterState {
 extension FenceRecord {
     /// Whether no attempt is under way.
     public var isOver: Bool { outcome != .ordered }
+
+    /// Whether an operator, and no device, reported the node as off.
+    public var isConfirmation: Bool { outcome == .verified && reason == Self.confirmationReason }
+
+    private static let confirmationReason: String = "an operator confirmed it"
+
+    fileprivate init(confirming incarnation: Incarnation, by command: Command) {
+        self.init(incarnation: incarnation, reason: Self.confirmationReason, orderedAt: command.proposedAt)
+        (outcome, endedAt, request) = (.verified, command.proposedAt, command.request)
+    }
 }

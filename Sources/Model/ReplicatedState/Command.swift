@@ -117,6 +117,8 @@ public enum Change: Hashable, Codable, Sendable {
     case adopt(node: NodeID, incarnation: Incarnation, version: ConfigurationVersion, [RunOrder])
     /// Records which nodes a fence device controls, if the configuration still has that version.
     case fenceHosts(device: String, version: ConfigurationVersion, FenceHosts)
+    /// Replaces the DMI UUIDs of the nodes.
+    case systemUUIDs([NodeID: String])
     /// Closes a fence that no operator requested, because its node has returned.
     case fenceCancelled(node: NodeID, incarnation: Incarnation, reason: String)
     /// Records that every node with resources has applied that version of the configuration.
@@ -150,6 +152,7 @@ extension Change {
     /// The lowest level of a cluster in whose log this entry may stand.
     public var level: UInt8 {
         switch self {
+        case .systemUUIDs: 5
         case .fenceCancelled, .policyAcknowledged, .refresh, .adoptFound, .stopAllLeavingResources: 4
         case .addresses, .drain, .restart, .adopt, .fenceHosts: 3
         case .historyGaveWay, .amend, .watchdog, .attributes: 2

@@ -6,9 +6,12 @@ public struct DeviceChecks: Hashable, Codable, Sendable {
     public var fenceable: [NodeID]
     /// The newest check of each device that was checked, in the order of their names.
     public var checks: [DeviceCheck]
+    /// The DMI UUID of the reporting node, empty if it has none; nil below protocol level 5.
+    public var systemUUID: String?
 
-    /// States both.
-    public init(fenceable: [NodeID] = [], checks: [DeviceCheck] = []) {
+    /// Creates a report.
+    public init(fenceable: [NodeID] = [], checks: [DeviceCheck] = [], systemUUID: String? = nil) {
+        self.systemUUID = systemUUID
         self.fenceable = fenceable
         self.checks = checks
     }

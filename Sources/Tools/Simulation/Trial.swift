@@ -113,6 +113,7 @@ public struct Trial: Sendable {
         if seed >= Self.firstGraceSeed { options.drawSyncTimes(seed: seed) }
         options.drawRequests(seed: seed, isMixed: isMixed)
         options.drawAgents(seed: seed, isMixed: isMixed)
+        options.drawBMCOutage(seed: seed)
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/internals/safety.md,
         // docs/guide/quorum.md), and nothing that rests on one history would mean anything. So controllers lie only

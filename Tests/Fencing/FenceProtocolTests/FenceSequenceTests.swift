@@ -25,6 +25,25 @@ private struct Play {
 @Suite
 struct FenceSequenceTests {
     @Test
+    func `An agent that needs most of the timeout for off is still verified`() {
+        var play = Play(["vcenter"], powersOn: false)
+        _ = play.send(.begin)
+        let reading = play.send(.answered(.done), after: .seconds(50))
+        #expect(reading == [.run(device: 0, .status, deadline: play.now + .seconds(102))])
+        #expect(play.send(.answered(.off), after: .seconds(45)) == [])
+        _ = play.send(.timePassed, after: .seconds(1))
+        #expect(play.send(.answered(.off), after: .seconds(45)) == [.verified(level: 0), .ended])
+    }
+
+    @Test
+    func `An aborted fence neither verifies nor powers on`() {
+        var play = Play(["bmc", "pdu"])
+        _ = play.send(.begin)
+        #expect(play.send(.aborted) == [.failed("cancelled: no longer needed"), .ended])
+        #expect(play.send(.answered(.provenOff)) == [])
+    }
+
+    @Test
     func `Off, two readings a second apart, verified, on`() {
         var play = Play(["bmc"])
         #expect(play.send(.begin) == [.run(device: 0, .off, deadline: play.end)])
@@ -34,7 +53,7 @@ struct FenceSequenceTests {
         #expect(play.send(.timePassed, after: .milliseconds(999)) == [])
         #expect(play.send(.timePassed, after: .milliseconds(1)) == [.run(device: 0, .status, deadline: play.end)])
         let on = play.send(.answered(.off))
-        #expect(on == [.verified(level: 0), .run(device: 0, .on, deadline: play.now + FenceSequence.powerOnLimit)])
+        #expect(on == [.verified(level: 0), .run(device: 0, .on, deadline: play.now + .seconds(60))])
         var again = play
         #expect(play.send(.answered(.failed("no power"))) == [.poweredOn(failure: "bmc: no power"), .ended])
         #expect(play.sequence.nextDeadline == nil)
@@ -46,7 +65,7 @@ struct FenceSequenceTests {
     @Test
     func `A node that another one has powered off is only powered on, by all devices of the level`() {
         var play = Play(["a+b", "c"])
-        let limit = play.now + FenceSequence.powerOnLimit
+        let limit = play.now + .seconds(60)
         #expect(play.send(.beginPoweringOn) == [.run(device: 0, .on, deadline: limit)])
         #expect(play.send(.answered(.done)) == [.run(device: 1, .on, deadline: limit)])
         #expect(play.send(.answered(.done)) == [.poweredOn(failure: nil), .ended])
@@ -87,9 +106,9 @@ struct FenceSequenceTests {
         #expect(play.send(.timePassed, after: .seconds(1)) == [.run(device: 0, .status, deadline: play.end)])
         _ = play.send(.answered(.off))
         let on = play.send(.answered(.off))
-        #expect(on == [.verified(level: 0), .run(device: 0, .on, deadline: play.now + FenceSequence.powerOnLimit)])
+        #expect(on == [.verified(level: 0), .run(device: 0, .on, deadline: play.now + .seconds(60))])
         let next = play.send(.answered(.failed("dead")))
-        #expect(next == [.run(device: 1, .on, deadline: play.now + FenceSequence.powerOnLimit)])
+        #expect(next == [.run(device: 1, .on, deadline: play.now + .seconds(60))])
         #expect(play.send(.answered(.done)) == [.poweredOn(failure: "a: dead"), .ended])
     }
 

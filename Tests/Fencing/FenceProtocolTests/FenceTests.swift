@@ -38,7 +38,7 @@ struct FenceRequestTests {
         #expect(
             try lines(.off, agent) == [
                 "action=off", "disable_timeout=0", "ip=10.0.0.1", "nodename=ctl1", "password=a b=c", "plug=7",
-                "power_timeout=20", "username=fence",
+                "power_timeout=59", "username=fence",
             ]
         )
     }
@@ -55,8 +55,9 @@ struct FenceRequestTests {
 
     @Test
     func `The agent's own wait ends before ours, unless the operator says otherwise`() throws {
-        let agent = try metadata(["power_timeout"])
-        #expect(try lines(.off, agent, time: .seconds(12)).contains("power_timeout=7"))
+        let names: [String] = ["power_timeout", "shell_timeout", "login_timeout"]
+        let agent = try metadata(names)
+        for name in names { #expect(try lines(.off, agent, time: .seconds(300)).contains("\(name)=299")) }
         #expect(try lines(.off, agent, time: .seconds(2)).contains("power_timeout=1"))
         var device = ipmi
         device.parameters["power_timeout"] = "3"

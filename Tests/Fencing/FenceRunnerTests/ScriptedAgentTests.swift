@@ -52,6 +52,17 @@ struct ScriptedAgentTests {
     }
 
     @Test
+    func `An abort kills the agent that is still trying to power off`() async throws {
+        let plan: FencingPlan = FencingPlan(levels: [[ScriptedAgent.device(scratch, fault: "hang")]])
+        stand.runner.fence(FenceOrder(id: 1, node: "n1", plan: plan, timeout: .seconds(600)))
+        try #require(try await eventually { scratch.read("orphan").hasSuffix("\n") })
+        stand.runner.abort(order: 1)
+        #expect(await stand.events.first { _ in true } == .ended(order: 1, .failed("cancelled: no longer needed")))
+        // The device takes one request at a time, so it answers only once the agent is gone.
+        #expect(await stand.power(ScriptedAgent.device(scratch)) == .on)
+    }
+
+    @Test
     func `A fence that is withdrawn before its agent runs never sends off`() async throws {
         // Until the file is there, the agent is still saying what it is.
         let description = "<resource-agent name='late'><actions><action name='off'/></actions></resource-agent>"

@@ -13,6 +13,8 @@ public struct SimulatedBMC: Sendable {
     public var controllerKey: [UInt8]?
     /// 16 bytes.
     public var guid = (0..<16).map { UInt8($0 * 17) }
+    /// The answer to Get System GUID; nil if the command is not supported.
+    public var systemGUID: [UInt8]?
     /// The numbers of its cipher suites.
     public var suites: Set<UInt8> = [3, 17]
     /// What is wrong with it.

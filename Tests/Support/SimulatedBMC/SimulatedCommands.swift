@@ -46,6 +46,7 @@ extension SimulatedBMC {
             carriedOut.append([command] + data)
             switchPower(control, now: now)
             return (0, [])
+        case (0x37, _): return systemGUID.map { (0, $0) } ?? (0xC1, [])
         case (0x3C, _): return (0, [])
         default: return (0xC1, [])
         }

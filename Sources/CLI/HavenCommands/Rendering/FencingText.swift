@@ -35,7 +35,8 @@ enum FencingText {
             }
         }
         let took = view.took.map { " in \($0)" } ?? ""
-        return "\(view.device): ok\(took); \(nodes.joined(separator: ", "))"
+        let proof: String = view.identified.map { "; the system UUID matches \($0.joined(separator: ", "))" } ?? ""
+        return "\(view.device): ok\(took); \(nodes.joined(separator: ", "))\(proof)"
     }
 
     /// By which level a node could be powered off.

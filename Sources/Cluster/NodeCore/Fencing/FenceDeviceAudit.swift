@@ -7,10 +7,11 @@ struct FenceDeviceAudit: Sendable {
     private struct Fence: Sendable {
         let incarnation: Incarnation
         let devices: [String]
+        let fencer: NodeID
     }
 
     private let own: NodeID
-    /// The last successful fence of each node by this node.
+    /// The last successful fence of each node by this node or its delegate.
     private var ownFences: [NodeID: Fence] = [:]
     /// The latest incarnation of each peer, and when it was first heard.
     private var starts: [NodeID: (incarnation: Incarnation, heardAt: Instant)] = [:]
@@ -31,18 +32,32 @@ struct FenceDeviceAudit: Sendable {
     mutating func fenced(_ node: NodeID, _ incarnation: Incarnation, by devices: [String], offAfter: Instant? = nil) {
         var last: Incarnation = incarnation
         if let offAfter, let start = starts[node], start.heardAt < offAfter { last = max(last, start.incarnation) }
-        ownFences[node] = Fence(incarnation: last, devices: devices)
+        ownFences[node] = Fence(incarnation: last, devices: devices, fencer: own)
+    }
+
+    /// Records a delegate's successful fence.
+    mutating func delegateFenced(_ node: NodeID, _ incarnation: Incarnation, _ means: FenceMeans) {
+        let last: Incarnation = max(incarnation, means.through ?? 0)
+        ownFences[node] = Fence(incarnation: last, devices: means.devices, fencer: means.node)
+    }
+
+    /// The last successful fence of a node, if it ran on this node; `through` is always set.
+    func ownProof(of node: NodeID) -> FenceMeans? {
+        guard let fence: Fence = ownFences[node], fence.fencer == own else { return nil }
+        var means: FenceMeans = FenceMeans(node: own, devices: fence.devices)
+        means.through = fence.incarnation
+        return means
     }
 
     /// The latest incarnation of a node that this node has fenced.
     func lastFenced(_ node: NodeID) -> Incarnation? { ownFences[node]?.incarnation }
 
-    /// Adds the devices to the log entry for a successful fence, if this node ran the fence.
+    /// Adds the devices to the log entry for a successful fence, if this node ran or delegated the fence.
     func addingDevices(to change: Change, coversLater: Bool = false) -> Change {
         guard case .fenceEnded(let node, let incarnation, nil, nil) = change, let fence: Fence = ownFences[node],
             fence.incarnation >= incarnation, !fence.devices.isEmpty
         else { return change }
-        var means: FenceMeans = FenceMeans(node: own, devices: fence.devices)
+        var means: FenceMeans = FenceMeans(node: fence.fencer, devices: fence.devices)
         if coversLater, fence.incarnation > incarnation { means.through = fence.incarnation }
         return .fenceEnded(node: node, incarnation: incarnation, failure: nil, means: means)
     }

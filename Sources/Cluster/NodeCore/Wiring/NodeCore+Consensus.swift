@@ -76,7 +76,7 @@ extension NodeCore {
                 recover(.provenOff(fact.node, fact.incarnation), now: now, into: &effects)
             }
         case .deathDisproved(let node, let incarnation):
-            deviceAudit.survived(node, incarnation, state: state, into: &effects)
+            fences.audit.survived(node, incarnation, state: state, into: &effects)
         case .votersChanged(let voters, let isCommitted):
             effects.append(.event(.voters(voters, isCommitted: isCommitted)))
             effects.append(.changed)

@@ -25,10 +25,27 @@ extension NodeCore {
         quorumFencing.begin(checks, configuration: state.configuration, now: now, into: &effects)
     }
 
-    mutating func powerRead(_ query: PowerQuery, isOff: Bool?, now: Instant, into effects: inout [NodeEffect]) {
-        quorumFencing.powerRead(query, isOff: isOff, now: now)
-        fenceForQuorum(now: now, into: &effects)
-        recover(.powerRead(query, isOff: isOff), now: now, into: &effects)
+    /// Passes one input to the fence router and acts on the result.
+    mutating func routeFences(
+        now: Instant,
+        into effects: inout [NodeEffect],
+        _ input: (inout FenceRouter, FenceContext, inout [NodeEffect]) -> [FenceRouter.Event]
+    ) {
+        for event in input(&fences, FenceContext(self, now: now), &effects) {
+            switch event {
+            case .ended(let node, let incarnation, let failure):
+                quorumFencing.fenceEnded(of: node, failure: failure, now: now, into: &effects)
+                let last: Incarnation = fences.audit.lastFenced(node) ?? incarnation
+                if failure == nil { proveDead(node, last, now: now, into: &effects) }
+                fenceForQuorum(now: now, into: &effects)
+                recover(.fenceResult(node: node, incarnation: incarnation, failure: failure), now: now, into: &effects)
+            case .powerRead(let query, let isOff):
+                quorumFencing.powerRead(query, isOff: isOff, now: now)
+                fenceForQuorum(now: now, into: &effects)
+                recover(.powerRead(query, isOff: isOff), now: now, into: &effects)
+            case .propose(let change): if isLeading { proposeOwn(change, now: now, into: &effects) }
+            }
+        }
     }
 
     mutating func updateAbsences(now: Instant) {
@@ -37,13 +54,13 @@ extension NodeCore {
     }
 
     /// Withdraws the running fences that this half no longer needs for quorum.
-    func withdrawQuorumFences(except needed: [Voter], into effects: inout [NodeEffect]) {
+    mutating func withdrawQuorumFences(except needed: [Voter], into effects: inout [NodeEffect]) {
         for target in quorumFencing.targets
         where !needed.contains(target) && !quorumFencing.runningFences(of: target.node).isEmpty {
             guard consensus.isHeard(target.node) || recovery?.isFencing(target.node, target.incarnation) != true else {
                 continue
             }
-            effects.append(.withdrawFence(node: target.node, incarnation: target.incarnation))
+            fences.dispatcher.withdraw(target.node, target.incarnation, into: &effects)
         }
     }
 
@@ -56,22 +73,10 @@ extension NodeCore {
             for target in targets where recovery?.isFencing(target.node, target.incarnation) != true {
                 var plan: FencingPlan = quorumFencingPlan(for: target.node, now: now)
                 if state.supportsGrace { plan = plan.withoutDelay }
-                effects.append(.fenceForQuorum(node: target.node, incarnation: target.incarnation, plan))
+                fences.executor.withdraw(target.node, into: &effects)
+                fences.executor.run(target.node, target.incarnation, plan, forQuorum: true, into: &effects)
             }
         }
-    }
-
-    mutating func fenceEnded(
-        _ node: NodeID,
-        _ incarnation: Incarnation,
-        failure: String?,
-        now: Instant,
-        into effects: inout [NodeEffect]
-    ) {
-        quorumFencing.fenceEnded(of: node, failure: failure, now: now, into: &effects)
-        if failure == nil { proveDead(node, deviceAudit.lastFenced(node) ?? incarnation, now: now, into: &effects) }
-        fenceForQuorum(now: now, into: &effects)
-        recover(.fenceResult(node: node, incarnation: incarnation, failure: failure), now: now, into: &effects)
     }
 
     /// Accepts an operator's confirmation instead of a fence that this half needs.
@@ -81,18 +86,8 @@ extension NodeCore {
         guard quorumFencing.isTarget(node), !isHeard(node) else { return }
         let incarnation: Incarnation = newestIncarnation(of: node)
         quorumFencing.confirm(node, incarnation, by: origin)
+        fences.executor.abort(node, upTo: incarnation, into: &effects)
         proveDead(node, incarnation, now: now, into: &effects)
-    }
-
-    /// Proposes the nodes of a device if they are new.
-    ///
-    /// The changing text of a lasting failure is not worth an entry.
-    mutating func record(_ hosts: FenceHosts, of device: FenceDevice, now: Instant, into effects: inout [NodeEffect]) {
-        let known: FenceHosts? = state.fenceHosts?[device.name]
-        guard isLeading, state.configuration.fenceDevices.contains(device),
-            known?.nodes != hosts.nodes || (known?.failure == nil) != (hosts.failure == nil)
-        else { return }
-        proposeOwn(.fenceHosts(device: device.name, version: state.version, hosts), now: now, into: &effects)
     }
 
     /// Passes the verified fences of the log to consensus.
@@ -109,47 +104,34 @@ extension NodeCore {
     }
 
     /// Withdraws the fences of a node's earlier incarnations, which a new incarnation proves to be over.
-    func withdrawFences(of node: NodeID, before incarnation: Incarnation, into effects: inout [NodeEffect]) {
+    mutating func withdrawFences(of node: NodeID, before incarnation: Incarnation, into effects: inout [NodeEffect]) {
+        fences.executor.withdraw(node, before: incarnation, into: &effects)
         if let target: Incarnation = recovery?.fencing[node], target < incarnation {
             withdrawRecoveryFence(of: node, target, into: &effects)
         }
         for target in quorumFencing.runningFences(of: node) where target.incarnation < incarnation {
-            effects.append(.withdrawFence(node: node, incarnation: target.incarnation))
+            fences.dispatcher.withdraw(node, target.incarnation, into: &effects)
         }
     }
 
     /// Withdraws a fence that recovery requested, unless this half of the voters needs it for quorum too.
-    func withdrawRecoveryFence(of node: NodeID, _ incarnation: Incarnation, into effects: inout [NodeEffect]) {
+    mutating func withdrawRecoveryFence(of node: NodeID, _ incarnation: Incarnation, into effects: inout [NodeEffect]) {
         guard quorumFencing.runningFences(of: node).isEmpty else { return }
-        effects.append(.withdrawFence(node: node, incarnation: incarnation))
+        fences.dispatcher.withdraw(node, incarnation, into: &effects)
     }
 
-    /// Notes the end of a fence, before the state records it.
-    mutating func willApply(_ change: Change, now: Instant) {
-        // The power-on depends on the plan that was in force, so it must not count this fence yet.
-        powerOns.willApply(change, fences: state.fences, peers: peers, now: now) { node, record in
-            let limit: Int? = state.configuration.properties.fencingLoopLimit
-            let plan: FencingPlan = state.fencingPlan(for: node, at: record.orderedAt)
-            return fenceLoops.restricting(plan, of: node, limit: limit, now: now)
+    mutating func pollFences(now: Instant, into effects: inout [NodeEffect]) {
+        guard !fences.isIdle else { return }
+        let lost: [NodeID] = state.configuration.nodes.map(\.id).filter { consensus.isLost($0) }
+        routeFences(now: now, into: &effects) { [peers, isLeading] in
+            $0.poll($1, peers: peers, isLeading: isLeading, into: &$2, isLost: lost.contains)
         }
-        fenceLoops.willApply(change, fences: state.fences, now: now)
-    }
-
-    mutating func takeOverPowerOns(now: Instant, into effects: inout [NodeEffect]) {
-        guard !powerOns.isEmpty else { return }
-        powerOns.poll(fences: state.fences, peers: peers, isLeading: isLeading, now: now, into: &effects) {
-            consensus.isLost($0)
-        }
-    }
-
-    func breakingLoops(_ plan: FencingPlan, of node: NodeID, now: Instant) -> FencingPlan {
-        fenceLoops.restricting(plan, of: node, limit: state.configuration.properties.fencingLoopLimit, now: now)
     }
 
     private func quorumFencingPlan(for node: NodeID, now: Instant) -> FencingPlan {
-        var plan: FencingPlan = breakingLoops(state.fencingPlan(for: node, at: wallClock), of: node, now: now)
+        var plan: FencingPlan = state.fencingPlan(for: node, at: wallClock)
         plan.delay = quorumFencing.priorityDelay(in: state)
-        return plan
+        return fences.breakingLoops(plan, of: node, state, now: now)
     }
 
     private mutating func proveDead(

@@ -45,7 +45,7 @@ extension NodeCore {
     /// Proposes one of the leader's own decisions.
     mutating func proposeOwn(_ change: Change, now: Instant, into effects: inout [NodeEffect]) {
         guard objection(to: change) == nil else { return }
-        let entry: Change = deviceAudit.addingDevices(
+        let entry: Change = fences.audit.addingDevices(
             to: change.compacted(against: state),
             coversLater: state.supportsGrace
         )
@@ -79,11 +79,14 @@ extension NodeCore {
         if let limit: StandbyLimit = timers.pollStandbys(now: now), leadsWithAllApplied {
             proposeOwn(state.change(ending: limit), now: now, into: &effects)
         }
-        guard deviceAudit.hasFindings else { return }
+        if systemUUIDs.isDue, leadsWithAllApplied, let change = systemUUIDs.takeChange(reports: reports, state: state) {
+            proposeOwn(change, now: now, into: &effects)
+        }
+        guard fences.audit.hasFindings else { return }
         if let leader: NodeID = consensus.leader, leader != id {
             // The leader hears the survivor itself. By a later term an operator may have repaired the device.
-            deviceAudit.discardFindings()
-        } else if leadsWithAllApplied, let change: Change = deviceAudit.takeChange(for: state) {
+            fences.audit.discardFindings()
+        } else if leadsWithAllApplied, let change: Change = fences.audit.takeChange(for: state) {
             proposeOwn(change, now: now, into: &effects)
         }
     }
@@ -143,7 +146,7 @@ extension NodeCore {
 
     private mutating func apply(_ command: Command, isCurrent: Bool, now: Instant, into effects: inout [NodeEffect]) {
         // A fence that is only replayed did not end now.
-        if isCurrent { willApply(command.change, now: now) }
+        if isCurrent { fences.willApply(command.change, to: state, peers: peers, now: now) }
         let age: Duration = .milliseconds(wallClock &- command.proposedAt)
         let isNew: Bool =
             !applier.isWithinStoredLog && replay.isNew(appliedIndex, age: age, isLeader: leadership.isElected, now: now)

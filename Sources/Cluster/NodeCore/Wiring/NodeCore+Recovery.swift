@@ -146,9 +146,10 @@ extension NodeCore {
                 let result: RecoveryInput = .fenceResult(node: node, incarnation: incarnation, failure: nil)
                 return recover(result, now: now, into: &effects)
             }
-            effects.append(.fence(node: node, incarnation: incarnation, breakingLoops(plan, of: node, now: now)))
+            fences.fence(node, incarnation, plan, FenceContext(self, now: now), into: &effects)
         case .withdrawFence(let node, let incarnation): withdrawRecoveryFence(of: node, incarnation, into: &effects)
-        case .readPower(let query, let plan): effects.append(.readPower(query, plan))
+        case .readPower(let query, let plan):
+            fences.dispatcher.readPower(query, plan, FenceContext(self, now: now), into: &effects)
         case .denyLease(let nodes): denyLeases(to: nodes, now: now, into: &effects)
         case .stepDown: step(.transferLeadership(to: nil), now: now, into: &effects)
         case .notice(let notice):
@@ -161,6 +162,7 @@ extension NodeCore {
     mutating func take(_ report: NodeReport, now: Instant, into effects: inout [NodeEffect]) {
         let update: PeerRegistry.Update = peers.store(report)
         guard update != .stale else { return }
+        systemUUIDs.take(report, state: state)
         recover(.report(report), now: now, into: &effects)
         if report.storageFault != nil { updateLiveness(of: report.node, now: now, into: &effects) }
         updateFenceableNodes(now: now, into: &effects)

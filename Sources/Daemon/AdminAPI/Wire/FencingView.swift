@@ -40,6 +40,8 @@ public struct FenceCheckView: Hashable, Codable, Sendable {
     public var failure: String?
     /// What it says of the power of its nodes.
     public var nodes: [Power]
+    /// The nodes whose DMI UUID it reported; nil for none.
+    public var identified: [NodeName]?
 
     /// The power of a node.
     public struct Power: Hashable, Codable, Sendable {

@@ -1,6 +1,8 @@
 import AdminAPI
+import CLinux
 import ClusterModel
 import ClusterSetup
+import FenceProtocol
 import FenceRunner
 import LinuxIO
 import NodeCore
@@ -21,6 +23,8 @@ final class FenceCoordinator {
     /// The version of the configuration that the watch has.
     private var watchedVersion: ConfigurationVersion?
     private var watchedHosts: [String: FenceHosts]?
+    private var watchedUUIDs: [NodeID: String]?
+    private var checks: DeviceChecks = DeviceChecks()
     let hostLists: HostListRefresher
 
     init(_ parts: AgentParts) {
@@ -41,7 +45,10 @@ final class FenceCoordinator {
 
     /// Starts fencing a node, if it is still configured.
     func fence(_ node: NodeID, _ incarnation: Incarnation, plan: FencingPlan, configuration: ClusterConfiguration) {
-        guard let name = configuration.node(node)?.name else { return }
+        guard let name = configuration.node(node)?.name else {
+            inbox.put(.fenceEnded(node, incarnation, failure: "the node was removed", devices: []))
+            return
+        }
         let timeout: Duration = configuration.properties.stonithTimeout.duration
         fences.fence(node, named: name, incarnation: incarnation, plan: plan, timeout: timeout)
     }
@@ -57,17 +64,39 @@ final class FenceCoordinator {
     /// Makes no further attempt to fence that incarnation.
     func withdraw(_ node: NodeID, _ incarnation: Incarnation) { fences.withdraw(node, incarnation: incarnation) }
 
+    /// Ends the fence of that incarnation now.
+    func abort(_ node: NodeID, _ incarnation: Incarnation) { fences.abort(node, incarnation: incarnation) }
+
     /// Starts the device checks that the core requested.
     func check(_ checks: [FenceCheck], number: UInt64, configuration: ClusterConfiguration) {
-        fences.check(number: number, checks, name: configuration.name(of:))
+        let timeout: Duration = configuration.properties.stonithTimeout.duration
+        fences.check(number: number, checks, timeout: timeout, name: configuration.name(of:))
     }
 
     /// Monitors the devices of this configuration from now on.
     func follow(_ state: ClusterState, isLeading: Bool, feed: (NodeInput) -> Void) {
         hostLists.follow(state, isLeading: isLeading, feed: feed)
+        if state.version != watchedVersion || state.systemUUIDs != watchedUUIDs {
+            watchedUUIDs = state.systemUUIDs
+            var uuids: [NodeName: String] = [:]
+            for node in state.configuration.nodes { uuids[node.name] = state.systemUUIDs?[node.id] }
+            fences.runner.expect(NodeIdentities(uuids))
+        }
         guard state.version != watchedVersion || state.fenceHosts != watchedHosts else { return }
         (watchedVersion, watchedHosts) = (state.version, state.fenceHosts)
         monitor(.configuration(state.fencingConfiguration), feed: feed)
+        report(checks, feed: feed)
+    }
+
+    /// Passes the checks to the core with this node's DMI UUID, which the kernel serves from memory.
+    private func report(_ latest: DeviceChecks, feed: (NodeInput) -> Void) {
+        let bytes: [UInt8] = (try? Descriptor.open("/sys/class/dmi/id/product_uuid", O_RDONLY).read(upTo: 64)) ?? []
+        let text: String = String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace }
+        var current: DeviceChecks = latest
+        current.systemUUID = SystemUUID(text)?.description ?? ""
+        guard current != checks else { return }
+        checks = current
+        feed(.deviceChecks(current))
     }
 
     /// Gives the device watch one input and executes its effects.
@@ -79,7 +108,7 @@ final class FenceCoordinator {
             switch effect {
             case .check(let number, let device, let nodes, let timeout):
                 fences.check(number: number, DeviceCheckup(device, nodes: nodes, timeout: timeout))
-            case .changed(let checks): feed(.fenceable(Set(checks.fenceable), checks: checks.checks))
+            case .changed(let checks): report(checks, feed: feed)
             }
         }
     }

@@ -91,14 +91,24 @@ final class FenceDesk: Sendable {
 
     /// Sends no "off" any more to a node for this incarnation or an earlier one.
     func withdraw(_ node: NodeID, incarnation: Incarnation) {
-        let numbers = table.content.withLock { table in
+        for number in orders(for: node, upTo: incarnation) { runner.withdraw(order: number) }
+    }
+
+    /// Ends the fences of this incarnation and earlier ones now.
+    func abort(_ node: NodeID, incarnation: Incarnation) {
+        for number in orders(for: node, upTo: incarnation) { runner.abort(order: number) }
+    }
+
+    private func orders(for node: NodeID, upTo incarnation: Incarnation) -> [UInt64] {
+        table.content.withLock { table in
             table.orders.filter { $0.value.node == node && $0.value.incarnation <= incarnation }.keys.sorted()
         }
-        for number in numbers { runner.withdraw(order: number) }
     }
 
     /// Logs in to every device of some nodes and reports once: whether each node can be powered off.
-    func check(number: UInt64, _ checks: [FenceCheck], name: (NodeID) -> NodeName) {
+    ///
+    /// A fence depends on it, so each device gets the fence's `timeout`.
+    func check(number: UInt64, _ checks: [FenceCheck], timeout: Duration, name: (NodeID) -> NodeName) {
         let checks = checks.map { (node: name($0.node), plan: $0.plan) }
         var devices: [String: DeviceCheckup] = [:]
         for check in checks {
@@ -106,25 +116,13 @@ final class FenceDesk: Sendable {
                 // Programs are slow, and nobody has time for more than the log-in now.
                 let nodes = NativeAgent(rawValue: device.agent) == nil ? [] : [check.node]
                 let before = devices[device.name]?.nodes ?? []
-                devices[device.name] = DeviceCheckup(device, nodes: before + nodes, isUrgent: true)
+                devices[device.name] = DeviceCheckup(device, nodes: before + nodes, isUrgent: true, timeout: timeout)
             }
         }
-        let round = CheckRound(left: devices.count)
-        for (name, checkup) in devices {
-            runner.check(checkup) { [inbox] result in
-                guard let failures = round.take(name, result) else { return }
-                let silent = checks.first { check in
-                    !check.plan.levels.contains { $0.allSatisfy { failures[$0.name] == nil } }
-                }
-                let reason = silent.map { check in
-                    let reasons = check.plan.devices.compactMap { device in
-                        failures[device.name].map { "\(device.name): \($0)" }
-                    }
-                    return "the fence devices of \(check.node) do not respond: \(reasons.joined(separator: "; "))"
-                }
-                inbox.put(.fenceDevicesChecked(number: number, failure: reason))
-            }
+        let round: CheckRound = CheckRound(checks) { [inbox] in
+            inbox.put(.fenceDevicesChecked(number: number, failure: $0))
         }
+        for (name, checkup) in devices { runner.check(checkup) { round.take(name, $0) } }
     }
 
     /// Asks one device and reports.
@@ -132,28 +130,47 @@ final class FenceDesk: Sendable {
         runner.check(checkup) { [inbox] result in inbox.put(.deviceChecked(number: number, CheckResult(result))) }
     }
 
-    /// Answers of several devices, for as long as some are missing.
+    /// Collects answers until every node has a working fencing level, or all devices have answered.
     private final class CheckRound: Sendable {
         private struct Answers {
-            var left: Int
-            /// Of the devices that did not answer.
+            var passed: Set<String> = []
             var failures: [String: String] = [:]
+            var isReported: Bool = false
         }
 
-        private let answers: Mutex<Answers>
+        private let targets: [(node: NodeName, plan: FencingPlan)]
+        private let completion: @Sendable (_ failure: String?) -> Void
+        private let answers: Mutex<Answers> = Mutex(Answers())
 
-        init(left: Int) { answers = Mutex(Answers(left: left)) }
+        init(_ targets: [(node: NodeName, plan: FencingPlan)], completion: @escaping @Sendable (String?) -> Void) {
+            self.targets = targets
+            self.completion = completion
+        }
 
-        /// What failed, once the last answer is there.
-        func take(_ device: String, _ result: Result<DeviceReport, FenceFailure>) -> [String: String]? {
+        func take(_ device: String, _ result: Result<DeviceReport, FenceFailure>) {
             answers.withLock { answers in
+                guard !answers.isReported else { return }
                 if case .failure(let failure) = result { answers.failures[device] = "\(failure)" }
                 if case .success(let report) = result {
                     for case .unknown(let reason) in report.powers.values { answers.failures[device] = reason }
                 }
-                answers.left -= 1
-                return answers.left == 0 ? answers.failures : nil
+                if answers.failures[device] == nil { answers.passed.insert(device) }
+                let reason: String? = failure(given: answers)
+                let count: Int = Set(targets.flatMap(\.plan.devices).map(\.name)).count
+                answers.isReported = reason == nil || answers.passed.count + answers.failures.count == count
+                if answers.isReported { completion(reason) }
             }
+        }
+
+        private func failure(given answers: Answers) -> String? {
+            for (node, plan) in targets {
+                if plan.levels.contains(where: { answers.passed.isSuperset(of: $0.map(\.name)) }) { continue }
+                let reasons: [String] = plan.devices.compactMap { device in
+                    answers.failures[device.name].map { "\(device.name): \($0)" }
+                }
+                return "the fence devices of \(node) do not respond: \(reasons.joined(separator: "; "))"
+            }
+            return nil
         }
     }
 

@@ -67,10 +67,14 @@ struct FenceQueries {
         let chosen: [FenceDevice] = known.filter { names.isEmpty || names.contains($0.name) }
         if chosen.isEmpty { return reply(.fencing(.checks([]))) }
         let results: CheckResults = CheckResults(count: chosen.count) { reply(.fencing(.checks($0))) }
+        let conflicts: [PlugConflict] = PlugConflict.all(in: state.configuration.fenceDevices)
         for (index, device) in chosen.enumerated() {
+            let conflict: PlugConflict? = conflicts.first { $0.involves(device.name) }
             runner.check(DeviceCheckup(device, nodes: device.targets.keys.sorted())) { [inbox] result in
                 inbox.put(.deviceAsked(device, CheckResult(result)))
-                results.put(FenceCheckView(device.name, result), at: index)
+                var view: FenceCheckView = FenceCheckView(device.name, result)
+                view.failure = view.failure ?? conflict.map { "\($0); \(PlugConflict.remedy)" }
+                results.put(view, at: index)
             }
         }
     }
@@ -108,6 +112,7 @@ extension FenceCheckView {
                 }
             }
             self.init(device: device, took: Milliseconds(report.took.milliseconds), failure: nil, nodes: powers)
+            identified = report.identified.isEmpty ? nil : report.identified.sorted()
         }
     }
 }

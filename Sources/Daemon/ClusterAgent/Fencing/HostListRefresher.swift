@@ -7,7 +7,9 @@ import Recovery
 import ReplicatedState
 import Supervision
 
-/// Has the fence runner ask devices for their nodes while this node leads, and passes the answers to the core.
+/// Has the fence runner ask devices for their nodes and passes the answers to the core.
+///
+/// The leader asks all of them. Other nodes ask only those from which the leader gets no list.
 final class HostListRefresher {
     private let runner: FenceRunner
     private let inbox: Mailbox<AgentNews>
@@ -25,11 +27,15 @@ final class HostListRefresher {
     var nextDeadline: Instant? { watch.nextDeadline }
 
     func follow(_ state: ClusterState, isLeading: Bool, feed: (NodeInput) -> Void) {
+        let hasNewAnswers: Bool = !isLeading && recorded != state.fenceHosts
         recorded = state.fenceHosts
-        guard followed?.version != state.version || followed?.isLeading != isLeading else { return }
+        guard hasNewAnswers || followed?.version != state.version || followed?.isLeading != isLeading else { return }
         followed = (state.version, isLeading)
         nodes = state.configuration.nodes.map(\.name)
-        watch.follow(state.configuration, isLeading: isLeading, now: Clock.monotonic())
+        var asked: ClusterConfiguration = state.configuration
+        if !isLeading { asked.fenceDevices.removeAll { recorded?[$0.name]?.isMissing != true } }
+        let mayAsk: Bool = isLeading || state.protocolLevel >= FenceMessage.protocolLevel
+        watch.follow(asked, isLeading: mayAsk, now: Clock.monotonic())
         // An answer that was proposed for the previous version of the configuration has been discarded.
         for answer in watch.answers { feed(.fenceHosts(answer.device, answer.hosts)) }
     }

@@ -38,6 +38,7 @@ extension AgentLoop {
             case .withdrawFence(let node, let incarnation):
                 log.notice("no further attempt is made to fence \(core.nodeName(node))")
                 fencing.withdraw(node, incarnation)
+            case .abortFence(let node, let incarnation): fencing.abort(node, incarnation)
             case .checkFenceDevices(let number, let checks):
                 fencing.check(checks, number: number, configuration: core.state.configuration)
             case .fenceForQuorum(let node, let incarnation, let plan):

@@ -47,6 +47,7 @@ enum PeerEnvelope {
         case contacts = 6
         case sticks = 7
         case sticksTaken = 8
+        case fence = 9
         case stalled = 16
         case network = 32
         case timeline = 33
@@ -97,6 +98,7 @@ enum PeerEnvelope {
             message.encode(into: &writer, level: level)
         case .core(.sheet(let sheet)): try Self.write(.sheet, sheet.limited(to: level), into: &writer)
         case .core(.report(let report)): try Self.write(.report, report.limited(to: level), into: &writer)
+        case .core(.fence(let message)): try Self.write(.fence, message, into: &writer)
         case .core(.contacts(let list)): try Self.write(.contacts, list, into: &writer)
         case .request(let id, let request, let uid):
             writer.write(Kind.request.rawValue)
@@ -144,6 +146,7 @@ enum PeerEnvelope {
             try reader.finish()
         case .sheet: self = .core(.sheet(try Self.read(OrderSheet.self, &reader)))
         case .report: self = .core(.report(try Self.read(NodeReport.self, &reader)))
+        case .fence: self = .core(.fence(try Self.read(FenceMessage.self, &reader)))
         case .contacts: self = .core(.contacts(try Self.read(ContactList.self, &reader)))
         case .alerts: self = .alerts(try reader.readBytes(reader.remaining))
         case .sticks, .sticksTaken:

@@ -100,7 +100,7 @@ struct EventText {
                 (.notice, "adopting \($0.resource), found running on \(name($0.node))")
             }
         case .stopAllLeavingResources: return [(.notice, "an operator is stopping all nodes; resources keep running")]
-        case .refresh: return []
+        case .refresh, .systemUUIDs: return []
         case .fenceHosts(let device, _, let hosts):
             if let failure = hosts.failure { return [(.warning, "\(device) did not list its nodes: \(failure)")] }
             let names: String = hosts.nodes.isEmpty ? "no node" : hosts.nodes.joined(separator: ", ")

@@ -190,11 +190,15 @@ struct StatusBuilder {
     /// A device with what those who ask it say; of nodes that are not heard nothing newer will come.
     private func fenceDevice(_ device: FenceDevice) -> FenceDeviceView {
         let reports = core.reports.values.filter { core.isHeard($0.node) }.sorted { $0.node < $1.node }
-        let checks = reports.flatMap { report in
+        var checks: [FenceDeviceView.Check] = reports.flatMap { report in
             (report.devices?.checks ?? []).filter { $0.device == device.name }.map { check in
                 let ago = Milliseconds(max(0, wallClock - check.checkedAt))
                 return FenceDeviceView.Check(node: name(of: report.node), ago: ago, failure: check.failure)
             }
+        }
+        if state.protocolLevel >= FenceMessage.protocolLevel, checks.contains(where: { $0.failure == nil }) {
+            // A witness often has no route to the BMCs, and delegates its fences.
+            checks.removeAll { $0.failure != nil && configuration.node(named: $0.node)?.role == .witness }
         }
         let hosts: FenceHosts? = state.fenceHosts?[device.name]
         let failure = checks.first { $0.failure != nil }?.failure ?? hosts?.problem

@@ -53,7 +53,8 @@ struct EntryEvents {
             return event
         case .historyGaveWay: return notice("a diverged branch of the log was discarded")
         case .assign, .release, .announce, .left, .stopAllEnded, .watchdog, .attributes, .moveEnded, .installKey,
-            .retireKeys, .addresses, .drain, .adopt, .fenceHosts, .policyAcknowledged, .seedAttributes, .limitStandby:
+            .retireKeys, .addresses, .drain, .adopt, .fenceHosts, .policyAcknowledged, .seedAttributes, .limitStandby,
+            .systemUUIDs:
             return nil
         }
     }

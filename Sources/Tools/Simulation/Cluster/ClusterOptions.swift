@@ -17,6 +17,8 @@ public struct ClusterOptions: Sendable {
     public var bootDelay: ClosedRange<Int64> = 1_000_000_000...4_000_000_000
     /// Whether every agent knows its fence devices to be checked, so that odd voter sets shrink too (RULE 4.2-d).
     public var checksDevices = false
+    /// The node that has no route to any BMC, if there is one.
+    public var bmcOutage: BMCOutage?
     /// Machines beyond the nodes of the beginning, that operators can add.
     public var spares = 0
     /// The levels of the protocol that machines speak at first, by machine; all others speak the newest.

@@ -73,8 +73,7 @@ extension ClusterSimulator {
         if options.configuration.fenceDevices.contains(where: \.isAskedForHosts) {
             queue.insert(.asksForHosts(index, disk.incarnation), at: now)
         }
-        guard options.checksDevices, host.agent != nil else { return }
-        feed(index, .fenceable(Set(hosts.map(\.id))))
+        if let checks: DeviceChecks = options.deviceChecks(on: host.id) { feed(index, .deviceChecks(checks)) }
     }
 
     /// Everybody who may be part of the cluster by what a machine knows, as an agent finds it at its start.
@@ -180,7 +179,7 @@ extension ClusterSimulator {
             case .readPower(let query, _): readPower(index, query)
             case .deferKills(let deadline): hosts[index].killDeadline = deadline
             // A simulated controller has the order already: the worst case.
-            case .withdrawFence: break
+            case .withdrawFence, .abortFence: break
             case .checkFenceDevices(let number, let checks): checkControllers(index, number, checks)
             case .fenceForQuorum(let node, let incarnation, _):
                 observer.fencesForQuorum(node, incarnation, by: hosts[index])

@@ -22,7 +22,8 @@ extension ClusterSimulator {
             incarnation: incarnation,
             endsAt: now + delay
         )
-        queue.insert(.command(command), at: now + delay / 2)
+        let routed: Bool = options.reachesBMCs(hosts[index].id)
+        queue.insert(routed ? .command(command) : .fenceEnds(command, worked: false, lies: false), at: now + delay / 2)
         controllersRestAt = max(controllersRestAt, now + delay)
         hosts[victim].isFencedUntil = max(hosts[victim].isFencedUntil, now + delay)
     }
@@ -63,7 +64,7 @@ extension ClusterSimulator {
     mutating func powerOnByController(_ index: Int, _ target: NodeID) {
         powerOns += 1
         note(index, "asks the controller of n\(target.rawValue) to power it on")
-        if let victim = self.index(of: target) { boot(victim, after: now) }
+        if let victim = self.index(of: target), options.reachesBMCs(hosts[index].id) { boot(victim, after: now) }
     }
 
     mutating func cutPower(_ index: Int) {
@@ -103,7 +104,8 @@ extension ClusterSimulator {
     /// Reads the power of a node in its grace.
     mutating func readPower(_ index: Int, _ query: PowerQuery) {
         guard let target: SimulatedHost = self.index(of: query.node).map({ hosts[$0] }) else { return }
-        let isOff: Bool? = target.controller.failsUntil > now ? nil : !target.isPowered
+        let isSilent: Bool = target.controller.failsUntil > now || !options.reachesBMCs(hosts[index].id)
+        let isOff: Bool? = isSilent ? nil : !target.isPowered
         let answer: Happening = .tell(index, hosts[index].disk.incarnation, .powerRead(query, isOff: isOff))
         queue.insert(answer, at: now + fenceDelay(of: target.controller) / 20)
     }
@@ -113,8 +115,7 @@ extension ClusterSimulator {
         let isSilent = checks.contains { check in
             self.index(of: check.node).map { hosts[$0].controller.failsUntil > now } ?? true
         }
-        let failure = isSilent ? "a controller does not answer" : nil
-        let input = NodeInput.fenceDevicesChecked(number: number, failure: failure)
+        let input: NodeInput = .fenceDevicesChecked(number: number, failure: isSilent ? "a BMC does not answer" : nil)
         let delay = Int64.random(in: options.fenceDelay, using: &random) / 4
         queue.insert(.tell(index, hosts[index].disk.incarnation, input), at: now + delay)
     }

@@ -79,6 +79,7 @@ enum ClusterText {
         case .installKey(let generation, _, _): "secret \(generation) for everybody"
         case .useKey(let generation): "secret \(generation) in use"
         case .retireKeys: "earlier secrets retired"
+        case .systemUUIDs(let uuids): "system UUIDs of \(uuids.count) nodes"
         case .fenceHosts(let device, _, let hosts): "\(device) controls \(hosts.nodes)"
         case .addresses(let node, _): "addresses of n\(node.rawValue)"
         case .drain(let resource, _, let scope): "drain of \(resource): \(scope?.rawValue ?? "cancelled")"
@@ -91,6 +92,7 @@ enum ClusterText {
     static func describe(_ message: PeerMessage) -> String {
         switch message {
         case .consensus(let message): return MessageText.describe(message)
+        case .fence(let message): return "fence \(message)"
         case .contacts(let list): return "contacts \(list.nodes.map(\.name).joined(separator: " "))"
         case .sheet(let sheet):
             let run = sheet.run.map { "\($0.resource)@\($0.epoch)" }.joined(separator: " ")
