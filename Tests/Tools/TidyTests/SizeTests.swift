@@ -12,17 +12,17 @@ struct SizeTests {
     ///
     /// The list may only get shorter, and its numbers smaller.
     private static let largeTypes: [String: Int] = [
-        "ClusterConfig.Lowering": 1110,
-        "ClusterModel.ClusterConfiguration": 2866,
+        "ClusterConfig.Lowering": 1109,
+        "ClusterModel.ClusterConfiguration": 2856,
         "Consensus.ConsensusCore": 2641,
         "HavenCommands.ResourceCommand": 1461,
-        "NodeCore.NodeCore": 1355,
+        "NodeCore.NodeCore": 1343,
         "PacemakerCIB.CIBImport": 1957,
         "Placement.Scheduler": 1674,
         "Proxy.Loop": 3452,
         "Recovery.NodeExecutor": 1773,
         "Recovery.RecoveryCore": 2290,
-        "ReplicatedState.ClusterState": 1312,
+        "ReplicatedState.ClusterState": 1310,
         "Simulation.ClusterSimulator": 2414,
     ]
 

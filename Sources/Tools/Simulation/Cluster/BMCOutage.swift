@@ -4,9 +4,6 @@ import ReplicatedState
 
 /// A node without a route to the BMCs, which must delegate its fences while it leads.
 public struct BMCOutage: Sendable {
-    /// Seeds below it have no outage, and keep their traces.
-    public static let firstSeed: UInt64 = 6_200_000_000
-
     let node: NodeID
     let isDetected: Bool
 
@@ -18,7 +15,7 @@ extension ClusterOptions {
     /// Adds an outage to two runs of three in which the voter set stays odd, because fences for quorum are not delegated.
     mutating func drawBMCOutage(seed: UInt64) {
         var random: SeededGenerator = SeededGenerator(seed: seed ^ 0xDE1E_6A7E)
-        guard seed >= BMCOutage.firstSeed, spares == 0, levels.isEmpty, !checksDevices,
+        guard seed >= Trial.firstExitCodeSeed, spares == 0, levels.isEmpty, !checksDevices,
             [3, 5].contains(configuration.nodes.count), Int.random(in: 0..<3, using: &random) > 0,
             let node: Node = configuration.nodes.randomElement(using: &random)
         else { return }
