@@ -142,8 +142,8 @@ extension IntegrationTests {
             try createWork(cluster)
             let active = try placeTogether(cluster)
             let other = try #require(["ctl1", "ctl2", "ctl3"].first { $0 != active })
-            // Nothing has this address: requests vanish.
-            try cluster.createIPMIDevices(addressOf: { _ in "10.99.2.99" }, on: other)
+            // Nothing has these addresses: requests vanish.
+            try cluster.createIPMIDevices(addressOf: { "10.99.2.9\($0.suffix(1))" }, on: other)
             try cluster.haven(other, "property", "set", "stonith-timeout=5s")
             try cluster.lab.power(.off, active)
             let early = try cluster.waitUntil("the address is back", on: other) {

@@ -169,7 +169,7 @@ extension World {
             "\(resource) found on node \(node.rawValue)" + (besides.map { ", besides node \($0.rawValue)" } ?? "")
         case .moveEnded(let resource): "end of move of \(resource)"
         case .storeCertificate, .removeCertificate: "certificate change"
-        case .fenceCancelled, .policyAcknowledged, .seedAttributes, .limitStandby: "\(change)"
+        case .fenceCancelled, .policyAcknowledged, .seedAttributes, .limitStandby, .systemUUIDs: "\(change)"
         case .fenceConfirmed(let node, _): "node \(node.rawValue) is confirmed off"
         case .stopAll, .stopAllEnded, .stopAllLeavingResources: "stop of all nodes"
         case .refresh: "refresh"
