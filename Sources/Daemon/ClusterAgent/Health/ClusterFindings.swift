@@ -17,7 +17,7 @@ struct ClusterFindings {
         let heard: [Node] = configuration.nodes.filter { core.isHeard($0.id) }
         let reported: [Finding] = heard.flatMap(circumstances)
         guard core.isLeading else { return reported }
-        return unassignedAddresses + heard.flatMap(takeoverFaults) + reported + unfenceable
+        return unassignedAddresses + heard.flatMap(takeoverFaults) + reported + unfenceable + sharedPlugs
             + heard.filter { $0.id != core.id }.flatMap { core.reports[$0.id]?.health?.findings ?? [] }
     }
 
@@ -92,6 +92,13 @@ struct ClusterFindings {
                 cause: readiness[node.id]?.listeners[first]?.reason
             )
         ]
+    }
+
+    /// Only a configuration from an earlier release can have these.
+    private var sharedPlugs: [Finding] {
+        PlugConflict.all(in: configuration.fenceDevices).map {
+            Finding(.fenceDeviceFailing, subject: $0.second.device, $0.description, remedy: PlugConflict.remedy)
+        }
     }
 
     private var unfenceable: [Finding] {
