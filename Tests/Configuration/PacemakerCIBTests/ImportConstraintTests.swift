@@ -156,10 +156,11 @@ struct ImportConstraintTests {
             """
             <rsc_colocation id="c1" rsc="b" with-rsc="a" score="INFINITY"/>
             <rsc_colocation id="c2" rsc="c" with-rsc="b" score="INFINITY"/>
-            <rsc_order id="o1" first="a" then="c"/>
+            <rsc_order id="o1" first="a" then="c" kind="Optional"/>
             <rsc_order id="o2" first="c" then="a" kind="Mandatory"/>
             <rsc_order id="o3" first="a" then="d" kind="Serialize"/>
-            <rsc_order id="o4"><resource_set id="s"><resource_ref id="a"/><resource_ref id="b"/><resource_ref id="c"/>
+            <rsc_order id="o4" symmetrical="false"><resource_set id="s">
+            <resource_ref id="a"/><resource_ref id="b"/><resource_ref id="c"/>
             </resource_set></rsc_order>
             <rsc_order id="o5" first="a" first-action="stop" then="b" symmetrical="false"/>
             <rsc_order id="o6" first="d" then="a" score="0" symmetrical="false"/>
@@ -241,7 +242,7 @@ struct ImportConstraintTests {
     }
 
     @Test
-    func `Orders about promotions stay so, unless a colocation with the promoted role says as much`() throws {
+    func `Orders about promotions stay so, also beside a colocation, which would not restart the dependent`() throws {
         let clone = "<clone id=\"m\">\(ImportText.meta("promotable", "true"))\(ImportText.dummy("x"))</clone>"
         let cluster = try ImportText.imported(
             ImportText.cib(
@@ -262,8 +263,8 @@ struct ImportConstraintTests {
         let orders = cluster.configuration.orders?.map { "\($0.id): \($0.steps.joined(separator: ", "))" }
         #expect(
             orders == [
-                "2: promote x, start b", "3: start c, promote x", "5: start d, promote x", "6: stop b, start d",
-                "7: stop c, stop d",
+                "1: promote x, start a", "2: promote x, start b", "3: start c, promote x", "5: start d, promote x",
+                "6: stop b, start d", "7: stop c, stop d",
             ]
         )
         #expect(
@@ -290,7 +291,7 @@ struct ImportConstraintTests {
         let pairs = cluster.configuration.colocations.map { "\($0.id): \($0.resource) with \($0.with) \($0.score)" }
         #expect(pairs == ["s-1: b with a INFINITY", "s-2: a with y INFINITY", "t: x with c 8"])
         #expect(cluster.configuration.locations.map(\.resource) == ["x"])
-        #expect(cluster.specific.map(\.kind) == [.note])
+        #expect(cluster.configuration.orders == [OrderConstraint(id: "o", first: "y", then: "a")])
     }
 
     @Test

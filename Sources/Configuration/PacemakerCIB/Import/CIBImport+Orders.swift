@@ -28,6 +28,15 @@ struct StartOrder {
         }
     }
 
+    /// Whether an order restarts its second resource with its first, which a colocation alone does not.
+    ///
+    /// A group does, and sockets outlast the restart of a virtual IP.
+    func addsRestart(_ order: OrderConstraint) -> Bool {
+        if case .virtualIP? = configuration.resource(named: order.first)?.kind { return false }
+        return order.kind == .mandatory && order.symmetrical
+            && configuration.group(with: order.first)?.resources.contains(order.then) != true
+    }
+
     /// Whether a resource starts only when another one runs, and stops before it.
     mutating func isStarted(_ resource: ResourceName, after other: ResourceName) -> Bool {
         if let reached = known[resource] { return reached.contains(other) }
@@ -122,7 +131,7 @@ extension CIBImport {
         // A colocation waits for one instance only, whatever clone-min says.
         if order.isAboutStarts, draft.configuration.minimum(of: order) == 1,
             !implied.mayOvertake(order.pair[1], order.pair[0]),
-            implied.isStarted(order.pair[1], after: order.pair[0])
+            implied.isStarted(order.pair[1], after: order.pair[0]), !implied.addsRestart(order)
         {
             return true
         }
