@@ -237,6 +237,7 @@ struct SchedulerQuestion: Sendable {
         _ situation: PlacementInput,
         _ numbers: [NodeID: Int]
     ) {
+        var failing: [Int] = []
         for unit in units where unit.copy?.isPromotion == false {
             var part = Self.resource(unit, situation, numbers)
             if unit.copy?.perNode != nil {
@@ -245,12 +246,22 @@ struct SchedulerQuestion: Sendable {
                 for index in part.failures.indices { part.failures[index].instance = number }
             }
             input.resources[place].places += part.places
+            failing += part.failures.filter { $0.count >= part.migrationThreshold ?? .max }.compactMap(\.node)
             // What runs in spite of its failures stays where no other node could have a copy more.
             let stays = clone.maximum == nil && part.places.contains { $0.role != .stopped }
             input.resources[place].failures += stays ? part.failures.filter { $0.reason != nil } : part.failures
         }
         let roles = units.filter { $0.copy?.isPromotion == true }
         if !roles.isEmpty { addPromotions(roles, of: clone, place, situation, numbers) }
+        // An instance at its migration threshold yields the promoted role to any other candidate.
+        let resource: SchedulerResource = input.resources[place]
+        let healthy: [Int] = resource.places.filter { $0.role != .stopped && !failing.contains($0.node) }.map(\.node)
+        guard resource.promotionScores.contains(where: { healthy.contains($0.node) && $0.score > Score(0) }) else {
+            return
+        }
+        input.resources[place].promotionScores = resource.promotionScores.map {
+            failing.contains($0.node) ? .init(node: $0.node, score: .minusInfinity) : $0
+        }
     }
 
     /// Says where a clone's promoted roles are, and where they are wanted.
