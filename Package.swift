@@ -467,7 +467,7 @@ targets += group(
                 "FenceRunner", "Guard", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF",
                 "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
                 "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
-                "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", "RequestCore", logging,
+                "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", "RequestCore", "OCFOperations", logging,
             ]
         ),
         tests("RequestCoreTests", ["Primitives", "RequestCore"]),
@@ -579,8 +579,8 @@ targets += group(
         pure(
             "CIBReplay",
             [
-                "ClusterConfig", "ClusterModel", "ImportReport", "PacemakerCIB", "Placement", "Primitives", "Recovery",
-                "ReplicatedState", "XML",
+                "ClusterConfig", "ClusterModel", "ImportReport", "OCF", "OCFOperations", "PacemakerCIB", "Placement",
+                "Primitives", "Recovery", "ReplicatedState", "XML",
             ]
         ),
         pure("RandomClusters", ["CIBReplay", "ClusterModel", "PacemakerCIB", "Primitives"]),

@@ -11,6 +11,7 @@ extension NodeExecutor {
     /// one ends.
     mutating func advance(now: Instant, into effects: inout [ExecutorEffect]) {
         takeProbeRequests()
+        permitWaits.review(cells, now: now)
         var pass: Pass = Pass(now: now, cells: cells.values, path: addressPath)
         for name in pass.order(names) {
             guard var cell = cells[name] else { continue }
@@ -25,7 +26,7 @@ extension NodeExecutor {
         }
         if lease.isRetaining, lease.isHeld, !cells.values.contains(where: \.isSuspended) { lease.endRetention() }
         forgetWhatIsGone()
-        cellDeadline = pass.deadline
+        cellDeadline = .earlier(pass.deadline, permitWaits.deadline)
         assert(names.count == cells.count, "a resource is missing from passes and reports")
         assert(!cells.values.contains(where: \.runsClosedEpoch) || faults.ignoreEpoch, "a stopped epoch runs again")
         assert(
@@ -43,7 +44,7 @@ extension NodeExecutor {
     ) {
         guard let operation = cell.operation, pass.isDue(operation.until) else { return }
         effects.append(.cancel(operation: operation.id))
-        _ = takeEnd(of: operation.id, name, .timedOut, now: pass.now)
+        _ = takeResult(of: operation.id, name, .timedOut, now: pass.now)
         cell = cells[name] ?? cell
     }
 
@@ -58,7 +59,8 @@ extension NodeExecutor {
             let skipsDrain = operation.drains && drainTimeout(of: cell) == nil
             let delaysStart: Bool =
                 operation.kind == .probe && cell.isDown && cell.isWanted && !operation.isRequestedProbe
-            if !operation.isCancelled, skipsDrain || delaysStart || operation.kind.yieldsToStop && !cell.isWanted {
+            let delaysStop: Bool = operation.kind.yieldsToStop && !cell.isWanted && isStopDue(cell)
+            if !operation.isCancelled, skipsDrain || delaysStart || delaysStop {
                 cell.operation?.isCancelled = true
                 effects.append(.cancel(operation: operation.id))
             }
@@ -75,6 +77,7 @@ extension NodeExecutor {
         if probeIfDue(&cell, &pass, into: &effects) { return }
         if cell.isSuspended, cell.phase == .running, cell.isWanted { return resume(&cell, &pass, into: &effects) }
         if isHandsOff(name, cell) || isAgentBusy(cell, into: &effects) { return }
+        if cell.isStopping, !isStopDue(cell), notify(&cell, &pass, into: &effects) { return }
         // What runs is looked at all the same.
         if cell.phase != .running, cell.phase != .unprobed, isTurnTaken(name, cell) { return }
         switch cell.phase {
@@ -103,6 +106,7 @@ extension NodeExecutor {
             cell.phase = .stopping(.rest)
             stop(&cell, name, pass.now, into: &effects)
         case .stopping:
+            if cell.skipsDemotion, cell.skipDemotion(of: cells[instanceName(of: name)], &pass) { return }
             stop(&cell, name, pass.now, into: &effects)
         case .killing: run(cell.escalatedOperation, &cell, pass.now, into: &effects)
         case .starting: break
@@ -162,7 +166,7 @@ extension NodeExecutor {
         // Meanwhile it may have been deleted, or lost that name.
         guard cell.isWanted, units.contains(name) else { return cell.close(.stopped) }
         guard pass.isDue(until), mayStart(name), hasStartSlot(name, pass) else { return }
-        if isAboveStoppingMember(name) { return }
+        if isAboveStoppingMember(name) || awaitsPermit(cell, now: pass.now) { return }
         if let configured = configuration?.resource(named: name) { cell.resource = configured }
         start(&cell, isRequested: false, &pass, into: &effects)
     }
@@ -215,10 +219,7 @@ extension NodeExecutor {
             }
             cell.needsRestart = true
         }
-        if let notification = notification(for: cell) {
-            cell.told = notification
-            return check(&cell, .notify, &pass, into: &effects)
-        }
+        if notify(&cell, &pass, into: &effects) { return }
         if let since = cell.runningSince, cell.repetition > 0, pass.now >= since + ExecutorLimits.stableTime {
             cell.repetition = 0
         }
@@ -311,6 +312,7 @@ extension NodeExecutor {
         if cell.wasFound, !cell.resource.isAddress, !isStopUrgent(cell), let graph, awaitsEarlierStop(name, graph) {
             return
         }
+        if !isRequested, awaitsPermit(cell, now: now) { return }
         run(.stop, &cell, now, isRequested: isRequested, into: &effects)
     }
 
@@ -354,8 +356,7 @@ extension NodeExecutor {
         if case .killing = cell.phase { operation.followsKill = kind != .kill }
         operation.resumes = kind == .start && cell.isSuspended
         if kind == .stop, isRequested, !operation.leavesRunning { operation.drainTimeout = drainTimeout(of: cell) }
-        operation.notification = kind == .notify ? cell.told : copies(beside: cell.resource, kind)
-        operation.announcement = announcement(of: operation, cell)
+        LocalInstance(cell, self)?.describe(&operation)
         if kind == .monitor { operation.mayLead = mayLead(cell.resource) }
         if kind == .reload, let offered = cell.offered {
             operation.changed = cell.resource.kind.changedParameters(to: offered.kind) ?? []

@@ -2,34 +2,28 @@ import ClusterModel
 import Primitives
 import ReplicatedState
 
-/// What is known of the copies of a resource beside the one on which an agent acts.
+/// A clone instance and its promoted roles.
 extension NodeExecutor {
-    /// Where copies are when one is started, stopped, promoted or demoted; nil where its agent does not ask for it.
-    ///
-    /// Databases look there for whom to follow: no notification tells a copy that starts of promotions before that.
-    func copies(beside resource: Resource, _ kind: OperationKind) -> CloneNotification? {
-        guard kind == .start || kind == .stop, let copy = resource.copy, copy.notify, let configuration else {
-            return nil
-        }
-        // PostgreSQL's takes an empty list for the word that nobody follows: nothing is said before the log is known.
-        if kind == .stop, places[resource.name] != node { return nil }
-        let operation: CloneOperation =
-            switch (kind == .start, copy.isPromotion) {
-            case (true, true): .promote
-            case (true, false): .start
-            case (false, true): .demote
-            case (false, false): .stop
-            }
-        var result = CloneNotification(number: 0, resource: copy.resource, phase: .pre, operation: operation)
-        var (active, leading): ([NodeID], [NodeID]) = ([], [])
-        for unit in configuration.unitNames(of: copy.resource) {
-            // As it was before.
-            guard let place = places[unit], kind == .stop || unit != resource.name else { continue }
-            if UnitName.isPromotion(unit) { leading.append(place) } else { active.append(place) }
-        }
-        result.setCopies(active: active, leading: leading, in: configuration)
-        result[operation] = configuration.copyMembers(on: [node])
-        return result
+    /// Takes the end of an operation, and what follows from it for the other units of the same instance.
+    mutating func takeResult(of id: UInt64, _ name: ResourceName, _ outcome: OperationOutcome, now: Instant) -> Bool {
+        let isPromoted: Bool = if case .failedPromoted = outcome { true } else { false }
+        let own: OperationOutcome = isPromoted ? .failed(outcome.sentence) : outcome
+        guard let cell: ResourceCell = cells[name], takeEnd(of: id, name, own, now: now) else { return false }
+        guard let copy: ResourceCopy = cell.resource.copy, copy.promoted != nil, let configuration else { return true }
+        let recovery: RoleRecovery = RoleRecovery(
+            before: cell,
+            instance: instanceName(of: name),
+            roles: roles(of: copy),
+            isPromoted: isPromoted,
+            onFail: configuration.onFail(of: cell.resource)
+        )
+        recovery.apply(to: &cells)
+        return true
+    }
+
+    /// This node's instance of the clone that a unit belongs to.
+    func instanceName(of unit: ResourceName) -> ResourceName {
+        UnitName.copy(of: UnitName.configured(unit), on: configuration?.node(node)?.name ?? "")
     }
 
     /// The promoted roles of a copy's resource that this node knows, also those beyond a promoted-max that was lowered.

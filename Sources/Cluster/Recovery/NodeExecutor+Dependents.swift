@@ -56,7 +56,7 @@ extension NodeExecutor {
                     dependent.operation?.isCancelled = true
                     effects.append(.cancel(operation: operation.id))
                 }
-            } else if dependent.phase == .stopping(.restart) {
+            } else if dependent.phase == .stopping(.restart), !awaitsPermit(dependent, now: now) {
                 run(.stop, &dependent, now, into: &effects)
             }
             cells[other] = dependent
@@ -88,9 +88,7 @@ extension NodeExecutor {
         guard let part = parts.first(where: { $0 != cell.resource.name && cells[$0]?.operation != nil }),
             let operation = cells[part]?.operation
         else { return false }
-        // A role that awaits adoption would cancel the instance's monitor for ever, and starve the other roles' probes.
-        let isLeaving: Bool = cell.isLeaving && (cell.phase != .found || cell.isVoid)
-        if operation.kind.yieldsToStop, !operation.isCancelled, isLeaving || cell.isStopping {
+        if operation.kind.yieldsToStop, !operation.isCancelled, isStopDue(cell) {
             cells[part]?.operation?.isCancelled = true
             effects.append(.cancel(operation: operation.id))
         }

@@ -12,39 +12,27 @@ extension NodeExecutor {
         return index
     }
 
-    /// What a copy is to be told now; nil for nothing new.
-    func notification(for cell: ResourceCell) -> CloneNotification? {
-        guard let list = sheet?.notify, awaitedEntry == nil, let copy = cell.resource.copy, !copy.isPromotion else {
-            return nil
-        }
-        // It would be cut short at once, and given again for ever.
-        let isBeingDemoted = UnitName.promotions(of: copy.resource, copy.promoted).contains { role in
-            cells[role].map { $0.isLeaving || $0.isStopping } ?? false
-        }
-        if isBeingDemoted { return nil }
-        return list.first { $0.resource == copy.resource && $0.number > cell.heard?.number ?? 0 }
+    /// Passes on the leader's notification; returns whether there is one.
+    mutating func notify(_ cell: inout ResourceCell, _ pass: inout Pass, into effects: inout [ExecutorEffect]) -> Bool {
+        guard let notification: CloneNotification = LocalInstance(cell, self)?.notification else { return false }
+        cell.told = notification
+        check(&cell, .notify, &pass, into: &effects)
+        return true
     }
 
-    /// What the leader needs to know of a copy or a promoted role whose agent is told about others; nil for anything else.
-    static func copyReport(of cell: ResourceCell) -> CopyReport? {
-        guard cell.resource.copy?.notify == true else { return nil }
-        var report = CopyReport(startedBy: cell.startedBy)
-        if let heard = cell.heard {
-            (report.heard, report.epoch, report.failure) = (heard.number, heard.epoch, heard.failure)
-        }
-        return report
+    /// Whether an action that is ready must wait until the leader has announced it.
+    mutating func awaitsPermit(_ cell: ResourceCell, now: Instant) -> Bool {
+        guard let instance: LocalInstance = LocalInstance(cell, self) else { return false }
+        let waits: Bool = instance.needsPermit && instance.permitTimeout != .zero
+        if waits { permitWaits.insert(cell, timeout: instance.permitTimeout, now: now) }
+        if !waits { permitWaits.remove(cell.resource.name) }
+        return waits
     }
 
-    /// Whether a copy is demoted whose agent has not just heard of that: after the end of the lease, or a failure.
-    ///
-    /// MySQL's and MariaDB's make their database read-only when they hear of it, and not when it is done.
-    func isUnannouncedDemotion(_ cell: ResourceCell) -> Bool {
-        guard let copy = cell.resource.copy, copy.isPromotion, let home = configuration?.node(node)?.name else {
-            return false
-        }
-        guard let own = cells[UnitName.copy(of: copy.resource, on: home)], let told = own.told,
-            own.heard?.number == told.number, own.heard?.failure == nil
-        else { return true }
-        return told.phase != .pre || told.operation != .demote || !told.demoted.contains { $0.node == home }
+    /// Whether a unit's stop may begin, so that checks and notifications yield to it.
+    func isStopDue(_ cell: ResourceCell) -> Bool {
+        // A role that awaits adoption would cancel the instance's monitor for ever, and starve the other roles' probes.
+        guard cell.isStopping else { return cell.isLeaving && (cell.phase != .found || cell.isVoid) }
+        return !cell.endsWithInstance && LocalInstance(cell, self)?.needsPermit != true
     }
 }

@@ -112,7 +112,7 @@ extension NodeExecutor {
             cell.resource = configuration?.resource(named: cell.resource.name) ?? cell.resource
         case .notRunning: cell.phase = .stopped
         case .succeeded: markFound(&cell, by: probe, now: now)
-        case .failed(let reason), .obstructed(let reason):
+        case .failed(let reason), .failedPromoted(let reason), .obstructed(let reason):
             cell.reason = String(reason.prefix(RecoveryLimits.longestReason))
             cell.phase = .stopping(.rest)
         case .timedOut, .cancelled: cell.phase = .stopping(.rest)
@@ -134,7 +134,7 @@ extension NodeExecutor {
         case .obstructed where circumstances.isUnderstood:
             cell.repetition += 1
             cell.phase = .stopping(.restart)
-        case .notRunning, .failed, .obstructed, .timedOut, .exited:
+        case .notRunning, .failed, .failedPromoted, .obstructed, .timedOut, .exited:
             failStart(&cell, "start: \(outcome.sentence)", now: now)
         }
     }
@@ -176,7 +176,7 @@ extension NodeExecutor {
         case .obstructed where circumstances.isUnderstood:
             cell.isReviewed = false
             cell.nextMonitorAt = now + cell.resource.operations.monitorInterval.duration
-        case .notRunning, .failed, .obstructed, .timedOut, .exited:
+        case .notRunning, .failed, .failedPromoted, .obstructed, .timedOut, .exited:
             failRunning(&cell, "monitor: \(outcome.sentence)", now: now)
         }
     }
@@ -188,7 +188,7 @@ extension NodeExecutor {
     /// - Returns: Whether that is all there is to do about the copy.
     private mutating func demotes(_ cell: inout ResourceCell, _ outcome: OperationOutcome, now: Instant) -> Bool {
         switch outcome {
-        case .failed, .timedOut: break
+        case .failed, .failedPromoted, .timedOut: break
         case .succeeded, .notRunning, .obstructed, .cancelled, .exited: return false
         }
         guard let copy = cell.resource.copy, !copy.isPromotion, configuration?.onFail(of: monitored(cell)) == .demote,
@@ -249,7 +249,7 @@ extension OperationOutcome {
         switch self {
         case .succeeded: "done"
         case .notRunning, .exited: "not running"
-        case .failed(let reason), .obstructed(let reason): reason
+        case .failed(let reason), .failedPromoted(let reason), .obstructed(let reason): reason
         case .timedOut: "timed out"
         case .cancelled: "cancelled"
         }

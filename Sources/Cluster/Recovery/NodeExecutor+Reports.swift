@@ -56,7 +56,7 @@ extension NodeExecutor {
             probed: probed,
             version: probedVersion,
             leaving: leaving,
-            resources: names.compactMap { cells[$0].flatMap(Self.report) }
+            resources: names.compactMap { cells[$0].flatMap(self.report(of:)) }
         )
         report.devices = devices
         report.probes = probeProgress
@@ -65,7 +65,7 @@ extension NodeExecutor {
         if let report = outbox.offer(report, now: now) { effects.append(.report(report)) }
     }
 
-    private static func report(_ cell: ResourceCell) -> ResourceReport? {
+    private func report(of cell: ResourceCell) -> ResourceReport? {
         guard let state = cell.reportedState, state != .stopped || cell.epoch > 0 || cell.wasFound else { return nil }
         var report = ResourceReport(
             resource: cell.resource.name,
@@ -77,7 +77,7 @@ extension NodeExecutor {
         if cell.wasFound { report.found = true }
         report.response = cell.response
         if cell.needsRestart { report.needsRestart = true }
-        report.copy = copyReport(of: cell)
+        report.copy = LocalInstance(cell, self)?.report
         return report
     }
 }

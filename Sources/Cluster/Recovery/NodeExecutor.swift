@@ -49,6 +49,7 @@ public struct NodeExecutor: Sendable {
     var lease: NodeLease = NodeLease()
     @Indirect var circumstances: NodeCircumstances = NodeCircumstances()
     var sheets: SheetGate
+    var permitWaits: PermitWaits = PermitWaits()
     /// Whether the former agent left its resources running, and no leader has taken charge since.
     ///
     /// No other node starts them meanwhile, so they need no lease.
@@ -120,7 +121,7 @@ public struct NodeExecutor: Sendable {
             probeRequests = requests
         case .probeFinished(let found): changed = takeProbes(found, now: now) || changed
         case .operationEnded(let resource, let operation, let outcome):
-            changed = takeEnd(of: operation, resource, outcome, now: now) || changed
+            changed = takeResult(of: operation, resource, outcome, now: now) || changed
         case .processExited(let resource, let start, let reason):
             changed = takeExit(of: resource, startedBy: start, reason: reason, now: now, into: &effects) || changed
         case .touched(let resource): changed = lookAgain(at: resource) || changed

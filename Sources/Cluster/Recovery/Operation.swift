@@ -79,6 +79,8 @@ public enum OperationOutcome: Hashable, Sendable {
     case exited
     /// It did not work, and why.
     case failed(String)
+    /// The same, and its agent reports the promoted role.
+    case failedPromoted(String)
     /// The node's circumstances, such as a missing carrier, prevent it; the resource is not at fault.
     case obstructed(String)
     /// It took too long and was killed.

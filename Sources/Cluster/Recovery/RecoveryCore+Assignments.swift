@@ -310,6 +310,10 @@ extension RecoveryCore {
         if let other = state.configuration.copiesInTheWay(of: resource, where: { places[$0] == target }).first {
             return .waitsForResource(other)
         }
+        // An instance that moves stops first, so that `clone-max` holds.
+        for (other, node) in withdrawals.limitedSiblings(of: resource, state) where places[other] == node {
+            if isHeard(node, state), report(of: other, on: node)?.state != .unknown { return .waitsForResource(other) }
+        }
         let primaries = graph.mandatoryPrimaries(of: resource, on: target) { places[$0] == target }
         for primary in primaries where places[primary] != target { return .waitsForResource(primary) }
         for opponent in graph.mandatoryOpponents(of: resource, on: target) where places[opponent] == target {

@@ -5,24 +5,6 @@ import ReplicatedState
 
 /// Connects `CloneNotifier` to the leader's view of nodes and assignments.
 extension RecoveryCore {
-    mutating func hearCopies(_ round: inout Round) {
-        let state: ClusterState = round.state
-        let resources: [ResourceName] = state.configuration.notifiedResources
-        if resources.isEmpty, notifier.isIdle { return }
-        var facts: CloneNotifier.Facts = CloneNotifier.Facts(
-            resources: resources,
-            nodes: nodes,
-            heard: Set(nodes.keys.filter { isHeard($0, state) }),
-            underWay: underWay
-        )
-        for unit in resources.flatMap(state.configuration.unitNames) {
-            guard let given: Assignment = state.assignments[unit] else { continue }
-            if fencer.isDead(given.node, given.incarnation, state) { facts.dead.insert(unit) }
-            if isHandsOff(unit, given.node, state) { facts.unmanaged.insert(unit) }
-        }
-        notifier.observe(facts, &round)
-    }
-
     /// The resource whose copies do not know yet that one of them ends with a unit that is taken from its node; nil for none.
     ///
     /// What must run with the unit there ends before it does, so all of that has to be told first.
@@ -56,6 +38,6 @@ extension RecoveryCore {
     private mutating func mayEnd(_ unit: ResourceName, _ given: Assignment, _ state: ClusterState, now: Instant) -> Bool
     {
         if withdrawals.contains(unit, given) || !isHeard(given.node, state) { return true }
-        return notifier.mayEnd(unit, given, state, now: now)
+        return notifier.mayEnd(unit, given, now: now)
     }
 }

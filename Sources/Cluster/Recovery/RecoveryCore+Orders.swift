@@ -29,6 +29,7 @@ extension RecoveryCore {
         let adopt = run.map(\.resource).filter { assignments[$0]?.adopted == true }
         let undrained: [ResourceName] = withdrawals.undrained(on: node, round.state, drains)
         let notify = notifier.notifications(for: node)
+        let permits: [CloneNotification]? = notifier.permits(for: node, round.state)
         let probes: ProbeDecisions? = probeDecisions(for: node, run, round)
         let seen = nodes.values[index].report?.sequence ?? 0
         let last = nodes.values[index].sent
@@ -37,7 +38,7 @@ extension RecoveryCore {
             ?? OrderSheet(term: term, sequence: 0, session: present.session, version: 0, run: [])
         let isNew =
             sheet.run != run || sheet.leave != leave || sheet.version != round.state.version
-            || sheet.undrained ?? [] != undrained || sheet.probes != probes
+            || sheet.undrained ?? [] != undrained || sheet.probes != probes || sheet.permits != permits
         // That there is nothing to tell any more is no news.
         if last == nil || isNew || notify != nil && sheet.notify != notify {
             sheet.sequence += 1
@@ -46,7 +47,7 @@ extension RecoveryCore {
             sheet.leave = leave
             sheet.adopt = adopt.isEmpty ? nil : adopt
             sheet.undrained = undrained.isEmpty ? nil : undrained
-            sheet.notify = notify
+            (sheet.notify, sheet.permits) = (notify, permits)
             sheet.probes = probes
         } else if let last {
             if last.answered { return }

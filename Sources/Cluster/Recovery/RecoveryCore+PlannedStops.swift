@@ -39,6 +39,13 @@ extension RecoveryCore {
             let next: NodeID? = begun.isEmpty && isAtRest(clone, plan, state) ? units.values.map(\.node).max() : nil
             due.formUnion(units.filter { $0.value.node == next || begun.contains($0.value.node) }.keys)
         }
+        // The leader announces the demotion that precedes the stop.
+        for (role, given) in state.assignments where UnitName.isPromotion(role) {
+            guard state.configuration.clone(of: UnitName.configured(role))?.notify == true else { continue }
+            if due.contains(state.configuration.unit(of: UnitName.configured(role), on: given.node)) {
+                due.insert(role)
+            }
+        }
         return due
     }
 

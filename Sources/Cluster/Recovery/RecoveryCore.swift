@@ -174,9 +174,9 @@ public struct RecoveryCore: Sendable {
             replan(&round)
             plannedVersion = state.version
             noteStrays(&round)
-            hearCopies(&round)
+            notifier.observe(self, &round)
             decideAssignments(&round)
-            notifier.tell(nodes, &round)
+            notifier.tell(self, &round)
             endMoves(&round)
             endLeaves(&round)
         }

@@ -37,7 +37,7 @@ extension ResourceCell {
         switch outcome {
         case .notRunning where isPromotion: (phase, escalation) = (.killing(after), .instanceStop(isGone: true))
         case .succeeded, .notRunning: finishStop(after, now: now)
-        case .failed, .obstructed, .timedOut, .cancelled, .exited:
+        case .failed, .failedPromoted, .obstructed, .timedOut, .cancelled, .exited:
             reason = "stop: \(outcome.sentence)"
             failStop(after, now: now)
         }

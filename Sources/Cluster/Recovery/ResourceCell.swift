@@ -57,6 +57,8 @@ struct ResourceCell: Sendable {
     var lateMonitors: UInt32 = 0
     /// Stops that failed in a row.
     var failedStops = 0
+    /// Whether it is a promoted role whose probe has failed without reporting that role.
+    var skipsDemotion: Bool = false
     /// The next step in the phase `killing`.
     var escalation: Escalation = .kill
     /// Whether a probe was requested after its stop had failed: an operator may have stopped it by hand.
@@ -214,7 +216,7 @@ struct ResourceCell: Sendable {
     mutating func close(_ phase: Phase) {
         self.phase = phase
         floor = max(floor, epoch)
-        hasExited = false
+        (hasExited, skipsDemotion) = (false, false)
         (isVoid, isSuspended, needsRestart, hasFailedStart) = (false, false, false, false)
         runningSince = nil
         nextMonitorAt = nil

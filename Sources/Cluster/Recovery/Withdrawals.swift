@@ -1,3 +1,4 @@
+import ClusterModel
 import Primitives
 import ReplicatedState
 
@@ -32,6 +33,17 @@ struct Withdrawals: Sendable {
         entries.filter { unit, entry in
             state.assignments[unit].map { $0.node == node && (entry.isUrgent || drains.isSkipped(unit, $0)) } ?? false
         }.keys.sorted()
+    }
+
+    /// The other instances of an anonymous clone with `clone-max` that are leaving their nodes.
+    func limitedSiblings(of unit: ResourceName, _ state: ClusterState) -> [(unit: ResourceName, node: NodeID)] {
+        guard !entries.isEmpty, let resource: ResourceName = UnitName.resource(ofCopy: unit),
+            let clone: ResourceClone = state.configuration.clone(of: resource), clone.maximum != nil,
+            clone.unique != true, !UnitName.isPromotion(unit)
+        else { return [] }
+        return state.configuration.unitNames(of: resource).compactMap { other in
+            state.assignments[other].flatMap { other != unit && isForGood(other, $0) ? (other, $0.node) : nil }
+        }
     }
 
     /// Withdraws an assignment; a repetition can only set `isForGood`.

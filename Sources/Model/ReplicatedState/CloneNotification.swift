@@ -2,7 +2,7 @@ public import ClusterModel
 public import Primitives
 
 /// What is done to copies of a resource, in the order in which Pacemaker does it.
-public enum CloneOperation: String, Hashable, Codable, Sendable, CaseIterable {
+public enum CloneOperation: String, Hashable, Codable, Sendable, CaseIterable, Comparable {
     /// A promoted copy becomes one of the others again.
     case demote
     /// A copy ends.
@@ -11,11 +11,14 @@ public enum CloneOperation: String, Hashable, Codable, Sendable, CaseIterable {
     case start
     /// A copy leads the others from now on.
     case promote
+
+    /// Whether one comes before the other in a transition.
+    public static func < (one: Self, other: Self) -> Bool { allCases.prefix { $0 != other }.contains(one) }
 }
 
 /// What the agents of all copies of a resource are told about some of them (`notify=true`).
 ///
-/// Its lists say how things were before the operation, whether that is still to be done or done: what is after it follows
+/// Its lists say how things were before the transition, whether that is still to be done or done: what is after it follows
 /// from what it is done to. Agents of Pacemaker's count on that.
 public struct CloneNotification: Hashable, Codable, Sendable {
     /// Whether something is about to be done, or was done.
@@ -132,6 +135,13 @@ public struct CopyReport: Hashable, Codable, Sendable {
     public var epoch: Epoch
     /// What the agent said if it failed; nil if it did not.
     public var failure: String?
+    /// The action that the node has decided on and not begun; `stop` for a promoted role that gets no demotion.
+    public var due: CloneOperation?
+    /// Whether that action waits for nothing but the leader's permit; nil for no.
+    public var awaitsPermit: Bool?
+
+    /// The protocol level of `due`, `awaitsPermit` and `OrderSheet.permits`.
+    public static let permitLevel: UInt8 = 5
 
     /// States all four.
     public init(startedBy: UInt64, heard: UInt64 = 0, epoch: Epoch = 0, failure: String? = nil) {

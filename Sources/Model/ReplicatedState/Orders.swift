@@ -24,6 +24,8 @@ public struct OrderSheet: Hashable, Codable, Sendable {
     public var leave: [ResourceName]?
     /// What the agents of copies here are to be told about others; nil for nothing.
     public var notify: [CloneNotification]?
+    /// The actions on instances here that have been announced, with their lists; nil for none, and below protocol level 5.
+    public var permits: [CloneNotification]?
     /// The log entry that the node must have applied before it tells them; nil for none.
     ///
     /// What agents elsewhere have noted until now is in the log up to there.

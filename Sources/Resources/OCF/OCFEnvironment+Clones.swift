@@ -23,15 +23,16 @@ extension OCFEnvironment {
     }
 
     /// What the agent of a copy sees when it is told about others, as Pacemaker sets it.
-    public static func variables(of notification: CloneNotification) -> [String: String] {
-        var variables = variables(listing: notification)
+    public static func variables(of notification: CloneNotification, isPromotable: Bool = true) -> [String: String] {
+        var variables = variables(listing: notification, isPromotable: isPromotable)
         variables["OCF_RESKEY_CRM_meta_notify_type"] = notification.phase.rawValue
         variables["OCF_RESKEY_CRM_meta_notify_operation"] = notification.operation.rawValue
         return variables
     }
 
     /// What it sees of the other copies when something is done to it; an empty list is a space.
-    public static func variables(listing notification: CloneNotification) -> [String: String] {
+    public static func variables(listing notification: CloneNotification, isPromotable: Bool = true) -> [String: String]
+    {
         var variables: [String: String] = [:]
         func set(_ name: String, _ words: [String]) {
             let list = words.isEmpty ? " " : words.joined(separator: " ")
@@ -44,7 +45,7 @@ extension OCFEnvironment {
         }
         for operation in CloneOperation.allCases { set(operation.rawValue, notification[operation]) }
         set("active", notification.active)
-        let others = notification.active.filter { !notification.leading.contains($0) }
+        let others = notification.active.filter { isPromotable && !notification.leading.contains($0) }
         // Under the names that Pacemaker had before, too.
         for name in ["promoted", "master"] { set(name, notification.leading) }
         for name in ["unpromoted", "slave"] { set(name, others) }

@@ -25,6 +25,9 @@ public struct OCFExitCode: RawRepresentable, Hashable, Sendable, CustomStringCon
     /// Promoted, but likely to fail soon.
     public static let degradedPromoted = OCFExitCode(rawValue: 191)
 
+    /// Whether it reports the promoted role, healthy or not.
+    public var isPromoted: Bool { self == .runningPromoted || self == .failedPromoted || self == .degradedPromoted }
+
     /// The text form, in Pacemaker's words where it has some.
     public var description: String {
         switch rawValue {

@@ -38,4 +38,10 @@ extension OperationOutcome {
         case .failed(let reason): self = .failed(reason)
         }
     }
+
+    /// The same, with the role that the exit code of a failure reports.
+    public func withRole(from code: Int32?) -> OperationOutcome {
+        guard case .failed(let reason) = self, let code, OCFExitCode(rawValue: code).isPromoted else { return self }
+        return .failedPromoted(reason)
+    }
 }

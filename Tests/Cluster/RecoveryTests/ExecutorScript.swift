@@ -56,6 +56,7 @@ struct ExecutorScript {
         version: ConfigurationVersion = 1,
         session: SessionID = session,
         notify: [CloneNotification]? = nil,
+        permits: [CloneNotification]? = nil,
         after: LogIndex? = nil
     ) {
         var sheet = OrderSheet(
@@ -66,7 +67,7 @@ struct ExecutorScript {
             version: version,
             run: run.sorted { $0.key < $1.key }.map { RunOrder(resource: $0.key, epoch: $0.value) }
         )
-        (sheet.notify, sheet.after) = (notify, after)
+        (sheet.notify, sheet.after, sheet.permits) = (notify, after, permits)
         give(.sheet(sheet, from: NodeID(2)))
     }
 

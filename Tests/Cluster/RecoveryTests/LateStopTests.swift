@@ -130,10 +130,12 @@ struct LateStopTests {
     }
 
     @Test
-    func `An instance whose probe fails is announced a recovery before it is demoted`() throws {
+    func `An instance whose probe fails is announced a recovery and is not demoted`() throws {
         var script = ExecutorScript(NotificationTests.database)
         for unit in ["db:n1", "db:promoted"] { script.end("probe \(unit)", .failed("crashed")) }
-        let news = try #require(script.open["stop db:promoted"]?.announcement, "\(script.pending)")
+        script.wait(1)
+        #expect(script.pending == ["stop db:n1"])
+        let news = try #require(script.open["stop db:n1"]?.announcement, "\(script.pending)")
         #expect(news.operation == .stop && news.started.map(\.node) == ["n1"] && news.leading.isEmpty)
     }
 }

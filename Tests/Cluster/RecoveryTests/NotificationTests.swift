@@ -91,9 +91,9 @@ struct NotificationTests {
             }
         }
 
-        /// What the second and the third copy are told, three times, while they take it.
+        /// What the second and the third copy are told, five times, while they take it.
         mutating func tellSurvivors() -> [String] {
-            (1...3).map { _ in
+            (1...5).map { _ in
                 defer { answer(2, 3) }
                 return told(2).map { "\($0.phase)-\($0.operation)" } ?? "nothing"
             }
@@ -176,7 +176,7 @@ struct NotificationTests {
             .fenceOrdered(node: NodeID(1), incarnation: 1, reason: "lost"),
             .fenceEnded(node: NodeID(1), incarnation: 1, failure: nil)
         )
-        #expect(copies.tellSurvivors() == ["post-demote", "post-stop", "pre-promote"])
+        #expect(copies.tellSurvivors() == ["pre-demote", "post-demote", "pre-stop", "post-stop", "pre-promote"])
         #expect(copies.given.map(\.resource) == ["db:promoted"] && copies.given.first?.node == NodeID(2))
     }
 
@@ -195,7 +195,7 @@ struct NotificationTests {
         )
         copies.leader.alive(1, incarnation: 2)
         copies.leader.report(1, incarnation: 2)
-        #expect(copies.tellSurvivors() == ["post-demote", "post-stop", "pre-promote"])
+        #expect(copies.tellSurvivors() == ["pre-demote", "post-demote", "pre-stop", "post-stop", "pre-promote"])
         #expect(copies.given.map(\.resource) == ["db:promoted"] && copies.given.first?.node == NodeID(2))
     }
 

@@ -20,8 +20,8 @@ struct SizeTests {
         "PacemakerCIB.CIBImport": 1957,
         "Placement.Scheduler": 1674,
         "Proxy.Loop": 3452,
-        "Recovery.NodeExecutor": 1773,
-        "Recovery.RecoveryCore": 2290,
+        "Recovery.NodeExecutor": 1676,
+        "Recovery.RecoveryCore": 2283,
         "ReplicatedState.ClusterState": 1310,
         "Simulation.ClusterSimulator": 2414,
     ]

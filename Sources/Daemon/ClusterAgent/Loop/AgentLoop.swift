@@ -5,6 +5,7 @@ import Consensus
 import LinuxIO
 import Logging
 import NodeCore
+import OCFOperations
 import Primitives
 import Recovery
 import ReplicatedState
@@ -204,7 +205,7 @@ final class AgentLoop {
             matchClaims()
             resources.operationEnded(operation)
             timeline.operationEnded(resource, operation: operation, outcome, exitCode: exitCode, core: core)
-            feed(.operationEnded(resource, operation: operation, outcome))
+            feed(.operationEnded(resource, operation: operation, outcome.withRole(from: exitCode)))
         case .processExited(let resource, let startedBy, let reason):
             feed(.processExited(resource, startedBy: startedBy, reason: reason))
         case .fenceEnded(let node, let incarnation, let failure, let devices, let offAfter):

@@ -50,7 +50,8 @@ struct SimulatedRunner {
         var answer: RunEvidence.Answer? = host.runner.answer(at: now)
         if answer == nil, isFaulty { answer = SimulatedAgents.answers.randomElement(using: &random) }
         let given: RunEvidence.Answer = answer.flatMap { misbehave($0, call, &random) } ?? behave(call)
-        return OperationOutcome(host.agents[operation.resource.instance].end(call, given))
+        let code: Int32? = if case .code(let code) = given { code.rawValue } else { nil }
+        return OperationOutcome(host.agents[operation.resource.instance].end(call, given)).withRole(from: code)
     }
 
     private var rate: SimulatedHost.Runner.Rate? {
