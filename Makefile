@@ -204,9 +204,10 @@ bench-placement: compare-schedulers
 
 # Compares Haven's scheduler with Pacemaker's crm_simulate (package pacemaker-cli-utils) on random clusters and events;
 # fails if a placement differs. SEEDS=A..+N selects the chains of four decisions. SAVE=1 stores the results of
-# crm_simulate for `make test`.
+# crm_simulate for `make test`. TRANSITIONS=A..+N selects the seeds whose actions and notifications are compared too.
 oracle: compare-schedulers
 	$(PACKAGE_BUILD)/release/oracle compare $(or $(SEEDS),1..+2500) $(if $(SAVE),--save Tests/Configuration/PacemakerCIBTests/Oracle/outcomes.txt)
+	$(PACKAGE_BUILD)/release/oracle transitions $(or $(TRANSITIONS),1..+300)
 
 .PHONY: compare-schedulers
 compare-schedulers: ground

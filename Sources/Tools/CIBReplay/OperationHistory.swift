@@ -10,10 +10,13 @@ struct OperationHistory {
         let code: Int
         /// Whether the resource has been stopped or started since.
         var isRecovered: Bool = false
+        /// Whether a probe found it failed, with nothing to suggest that the agent cannot work.
+        var isProbe: Bool = false
     }
 
     private(set) var isActive: Bool = false
     private(set) var isPromoted: Bool = false
+    private(set) var isStartPending: Bool = false
     private(set) var failure: Failure?
 
     /// OCF exit codes.
@@ -27,6 +30,8 @@ struct OperationHistory {
         static let degradedPromoted: Int = 191
         /// The agent cannot work on this node: bad arguments, no permission, not installed.
         static let hard: Set<Int> = [2, 4, notInstalled]
+
+        static func isRefusal(_ code: Int) -> Bool { hard.contains(code) || code == notConfigured }
     }
 
     /// Values of `op-status`.
@@ -56,6 +61,7 @@ struct OperationHistory {
         let status: Int = number("op-status")
         if status == Status.cancelled { return }
         if status == Status.pending {
+            if name == "start" { isStartPending = true }
             if name == "start" || name == "promote" { succeed(name, Code.success) }
             return
         }
@@ -68,6 +74,7 @@ struct OperationHistory {
         let isState: Bool = [Code.success, Code.notRunning, Code.promoted].contains(code)
         if status != Status.timedOut, code == expected || isProbe && isState { return succeed(name, code) }
         failure = Failure(operation: name, code: code)
+        failure?.isProbe = isProbe && !Code.isRefusal(code)
         isActive = !(isProbe && code == Code.notInstalled) && !(name == "demote" && code == Code.notRunning)
         isPromoted = isActive && (isPromoted || name == "promote" || name == "demote")
     }

@@ -13,7 +13,7 @@ extension ReplayCluster {
         let host: Int
         let unit: ResourceName
         let history: OperationHistory
-        /// Whether another node has the assignment.
+        /// Whether it has no assignment: another node has that, or it was only probed.
         var isStray: Bool = false
 
         var pending: OperationHistory.Failure? { history.failure.flatMap { $0.isRecovered ? nil : $0 } }
@@ -39,6 +39,9 @@ extension ReplayCluster {
         for (index, node) in nodes.enumerated() { recordFailures(of: node, at: index, entries) }
         start(entries)
         broadcast(.configuration(state.fencingConfiguration, version: state.version))
+        var circumstances: NodeCircumstances = NodeCircumstances()
+        circumstances.clusterLevel = state.protocolLevel
+        broadcast(.circumstances(circumstances))
         for entry in entries where entry.history.isActive { disturb(entry) }
         for (index, node) in nodes.enumerated() {
             if node.membership == .leaving { hosts[index].receive(.leave, now: now) }
@@ -99,7 +102,9 @@ extension ReplayCluster {
                 }
                 for unit in units {
                     var entry: Entry = Entry(host: host, unit: unit, history: history)
-                    if history.isActive, let known: Assignment = state.assignments[unit] {
+                    if entry.pending?.isProbe == true, hosts[host].executor != nil {
+                        entry.isStray = true
+                    } else if history.isActive, let known: Assignment = state.assignments[unit] {
                         if known.node == hosts[host].id { continue }
                         entry.isStray = true
                     } else if history.isActive {
@@ -135,7 +140,7 @@ extension ReplayCluster {
         for (unit, count) in counts {
             guard let resource: Resource = state.configuration.resource(named: unit) else { continue }
             let entry: Entry? = entries.first { $0.host == host && $0.unit == unit && $0.history.failure != nil }
-            let isPending: Bool = entry?.pending != nil && entry?.history.isActive == true
+            let isPending: Bool = entry?.pending?.isProbe == false && entry?.history.isActive == true
             var record: FailureRecord = FailureRecord(
                 count: Int(count.value) - (isPending ? 1 : 0),
                 reason: "in the CIB",
@@ -170,9 +175,10 @@ extension ReplayCluster {
             if hosts[entry.host].executor == nil { hosts[entry.host].active.insert(entry.unit) }
             let operations: (start: String, stop: String) = Self.operations(of: entry.unit)
             if entry.pending?.operation == operations.start {
-                hosts[entry.host].failsOnce[ReplayHost.Action(kind: .start, unit: entry.unit)] = .failed("in the CIB")
+                hosts[entry.host].failsOnce[ReplayHost.Action(kind: .start, unit: entry.unit)] = entry.pending?.code
             } else if entry.pending?.operation == operations.stop {
                 stopping.insert(entry.unit)
+                hosts[entry.host].failsOnce[ReplayHost.Action(kind: .stop, unit: entry.unit)] = entry.pending?.code
                 hosts[entry.host].failsAlways.insert(ReplayHost.Action(kind: .stop, unit: entry.unit))
                 // After a failed demotion the instance can still be stopped.
                 if UnitName.isPromotion(entry.unit) { continue }
@@ -181,7 +187,7 @@ extension ReplayCluster {
         }
         let strays: [Entry] = entries.filter(\.isStray)
         order(sequence: 1, without: [], strays)
-        if !stopping.isEmpty { order(sequence: 2, without: stopping, strays) }
+        order(sequence: 2, without: stopping, strays)
     }
 
     /// An agent that is not installed or not configured also fails the next start, on its node or on all.
@@ -214,6 +220,17 @@ extension ReplayCluster {
                 version: 1,
                 run: run
             )
+            // The instances know of each other.
+            sheet.notify = (sequence == 1 ? state.configuration.notifiedResources : []).map { resource in
+                var last: CloneNotification = CloneNotification(
+                    number: 1,
+                    resource: resource,
+                    phase: .post,
+                    operation: .start
+                )
+                last.epoch = state.lastEpoch
+                return last
+            }
             // The next leader decides about a second instance.
             sheet.leave = strays.filter { $0.host == index }.map(\.unit)
             hosts[index].receive(.sheet(sheet, from: hosts[index].id), now: now)
@@ -224,12 +241,19 @@ extension ReplayCluster {
     private mutating func disturb(_ entry: Entry) {
         if entry.isStray {
             hosts[entry.host].active.insert(entry.unit)
-            hosts[entry.host].receive(.touched(entry.unit), now: now)
+            var probed: [ResourceName] = [entry.unit]
+            if let failure: OperationHistory.Failure = entry.pending, failure.isProbe {
+                let resource: ResourceName = UnitName.configured(entry.unit)
+                probed += UnitName.promotions(of: resource, state.configuration.clone(of: resource)?.promoted)
+                for unit in probed {
+                    hosts[entry.host].failsOnce[ReplayHost.Action(kind: .probe, unit: unit)] = failure.code
+                }
+            }
+            for unit in probed { hosts[entry.host].receive(.touched(unit), now: now) }
         } else if let failure: OperationHistory.Failure = entry.pending, failure.operation == "monitor",
             !UnitName.isPromotion(entry.unit)
         {
-            hosts[entry.host].failsOnce[ReplayHost.Action(kind: .monitor, unit: entry.unit)] =
-                failure.code == OperationHistory.Code.notRunning ? .notRunning : .failed("in the CIB")
+            hosts[entry.host].failsOnce[ReplayHost.Action(kind: .monitor, unit: entry.unit)] = failure.code
             hosts[entry.host].receive(.check(entry.unit), now: now)
         }
     }

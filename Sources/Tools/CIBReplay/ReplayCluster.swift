@@ -27,7 +27,7 @@ struct ReplayCluster {
     /// They outlast a lease, the first back-offs, and the time that a node without quorum waits.
     private static let pauses: [Duration] = [.seconds(1), .seconds(2), .seconds(20), .seconds(1)]
     /// The most exchanges between the leader and the nodes at one time.
-    private static let maximumRounds: Int = 200
+    private static let maximumRounds: Int = 600
 
     init(_ configuration: ClusterConfiguration, time: Int64) {
         state = ClusterState(configuration: configuration, level: ProtocolLevel.newest)
@@ -48,16 +48,42 @@ struct ReplayCluster {
 
     /// Lets time pass under a leader, or without quorum if there is none.
     mutating func run(leader: NodeID?) {
+        publishPlaces()
+        endOperations()
         if let leader { elect(leader) } else { broadcast(.lease(until: nil, term: term)) }
         settle()
         for pause in Self.pauses where hasSettled {
-            now = now + pause
-            for index in hosts.indices where hosts[index].executor?.nextDeadline.map({ $0 <= now }) == true {
-                hosts[index].receive(.tick, now: now)
-            }
-            tell(.tick)
+            tick(after: pause)
             settle()
         }
+    }
+
+    private mutating func tick(after pause: Duration) {
+        now = now + pause
+        for index in hosts.indices where hosts[index].executor?.nextDeadline.map({ $0 <= now }) == true {
+            hosts[index].receive(.tick, now: now)
+        }
+        tell(.tick)
+    }
+
+    private mutating func endOperations() { for index in hosts.indices { hosts[index].endOperations(now: now) } }
+
+    private mutating func publishPlaces() {
+        let places: [ResourceName: NodeID] = state.assignments.mapValues(\.node)
+        for index in hosts.indices { hosts[index].executor?.places = places }
+    }
+
+    /// Lets the next thing happen once no message is under way; false if the cluster is at rest.
+    private mutating func proceed() -> Bool {
+        let deadlines: [Instant?] = hosts.map(\.executor?.nextDeadline) + [core?.nextDeadline]
+        if deadlines.contains(now + .nanoseconds(1)) {
+            tick(after: .nanoseconds(1))
+        } else if hosts.contains(where: { !$0.running.isEmpty }) {
+            endOperations()
+        } else {
+            return false
+        }
+        return true
     }
 
     private mutating func elect(_ leader: NodeID) {
@@ -82,11 +108,13 @@ struct ReplayCluster {
     private mutating func settle() {
         for _ in 0..<Self.maximumRounds {
             deliverReports()
-            if effects.isEmpty { return }
+            if effects.isEmpty, !proceed() { return }
             let (batch, before): ([RecoveryEffect], ClusterState) = (effects, state)
             effects = []
             for effect in batch { perform(effect) }
-            if state != before { tell(.applied(state)) }
+            guard state != before else { continue }
+            publishPlaces()
+            tell(.applied(state))
         }
         hasSettled = false
     }
@@ -101,7 +129,7 @@ struct ReplayCluster {
             hosts[index].receive(.sheet(sheet, from: leader), now: now)
         case .fence(let node, let incarnation, _):
             fenced.insert(node)
-            for index in hosts.indices where hosts[index].id == node { hosts[index] = ReplayHost(id: node) }
+            for index in hosts.indices where hosts[index].id == node { hosts[index].powerOff() }
             tell(.node(node, .lost(leaseOverAt: now)))
             tell(.fenceResult(node: node, incarnation: incarnation, failure: nil))
         case .stepDown:

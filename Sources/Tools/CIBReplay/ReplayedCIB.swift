@@ -16,7 +16,7 @@ public struct ReplayedCIB: Sendable {
     public let configuration: ClusterConfiguration?
     let status: CIBStatus
 
-    private static let limits: XMLLimits = XMLLimits(
+    static let limits: XMLLimits = XMLLimits(
         longest: 64 << 20,
         deepest: 64,
         mostElements: 2_000_000,
@@ -68,6 +68,7 @@ public struct ReplayedCIB: Sendable {
         var outcome: ReplayOutcome = ReplayOutcome(hasSettled: cluster.hasSettled, plan: cluster.core?.plan)
         for (host, node) in zip(cluster.hosts, configuration.nodes) {
             if cluster.fenced.contains(host.id) { outcome.fenced.append(node.name) }
+            outcome.calls += host.begun.flatMap { AgentCall.calls(for: $0.operation, on: node.name, stage: $0.stage) }
             for unit in host.active.sorted() where !UnitName.isPromotion(unit) {
                 let resource: ResourceName = UnitName.resource(ofCopy: unit) ?? unit
                 let isPromoted: Bool = host.active.contains {
@@ -76,6 +77,7 @@ public struct ReplayedCIB: Sendable {
                 outcome.places.append((unit, node.name, isPromoted))
             }
         }
+        outcome.calls.sort { $0.stage < $1.stage }
         return outcome
     }
 }
@@ -86,6 +88,8 @@ public struct ReplayOutcome: Sendable {
     public var places: [(name: String, node: String, isPromoted: Bool)] = []
     /// The nodes that were fenced.
     public var fenced: [String] = []
+    /// What agents were asked to do on the way, in order.
+    public var calls: [AgentCall] = []
     /// False if resources kept moving.
     public var hasSettled: Bool
     /// The leader's last plan; nil without quorum.

@@ -117,7 +117,7 @@ extension RandomCluster {
             result["master-" + primitive.name] = primitive.promotionScores[node].map(String.init)
         }
         for slot in slots {
-            guard let failure = slot.failures[node] else { continue }
+            guard let failure = slot.failures[node], failure.count != 0 else { continue }
             let interval = failure.operation == "monitor" ? 10000 : 0
             let name = "\(id(of: slot))#\(failure.operation)_\(interval)"
             result["fail-count-" + name] = failure.count.map(String.init) ?? "INFINITY"
@@ -137,9 +137,11 @@ extension RandomCluster {
         var operations: [Element] = []
         let failure = slot.failures[node]
         if let failure {
-            operations.append(operation(id, failure.operation, call: failure.isFresh ? 20 : 5, result: 1))
+            operations.append(
+                operation(id, failure.operation, call: failure.isFresh ? 20 : 5, result: failure.code, hasFailed: true)
+            )
         }
-        if isRunning, failure?.operation != "start" || failure?.isFresh == false {
+        if isRunning, !["start", "probe"].contains(failure?.operation) || failure?.isFresh == false {
             let last = slot.promoted.contains(node) ? "promote" : "start"
             operations.append(operation(id, last, call: 10, result: 0))
         } else if !isRunning {
@@ -154,14 +156,14 @@ extension RandomCluster {
     /// anything else it would take the resource for another one.
     private static let digests = (once: "f2317cad3d54cec5d7d7aa7d0bf35cf8", monitor: "4811cef7f7f94e3a35a70be7916cb2fd")
 
-    private func operation(_ id: String, _ name: String, call: Int, result: Int) -> Element {
+    private func operation(_ id: String, _ name: String, call: Int, result: Int, hasFailed: Bool = false) -> Element {
         let task = name == "probe" ? "monitor" : name
         let interval = name == "monitor" ? 10000 : 0
         let key = "1:1:\(name == "probe" ? 7 : 0):00000000-0000-0000-0000-000000000000"
         return Element(
             "lrm_rsc_op",
             [
-                "id": "\(id)_\(result == 1 ? "last_failure" : "last")_0", "operation_key": "\(id)_\(task)_\(interval)",
+                "id": "\(id)_\(hasFailed ? "last_failure" : "last")_0", "operation_key": "\(id)_\(task)_\(interval)",
                 "operation": task, "interval": "\(interval)", "call-id": "\(call)", "rc-code": "\(result)",
                 "op-status": "0", "transition-key": key, "transition-magic": "0:\(result);\(key)",
                 "crm_feature_set": "3.16.1", "op-digest": name == "monitor" ? Self.digests.monitor : Self.digests.once,

@@ -72,6 +72,8 @@ public struct RandomCluster: Sendable {
         var count: Int?
         /// Whether nothing was done about it yet.
         var isFresh = true
+        /// The agent's exit code.
+        var code: Int = 1
     }
 
     /// The name that constraints use.
@@ -119,7 +121,7 @@ public struct RandomCluster: Sendable {
             for (node, failure) in slot.failures.sorted(by: { $0.key < $1.key }) {
                 let count = failure.count.map(String.init) ?? "INFINITY"
                 let word = failure.isFresh ? "FAILED" : "failed"
-                text += " \(word) \(failure.operation) \(nodes[node].name)\(copy) ×\(count)"
+                text += " \(word) \(failure.operation) \(nodes[node].name)\(copy) ×\(count) rc=\(failure.code)"
             }
         }
         return text

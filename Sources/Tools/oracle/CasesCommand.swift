@@ -7,7 +7,8 @@ import ImportReport
 struct CasesCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
         commandName: "cases",
-        abstract: "Imports and runs Pacemaker's scheduler tests, and prints each difference."
+        abstract:
+            "Imports and runs Pacemaker's scheduler tests, and prints each difference in placement and transition."
     )
 
     @Argument(help: "The directory with index.json and xml/.")
@@ -22,10 +23,12 @@ struct CasesCommand: ParsableCommand {
         let cases: [RegressionCase] = try JSONDecoder().decode([RegressionCase].self, from: index)
             .filter { names.isEmpty || names.contains($0.name) }
         var counts: [String: Int] = [:]
+        var tally: TransitionTally = TransitionTally()
+        let simulator: Simulator = try Simulator()
+        defer { simulator.remove() }
         for item in cases {
-            let cib: ReplayedCIB = try ReplayedCIB(
-                Array(Data(contentsOf: folder.appending(path: "xml/\(item.name).xml")))
-            )
+            let document: Data = try Data(contentsOf: folder.appending(path: "xml/\(item.name).xml"))
+            let cib: ReplayedCIB = try ReplayedCIB(Array(document))
             if !names.isEmpty { for finding in cib.findings { print(finding.reportLine) } }
             guard let outcome: ReplayOutcome = cib.run() else {
                 counts["refused by apply until corrected", default: 0] += 1
@@ -37,8 +40,14 @@ struct CasesCommand: ParsableCommand {
             counts[kind, default: 0] += 1
             if !differences.isEmpty { print("\(item.name) (\(kind)): \(differences.joined(separator: "; "))") }
             if !names.isEmpty { print(outcome.explanation) }
+            guard cib.isLossless, differences.isEmpty else { continue }
+            guard let graph: TransitionGraph = try simulator.plan(String(decoding: document, as: UTF8.self))?.graph
+            else { throw ValidationError("crm_simulate fails on \(item.name)") }
+            tally.add(graph, outcome, of: cib, title: item.name)
         }
         print("\(cases.count) cases")
         for (kind, count) in counts.sorted(by: { $0.key > $1.key }) { print("\(count) \(kind)") }
+        print(tally.text)
+        if !tally.unexplained.isEmpty { throw ExitCode(1) }
     }
 }

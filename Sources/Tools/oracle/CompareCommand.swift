@@ -34,16 +34,8 @@ struct CompareCommand: ParsableCommand {
 
     private static let maximumTransitions: Int = 3
 
-    private func range() throws -> Range<UInt64> {
-        let parts = seeds.split(separator: "..+").map { UInt64($0) }
-        guard (1...2).contains(parts.count), let first = parts[0], let count = parts.count == 1 ? 1 : parts[1],
-            (1...1_000_000).contains(count), first < 1 << 60
-        else { throw ValidationError("seeds are FIRST..+COUNT, such as 1..+500, with at most a million") }
-        return first..<first + count
-    }
-
     func run() throws {
-        let range = try range()
+        let range: Range<UInt64> = try Range(seeds: seeds)
         let simulator = try Simulator()
         defer { simulator.remove() }
         let stored: StoredOutcomes? = try reuse.flatMap {

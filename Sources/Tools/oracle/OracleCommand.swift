@@ -6,6 +6,8 @@ struct OracleCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "oracle",
         abstract: "Haven's scheduler beside Pacemaker's crm_simulate.",
-        subcommands: [CasesCommand.self, CompareCommand.self, ShowCommand.self, TimeCommand.self]
+        subcommands: [
+            CasesCommand.self, CompareCommand.self, ShowCommand.self, TimeCommand.self, TransitionsCommand.self,
+        ]
     )
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CIBReplay
 import Foundation
 import RandomClusters
 import XML
@@ -28,7 +29,7 @@ struct Simulator: Sendable {
     ///
     /// - Returns: What it printed; nil if it failed, as it does where its own steps wait for each other. It goes
     ///   through a file: a pipe could be held open by its neighbours.
-    func run(_ cib: String, isCarriedOut: Bool = true) throws -> Data? {
+    func run(_ cib: String, isCarriedOut: Bool = true, graph: URL? = nil) throws -> Data? {
         let name = UUID().uuidString
         let (input, output) = (folder.appending(path: name + ".xml"), folder.appending(path: name + ".out"))
         defer { for file in [input, output] { try? FileManager.default.removeItem(at: file) } }
@@ -37,6 +38,7 @@ struct Simulator: Sendable {
         let process = Process()
         process.executableURL = URL(filePath: Self.program)
         process.arguments = [isCarriedOut ? "--simulate" : "--run", "--xml-file", input.path, "--output-as=xml"]
+        if let graph { process.arguments? += ["--save-graph", graph.path] }
         process.environment = [
             "CIB_shadow_dir": folder.path, "PCMK_schema_directory": "/usr/share/pacemaker", "LC_ALL": "C",
         ]
@@ -51,7 +53,22 @@ struct Simulator: Sendable {
 
     /// What it makes of a cluster; nil if it failed.
     func decide(_ cluster: RandomCluster) throws -> ClusterOutcome? {
-        guard let output = try run(cluster.cib) else { return nil }
+        try run(cluster.cib).map { try outcome(in: $0, of: cluster) }
+    }
+
+    /// The same with its transition graph.
+    func transition(_ cluster: RandomCluster) throws -> (outcome: ClusterOutcome, graph: TransitionGraph)? {
+        try plan(cluster.cib).map { (try outcome(in: $0.output, of: cluster), $0.graph) }
+    }
+
+    /// What it prints for a CIB, and its transition graph; nil if it failed.
+    func plan(_ cib: String) throws -> (output: Data, graph: TransitionGraph)? {
+        let file: URL = folder.appending(path: UUID().uuidString + ".graph")
+        defer { try? FileManager.default.removeItem(at: file) }
+        return try run(cib, graph: file).map { ($0, try TransitionGraph(Array(Data(contentsOf: file)))) }
+    }
+
+    private func outcome(in output: Data, of cluster: RandomCluster) throws -> ClusterOutcome {
         let limits = XMLLimits(longest: 16 << 20, deepest: 64, mostElements: 1_000_000, isStrict: false)
         let result = try XMLElement(parsing: Array(output), limits: limits)
         let fences = (result.child("actions")?.children("node_action") ?? []).filter {
