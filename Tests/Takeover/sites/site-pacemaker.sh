@@ -48,6 +48,7 @@ EOF
 }
 
 configure() {
+  # shellcheck disable=SC2119
   stage_fence_devices
   staged resource create balancer systemd:haproxy clone interleave=true
   staged resource create address ocf:heartbeat:IPaddr2 "ip=$VIP" cidr_netmask=24
