@@ -5,9 +5,9 @@ public import Primitives
 public enum CheckRunResult: Hashable, Sendable {
     /// The command or request succeeded.
     case passed
-    /// It failed or timed out.
+    /// It failed, or a request timed out.
     case failed(String)
-    /// It could not be started, which is a failure with `reverse` too.
+    /// It could not be started, or a command gave no result, which is a failure with `reverse` too.
     case notRun(String)
 }
 

@@ -18,6 +18,11 @@ public struct ReadinessRanking {
         let score: Score
     }
 
+    /// Among a node's uncertain checks, it stands for all: the node has not read the configuration yet.
+    ///
+    /// It is no valid name, so a leader of an older release ignores it.
+    public static let everyCheck: String = "*"
+
     /// How many further plans one decision may cost.
     private static let mostAttempts: Int = 16
     /// A veto outweighs any number of listeners.
@@ -31,7 +36,14 @@ public struct ReadinessRanking {
     /// Nil while nothing counts against any node.
     public init?(_ input: PlacementInput) {
         guard let readiness: [NodeID: NodeReadiness] = input.readiness else { return nil }
-        (self.input, nodes) = (input, readiness)
+        self.input = input
+        nodes = readiness.mapValues { reported in
+            var node: NodeReadiness = reported
+            if node.checks.uncertain.remove(Self.everyCheck) != nil {
+                node.checks.uncertain.formUnion((input.configuration.checks ?? []).map(\.name))
+            }
+            return node
+        }
         let isStarting: Bool = readiness.values.contains { $0.version == nil }
         addresses = isStarting ? Set(input.configuration.resources.filter(\.isAddress).map(\.name)) : []
     }
@@ -58,11 +70,9 @@ public struct ReadinessRanking {
         return recent.isEmpty ? nil : "\(recent.sorted().listed()) failed there recently"
     }
 
-    /// Rewards the nodes that pass a check which another one fails; a penalty could make a score negative, which bans.
+    /// Rewards the nodes that pass a check which another has not passed; a negative score would ban a node.
     func weights() -> [Weight] {
-        let failing: Set<String> = nodes.values.reduce(into: []) {
-            $0.formUnion($1.checks.failed.union($1.checks.recovering))
-        }
+        let failing: Set<String> = nodes.values.reduce(into: []) { $0.formUnion($1.checks.all) }
         if failing.isEmpty { return [] }
         var result: [Weight] = []
         for resource in input.configuration.resources.map(\.name) {
@@ -191,7 +201,10 @@ public struct ReadinessRanking {
                 - risks.subtracting(old.all).count
         }
         let checks: [NodeCheck] = vetoes(of: unit)
-        let byChecks: Int = gain(source.checks.only(checks), target.checks.only(checks)) * Self.vetoWorth
+        let (old, new): (Faults, Faults) = (source.checks.only(checks), target.checks.only(checks))
+        // A node gets nothing before its checks have passed, unless the alternative is a new node that is no better.
+        let unproven: Set<String> = isTrusted ? [] : to == holder ? old.uncertain : old.uncertain.subtracting(new.all)
+        let byChecks: Int = (gain(old, new) + unproven.count) * Self.vetoWorth
         // An address does not leave a working proxy for one that is still starting.
         if to == holder, !isTrusted, source.version == nil, target.version != nil, addresses.contains(unit) {
             return byChecks + 1

@@ -1,3 +1,4 @@
+import Placement
 import Primitives
 import ReplicatedState
 
@@ -92,6 +93,15 @@ struct NodeView {
 
     /// Whether the newest report is from before the node was lost.
     var isReportStale: Bool { reportedAt.map { $0 < presentSince ?? $0 } ?? false }
+
+    /// Without a current report, neither its proxy nor its node checks are known to work.
+    func readiness(hasChecks: Bool) -> NodeReadiness {
+        var result: NodeReadiness = report?.health?.readiness ?? NodeReadiness()
+        guard isReportStale || report?.health == nil else { return result }
+        result.version = nil
+        if hasChecks { result.checks.uncertain.insert(ReadinessRanking.everyCheck) }
+        return result
+    }
 
     /// What the newest report says of a resource.
     func report(of resource: ResourceName) -> ResourceReport? { reported[resource] }

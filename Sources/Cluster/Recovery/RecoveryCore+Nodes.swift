@@ -148,11 +148,11 @@ extension RecoveryCore {
 
     private func readiness(_ state: ClusterState) -> [NodeID: NodeReadiness]? {
         guard state.protocolLevel >= 4 else { return nil }
+        let hasChecks: Bool = state.configuration.checks?.isEmpty == false
         var result: [NodeID: NodeReadiness] = [:]
         for index in nodes.indices where nodes.values[index].present != nil {
-            result[nodes.keys[index]] = nodes.values[index].report?.health?.readiness
-            // Its proxy may have marked servers down meanwhile.
-            if nodes.values[index].isReportStale { result[nodes.keys[index]]?.version = nil }
+            let view: NodeView = nodes.values[index]
+            result[nodes.keys[index]] = view.readiness(hasChecks: hasChecks)
         }
         return result.forPlacement
     }

@@ -92,6 +92,15 @@ struct ReadinessRankingTests {
         #expect(node() == expected)
     }
 
+    @Test(arguments: [nil, 500] as [Int?], [("|?*|", 1), ("?c|?c|?c", 1), ("?c|?c|c", 1), ("c|?c|", 3), ("?*||", 2)])
+    mutating func `A preferred node gets nothing before its check has passed`(weight: Int?, example: (String, Int)) {
+        input.configuration.checks = [NodeCheck(name: "c", resources: ["a"])]
+        input.configuration.checks?[0].weight = weight
+        prefer("n2", Score(300))
+        report(example.0, for: nil)
+        #expect(node() == example.1)
+    }
+
     @Test
     mutating func `An operator may choose a node that has just recovered, and why names the others' faults`() {
         report("|~x|x", for: "a")

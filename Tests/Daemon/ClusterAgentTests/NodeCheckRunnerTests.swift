@@ -76,6 +76,8 @@ struct NodeCheckRunnerTests {
         let cases: [([String], NodeCheckState)] = [
             (["command=true"], .passing), (["command=sh -c 'echo hunter2; exit 3'"], .failed("exit code 3")),
             (["command=sleep 60", "timeout=100ms"], .failed("timed out")),
+            (["command=sleep 60", "timeout=100ms", "reverse=true"], .failed("timed out")),
+            (["command=sh -c no-such-program", "reverse=true"], .failed("exit code 127")),
             (["command=no-such-program", "reverse=true"], .failed("the program is not installed")),
             (["command=true", "user=no-such-user"], .failed("the user does not exist")),
             (["tcp=\(open)"], .passing), (["http=http://\(open)/", "timeout=200ms"], .failed("timed out")),
@@ -90,6 +92,7 @@ struct NodeCheckRunnerTests {
             ])
         ]
         let (service, configuration) = (try NodeCheckService(node: NodeID(1), log: Logger(label: "test")), cluster)
+        #expect(service.states == ["*": .uncertain])
         service.follow(configuration, version: 1) { _ in .master }
         let expected = Dictionary(uniqueKeysWithValues: cases.enumerated().map { ("\($0)", $1.1) })
         #expect(eventually { service.states == expected })

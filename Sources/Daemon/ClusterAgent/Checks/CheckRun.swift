@@ -52,7 +52,11 @@ final class CheckRun {
         invocation.identity = try? UserIdentity(named: user ?? Self.defaultUser)
         if user != nil, invocation.identity == nil { return finishLater(.notRun("the user does not exist")) }
         invocation.output = .discard
-        launch(invocation) { exit, _ in exit.isSuccess ? .passed : .failed("\(exit)") }
+        launch(invocation, late: .notRun("timed out")) { exit, _ in
+            // A shell exits with 126 or 127 if it cannot run a command.
+            guard case .exited(let code) = exit, code != 126, code != 127 else { return .notRun("\(exit)") }
+            return code == 0 ? .passed : .failed("\(exit)")
+        }
     }
 
     func cancel() {
@@ -72,7 +76,7 @@ final class CheckRun {
         var invocation: Invocation = Invocation(curl, arguments + (verifies ? [] : ["--insecure"]))
         invocation.input = .bytes(Array("url = \"\(url)\"\n".utf8))
         if geteuid() == 0 { invocation.identity = try? UserIdentity(named: "nobody") }
-        launch(invocation) { exit, output in
+        launch(invocation, late: .failed("timed out")) { exit, output in
             guard let status: Int = Int(output), status >= 200 else {
                 return .failed(Self.curlFailures[exit.shellCode] ?? "curl failed (\(exit))")
             }
@@ -80,19 +84,23 @@ final class CheckRun {
         }
     }
 
-    private func launch(_ base: Invocation, judge: @escaping (ProcessExit, _ output: String) -> CheckRunResult) {
+    private func launch(
+        _ base: Invocation,
+        late: CheckRunResult,
+        judge: @escaping (ProcessExit, _ output: String) -> CheckRunResult
+    ) {
         var invocation: Invocation = base
         (invocation.environment, invocation.directory) = (["PATH": Invocation.searchPath], "/")
         invocation.errors = .discard
         program = ProgramRun.start(invocation, on: loop, deadline: deadline) { [self] outcome in
             switch outcome {
             case .ended(let exit, let output, _): finish(judge(exit, output.text))
-            case .timedOut, .cancelled: finish(.failed("timed out"))
+            case .timedOut, .cancelled: finish(late)
             case .notStarted(let error)
             where error.code == ENOEXEC && base.executable != "/bin/sh" && completion != nil:
                 // A script without "#!" goes to the shell, as with execvp.
                 (invocation.executable, invocation.arguments) = ("/bin/sh", [base.executable] + base.arguments)
-                launch(invocation, judge: judge)
+                launch(invocation, late: late, judge: judge)
             case .notStarted(let error): finish(.notRun("cannot run the program: \(error.reason)"))
             }
         }

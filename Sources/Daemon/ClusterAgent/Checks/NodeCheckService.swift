@@ -4,6 +4,7 @@ import Dispatch
 import LinuxIO
 import Logging
 import NodeCore
+import Placement
 import Primitives
 import ReplicatedState
 import Supervision
@@ -12,7 +13,7 @@ import Synchronization
 /// The core thread's side of node checks and notify scripts, which run on a thread of their own.
 final class NodeCheckService: Sendable {
     private final class Results: Sendable {
-        let states: Mutex<[String: NodeCheckState]> = Mutex([:])
+        let states: Mutex<[String: NodeCheckState]> = Mutex([ReadinessRanking.everyCheck: .uncertain])
     }
 
     /// What the thread has been sent.
@@ -37,7 +38,7 @@ final class NodeCheckService: Sendable {
         }
     }
 
-    /// This node's results by the check's name; a check that is missing has not begun.
+    /// This node's results by the check's name; all are uncertain until the configuration is known.
     var states: [String: NodeCheckState] { results.states.withLock { $0 } }
 
     /// Passes on the configuration and the states of resources, unless the log is being replayed.
