@@ -10,6 +10,7 @@ internal import Supervision
 /// The fence agents of this machine: where they are, what they say of themselves, and one call of one of them.
 final class FenceAgents {
     private let searchPath: [String]
+    private let variables: [String: String]
     private let loop: EventLoop
     private let clients: NativeClients
     private var known: [String: Known] = [:]
@@ -29,8 +30,9 @@ final class FenceAgents {
     /// How many agents' metadata are remembered.
     private static let mostKnown = 64
 
-    init(searchPath: [String], loop: EventLoop, memory: ControllerMemory) {
+    init(searchPath: [String], variables: [String: String], loop: EventLoop, memory: ControllerMemory) {
         self.searchPath = searchPath
+        self.variables = variables
         self.loop = loop
         clients = NativeClients(loop: loop, memory: memory)
     }
@@ -169,7 +171,9 @@ final class FenceAgents {
     ) -> ProgramRun {
         var invocation = Invocation(path)
         // Python's warnings would bury what the agent itself says. PCMK_service is left out: it makes agents wait for ever.
-        invocation.environment = ["PATH": Invocation.searchPath, "LC_ALL": "C", "PYTHONWARNINGS": "ignore"]
+        invocation.environment = SiteEnvironment().forAgents.merging(variables) { $1 }
+            .merging(["PYTHONWARNINGS": "ignore"]) { site, _ in site }
+        invocation.umask = OCFEnvironment.umask
         invocation.directory = "/"
         invocation.input = .bytes(request.input)
         invocation.output = .capture(limit: outputLimit)

@@ -20,17 +20,24 @@ public final class FenceRunner: Sendable {
     ///
     /// - Parameters:
     ///   - searchPath: The directories in which agents are looked for.
+    ///   - variables: What agents get in addition to the site's environment file.
     ///   - memory: The file that keeps which controllers were seen; nil to forget them with the runner.
     ///   - sink: Called with every event, on the runner's thread; it must return soon.
     /// - Throws: when the kernel has no thread or descriptor left.
     public init(
         searchPath: [String] = FenceRunner.standardSearchPath,
+        variables: [String: String] = [:],
         memory: String? = nil,
         sink: @escaping @Sendable (FenceEvent) -> Void
     ) throws(SystemError) {
         self.sink = sink
         worker = try Worker(name: "fence", limit: Self.mailboxLimit) { loop in
-            let agents = FenceAgents(searchPath: searchPath, loop: loop, memory: ControllerMemory(path: memory))
+            let agents = FenceAgents(
+                searchPath: searchPath,
+                variables: variables,
+                loop: loop,
+                memory: ControllerMemory(path: memory)
+            )
             let fences = FenceWorker(loop: loop, agents: agents, sink: sink)
             return { fences.receive($0) }
         }

@@ -26,6 +26,10 @@ public struct Invocation: Sendable {
     public var newSession: Bool
     /// What happens to the rest of its process group once it has ended.
     public var leftovers: Leftovers
+    /// The cgroup that it starts in; nil, or one that cannot be joined: that of this process.
+    public var cgroup: Cgroup?
+    /// Its file mode creation mask; nil: that of this process.
+    public var umask: Int32?
 
     /// What a program reads.
     public enum Input: Sendable {

@@ -51,6 +51,8 @@ struct Launch {
 
     private static func spawn(_ invocation: Invocation, _ numbers: [Int32]) throws(SystemError) -> Int32 {
         var pid: pid_t = 0
+        let cgroup: Int32 = invocation.cgroup.map { Int32(haven_open($0.path, O_RDONLY | O_DIRECTORY, 0)) } ?? -1
+        defer { if cgroup >= 0 { _ = haven_close(cgroup) } }
         let words = [invocation.executable] + invocation.arguments
         let environment = invocation.environment?.map { "\($0.key)=\($0.value)" }.sorted()
         let result = withCStrings(words) { arguments in
@@ -68,7 +70,8 @@ struct Launch {
                                 new_session: invocation.newSession ? 1 : 0,
                                 identity: identity
                             )
-                            return haven_spawn(&request, &pid)
+                            if cgroup < 0, invocation.umask == nil { return haven_spawn(&request, &pid) }
+                            return spawnInCgroup(&request, cgroup, invocation.umask ?? -1, &pid)
                         }
                     }
                 }
@@ -148,8 +151,9 @@ extension Invocation.Output {
 extension Invocation {
     /// Becomes the program: same process, same standard descriptors, signals as they are; returns only by throwing.
     ///
-    /// Of the description only the program, its words, environment and directory count.
+    /// Of the description only the program, its words, environment, directory and cgroup count.
     public func replaceThisProcess() throws(SystemError) -> Never {
+        try? cgroup?.enter()
         if let directory {
             try SystemError.check("chdir", directory) { chdir(directory) == 0 ? 0 : -Int(haven_errno()) }
         }
@@ -160,6 +164,9 @@ extension Invocation {
         throw SystemError(call: "start", subject: executable, code: Int32(-result))
     }
 }
+
+@_silgen_name("haven_spawn_in")
+func spawnInCgroup(_: UnsafePointer<haven_spawn_request>, _: Int32, _: Int32, _: UnsafeMutablePointer<pid_t>) -> Int
 
 /// Calls `body` with a null-terminated array of C strings that live as long as the call.
 private func withCStrings<Result>(

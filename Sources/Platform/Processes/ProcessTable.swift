@@ -17,29 +17,48 @@ public struct ProcessFacts: Hashable, Sendable {
     public let startTime: UInt64
     /// Whether it has ended and only waits to be collected.
     public let isDead: Bool
+    /// Its parent's id.
+    public let parent: Int32
+    /// The first 15 bytes of its program's name, or a name that it chose.
+    public let name: String
+    /// Whether this thread is in the kernel's exit path (`PF_EXITING`).
+    fileprivate let isExiting: Bool
 
     /// Reads them; nil when there is no such process.
     public init?(of pid: Int32) {
+        guard let facts: ProcessFacts = try? Self.read(pid) else { return nil }
+        self = facts
+    }
+
+    /// Reads them; nil only if the process is known to be gone.
+    public static func read(_ pid: Int32) throws(SystemError) -> ProcessFacts? {
+        ProcessFacts(pid: pid, stat: try KernelFiles.read("/proc/\(pid)/stat", limit: 4096))
+    }
+
+    private init?(pid: Int32, stat bytes: [UInt8]) {
         // The program's name stands in parentheses and may hold anything, parentheses included.
-        guard let bytes = readFile("/proc/\(pid)/stat", limit: 4096), let end = bytes.lastIndex(of: UInt8(ascii: ")"))
-        else { return nil }
+        guard let end = bytes.lastIndex(of: UInt8(ascii: ")")) else { return nil }
         let fields = bytes[(end + 1)...].split(separator: UInt8(ascii: " "))
         guard fields.count > 19, let state = fields[0].first,
+            let parent = Int32(String(decoding: fields[1], as: UTF8.self)),
+            let flags = UInt64(String(decoding: fields[6], as: UTF8.self)),
+            let threads = Int(String(decoding: fields[17], as: UTF8.self)),
             let group = Int32(String(decoding: fields[2], as: UTF8.self)),
             let startTime = UInt64(String(decoding: fields[19], as: UTF8.self))
         else { return nil }
         self.pid = pid
         self.group = group
         self.startTime = startTime
-        isDead = state == UInt8(ascii: "Z") || state == UInt8(ascii: "X")
+        self.parent = parent
+        name = String(decoding: bytes[..<end].drop { $0 != UInt8(ascii: "(") }.dropFirst(), as: UTF8.self)
+        isExiting = flags & 4 != 0
+        // A process whose first thread has ended looks like a zombie while its other threads run.
+        isDead = state == UInt8(ascii: "Z") && threads <= 1 || state == UInt8(ascii: "X")
     }
 }
 
 /// The processes of this machine (of this process's pid namespace).
 public enum ProcessTable {
-    /// The longest environment that is searched for the mark.
-    private static let longestEnvironment = 1 << 20
-
     /// Makes sure that /proc shows the pid namespace in which this process lives: the numbers in it are sent signals.
     public static func check() throws(SystemError) {
         var target = [CChar](repeating: 0, count: 16)
@@ -50,47 +69,34 @@ public enum ProcessTable {
         }
     }
 
-    /// The living processes that belong to a resource: by their group, or by the mark in their environment.
-    ///
-    /// - Parameters:
-    ///   - resource: The resource's name; nil looks at groups only.
-    ///   - group: The process group that was made for it; nil when that is not known.
-    /// - Returns: Their ids, without any order.
-    public static func members(of resource: String?, group: Int32?) -> [Int32] {
-        members(ofEach: [(resource, group)])[0]
-    }
-
-    /// `members(of:group:)` for several resources, from one pass over the processes.
-    public static func members(ofEach wanted: [(resource: String?, group: Int32?)]) -> [[Int32]] {
-        var byGroup: [Int32?: [Int32]] = [:]
-        var byMark: [[UInt8]?: [Int32]] = [:]
-        let needsMarks: Bool = wanted.contains { $0.resource != nil }
-        for process in living() {
-            byGroup[process.group, default: []].append(process.pid)
-            for mark in needsMarks ? marks(of: process.pid) : [] { byMark[mark, default: []].append(process.pid) }
+    /// Whether a process will run no more of its code; freeing a large one's memory can take seconds after that.
+    public static func isExiting(_ pid: Int32) -> Bool {
+        let result: Bool? = try? identifiers(in: "/proc/\(pid)/task").allSatisfy {
+            try ProcessFacts.read($0)?.isExiting ?? true
         }
-        return wanted.map { Array(Set(byGroup[$0.group] ?? []).union(byMark[$0.resource.map(mark)] ?? [])) }
+        return result == true
     }
 
-    /// The living processes that carry the mark of any of these resources, without any order.
-    public static func marked(with resources: Set<String>) -> [Int32] {
-        if resources.isEmpty { return [] }
-        let wanted: Set<[UInt8]> = Set(resources.map(mark))
-        return living().map(\.pid).filter { !wanted.isDisjoint(with: marks(of: $0)) }
+    /// Whether root started a process; any user can choose a process's name, also that of a set-user-ID program.
+    public static func belongsToRoot(_ pid: Int32) throws(SystemError) -> Bool {
+        let status: [UInt8] = try KernelFiles.read("/proc/\(pid)/status", limit: 4096)
+        var program: stat = stat()
+        return status.split(separator: UInt8(ascii: "\n")).contains { $0.starts(with: "Uid:\t0\t".utf8) }
+            && stat("/proc/\(pid)/exe", &program) == 0 && program.st_mode & mode_t(S_ISUID) == 0
     }
 
     /// The processes of some programs in this network namespace, by program and in the order of their ids.
     ///
     /// Neutron runs its own HAProxy and keepalived in other namespaces.
-    public static func running(_ programs: Set<String>) -> [String: [Int32]] {
+    public static func running(_ programs: Set<String>) throws(SystemError) -> [String: [Int32]] {
         func namespace(of pid: Int32) -> UInt64? {
             var facts: stat = stat()
             return stat("/proc/\(pid)/ns/net", &facts) == 0 ? UInt64(facts.st_ino) : nil
         }
         var result: [String: [Int32]] = [:]
-        for pid in listDirectory("/proc").compactMap({ Int32($0) }).sorted() {
+        for pid in try identifiers().sorted() {
             let name: String = String(
-                decoding: readFile("/proc/\(pid)/comm", limit: 64)?.dropLast() ?? [],
+                decoding: try KernelFiles.read("/proc/\(pid)/comm", limit: 64).dropLast(),
                 as: UTF8.self
             )
             if programs.contains(name), namespace(of: pid) == namespace(of: getpid()) {
@@ -100,42 +106,26 @@ public enum ProcessTable {
         return result
     }
 
-    private static func mark(_ resource: String) -> [UInt8] { Array("\(ProcessMark.variable)=\(resource)".utf8) }
-
-    private static func living() -> [ProcessFacts] {
-        let others: [Int32] = listDirectory("/proc").compactMap { Int32($0) }.filter { $0 != getpid() }
-        return others.compactMap { ProcessFacts(of: $0) }.filter { !$0.isDead }
-    }
-
-    private static func marks(of pid: Int32) -> [[UInt8]] {
-        guard let bytes = readFile("/proc/\(pid)/environ", limit: longestEnvironment) else { return [] }
-        let start = Array("\(ProcessMark.variable)=".utf8)
-        return bytes.split(separator: 0).filter { $0.starts(with: start) }.map { Array($0) }
+    static func identifiers(in directory: String = "/proc") throws(SystemError) -> [Int32] {
+        try KernelFiles.entries(of: directory).compactMap { Int32($0.name) }
     }
 }
 
 /// Reads a small file as a whole; nil when it cannot be read.
 public func readFile(_ path: String, limit: Int) -> [UInt8]? {
     guard let file = try? Descriptor.open(path, O_RDONLY) else { return nil }
-    var bytes: [UInt8] = []
-    while bytes.count < limit {
-        guard let more = try? file.read(upTo: min(65_536, limit - bytes.count)) else { return nil }
-        if more.isEmpty { break }
-        bytes += more
-    }
-    return bytes
+    return try? KernelFiles.content(of: file, limit: limit)
+}
+
+/// As `readFile`, but nil for a FIFO or a device, whose opening can block or have effects.
+public func readRegularFile(_ path: String, limit: Int) -> [UInt8]? {
+    var status: stat = stat()
+    guard stat(path, &status) == 0, status.st_mode & mode_t(S_IFMT) == mode_t(S_IFREG) else { return nil }
+    guard let file = try? Descriptor.open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY) else { return nil }
+    return try? KernelFiles.content(of: file, limit: limit)
 }
 
 /// The names in a directory, without any order and without those that begin with a dot; empty where it cannot be read.
 public func listDirectory(_ path: String) -> [String] {
-    guard let directory = opendir(path) else { return [] }
-    defer { closedir(directory) }
-    var names: [String] = []
-    while let entry = readdir(directory) {
-        let name = withUnsafePointer(to: &entry.pointee.d_name) { tuple in
-            tuple.withMemoryRebound(to: CChar.self, capacity: Int(NAME_MAX) + 1) { String(cString: $0) }
-        }
-        if !name.hasPrefix(".") { names.append(name) }
-    }
-    return names
+    ((try? KernelFiles.entries(of: path)) ?? []).map(\.name).filter { !$0.hasPrefix(".") }
 }

@@ -182,7 +182,16 @@ public struct NodeGuard: ~Copyable {
     }
 
     private func kill(_ resources: Set<ResourceName>) -> Bool {
-        let members = ProcessTable.marked(with: resources)
+        if resources.isEmpty { return false }
+        let members: [Int32]
+        do throws(SystemError) {
+            let cgroups: ResourceCgroups = ResourceCgroups(record: Self.cgroupRecord(ofList: listPath))
+            let table: ResourceProcesses = try ResourceProcesses(of: resources, cgroups: cgroups)
+            members = resources.flatMap { table.members(of: $0) }.filter { !ProcessTable.isExiting($0) }
+        } catch {
+            say(.error, "cannot list processes: \(error)")
+            return true
+        }
         for pid in members {
             guard leaseEnd(after: Clock.monotonic()) == nil else { return true }
             if haven_kill(pid, SIGKILL) == 0 { say(.warning, "killed process \(pid)") }
@@ -228,6 +237,9 @@ public struct NodeGuard: ~Copyable {
         }
         try? file.writeAll(Array((state?.text ?? "").utf8))
     }
+
+    /// The file in which the agent records its `ResourceCgroups`; it is apart from the list, which older guards read.
+    public static func cgroupRecord(ofList path: String) -> String { path + ".cgroups" }
 
     private static func statePath(_ list: String) -> String { list + ".watchdog" }
 

@@ -18,6 +18,11 @@ public struct OCFEnvironment: Sendable {
     public var tools: String?
     /// The socket on which those programs reach this node's agent; nil for the usual one.
     public var socket: String?
+    /// The site's variables; they replace defaults, but nothing that describes the call.
+    public var site: [String: String] = [:]
+
+    /// The file mode creation mask that Pacemaker's daemons pass on to agents.
+    public static let umask: Int32 = 0o026
 
     /// The standard places.
     public init(node: NodeName, nodeNumber: NodeID, logFacility: String? = nil) {
@@ -47,6 +52,8 @@ public struct OCFEnvironment: Sendable {
         variables["OCF_RESOURCE_TYPE"] = specification.type
         variables["OCF_RESOURCE_PROVIDER"] = specification.provider
         for (name, value) in specification.parameters { variables["OCF_RESKEY_\(name)"] = value }
+        // ocf-shellfuncs would take this parameter if the variable were unset.
+        if let level: String = specification.parameters["OCF_CHECK_LEVEL"] { variables["OCF_CHECK_LEVEL"] = level }
         // After the parameters, so that none of them can pretend to be one of these.
         variables["OCF_RESKEY_CRM_meta_timeout"] = String(timeout.count)
         variables["OCF_RESKEY_CRM_meta_interval"] = String(interval.count)
@@ -67,9 +74,9 @@ public struct OCFEnvironment: Sendable {
     }
 
     private func base() -> [String: String] {
-        var variables = fixed
+        var variables = fixed.merging(site) { $1 }
         if let tools {
-            variables["PATH"] = "\(tools):\(Self.path)"
+            variables["PATH"] = "\(tools):\(site["PATH"] ?? Self.path)"
             // Most agents look there and not in PATH.
             variables["HA_SBIN_DIR"] = tools
         }
@@ -77,7 +84,7 @@ public struct OCFEnvironment: Sendable {
         return variables
     }
 
-    private static let path = "/usr/sbin:/usr/bin:/sbin:/bin"
+    private static let path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
     private var fixed: [String: String] {
         [
@@ -90,6 +97,7 @@ public struct OCFEnvironment: Sendable {
             "OCF_RA_VERSION_MINOR": "1",
             "OCF_EXIT_REASON_PREFIX": OCFExitReason.prefix,
             "OCF_CHECK_LEVEL": "0",
+            "OCF_OUTPUT_FORMAT": "text",
             "HA_RSCTMP": temporaryDirectory,
             // Agents write with logger(1) where there is a facility, and to standard error where it is "none".
             "HA_LOGFACILITY": logFacility ?? "none",

@@ -11,16 +11,26 @@ internal import Supervision
 /// Runs OCF agents as they are.
 final class OCFAgents {
     private let loop: EventLoop
-    private lazy var sweeps: ProcessSweep = ProcessSweep(loop: loop)
-    private let environment: OCFEnvironment
+    private let cgroups: ResourceCgroups
+    private let sweeps: ProcessSweep
+    private let leftovers: AgentLeftovers
+    private var environment: OCFEnvironment
+    private let environmentFile: String
+    private var environmentProblems: [String] = []
+    private let warn: (String) -> Void
     private let calls: ProcessRecords
     /// The resources for which nothing of an earlier agent goes on.
     private var settled: Set<ResourceName> = []
     private let output: AgentOutput
     private var evidence: EvidenceStore
 
-    init(loop: EventLoop, settings: RunnerSettings) {
+    init(loop: EventLoop, settings: RunnerSettings, warn: @escaping (String) -> Void) {
         self.loop = loop
+        cgroups = settings.cgroups
+        sweeps = ProcessSweep(loop: loop, cgroups: cgroups)
+        leftovers = AgentLeftovers(sweeps: sweeps, warn: warn)
+        environmentFile = settings.environmentFile
+        self.warn = warn
         output = AgentOutput(log: settings.agentLog)
         var environment = OCFEnvironment(
             node: settings.node,
@@ -35,6 +45,14 @@ final class OCFAgents {
         evidence = EvidenceStore(directory: settings.stateDirectory)
         // As resource-agents' own tmpfiles entry makes it. Without it agents fail, and say so.
         try? Directories.make(environment.temporaryDirectory, mode: 0o1755)
+        readSiteEnvironment()
+    }
+
+    private func readSiteEnvironment() {
+        let site: SiteEnvironment = SiteEnvironment(path: environmentFile)
+        environment.site = site.forAgents
+        guard exchange(&environmentProblems, with: site.problems) != site.problems else { return }
+        for problem in site.problems { warn(problem) }
     }
 
     /// Runs an operation.
@@ -117,6 +135,7 @@ final class OCFAgents {
             let outcome: OperationOutcome = evidence.end(action, of: operation, .missingAgent, reason: nil)
             return finish(outcome == .notRunning ? outcome : .failed(reason), nil)
         }
+        readSiteEnvironment()
         let settings = operation.resource.operations
         var variables = environment.variables(
             resource: operation.resource.instance,
@@ -177,13 +196,24 @@ final class OCFAgents {
             }
         }
         let deadline: Instant = Clock.monotonic() + operation.timeout
-        let run = call(program, action, variables, deadline: deadline) { [self] outcome in
+        var group: Int32?
+        let run = call(program, action, variables, in: cgroups.prepare(resource), deadline: deadline) {
+            [self] outcome in
+            if let group { leftovers.runningCalls.remove(group) }
             if isChange { calls.remove(resource) }
             watch(outcome)
             let reason: String? = output.take(outcome, of: operation.resource, action)
-            let (ended, code) = judge(operation, action, outcome, reason: reason)
-            finish(ended, code)
+            let conclude: () -> Void = { [self] in
+                let (ended, code) = judge(operation, action, outcome, reason: reason)
+                if ended != .succeeded { cgroups.release(resource) }
+                finish(ended, code)
+            }
+            guard action == .stop, case .ended(.exited(code: 0), _, _) = outcome else { return conclude() }
+            // The stop becomes evidence only once nothing is left.
+            leftovers.terminate(resource, deadline: deadline) { $0 == .succeeded ? conclude() : finish($0, nil) }
         }
+        group = run.pid
+        if let group { leftovers.runningCalls.insert(group) }
         if isChange, let pid = run.pid, let facts = ProcessFacts(of: pid) {
             // If this fails, the intention stays, which the next agent takes for more than there is, not for less.
             let identity = ProcessRecord.Identity(pid: pid, startTime: facts.startTime)
@@ -209,7 +239,9 @@ final class OCFAgents {
                 // It died while it started the agent: whatever carries the mark is part of it, or is stopped anyway.
                 return sweeps.kill(resource, group: nil, completion: swept)
             }
-            guard ProcessFacts(of: process.pid)?.startTime == process.startTime else { return swept(.succeeded) }
+            do throws(SystemError) {
+                if try ProcessFacts.read(process.pid)?.startTime != process.startTime { return swept(.succeeded) }
+            } catch { return swept(.failed("\(error)")) }
             sweeps.kill(nil, group: process.pid, completion: swept)
         case .unreadable: sweeps.kill(resource, group: nil, completion: swept)
         }
@@ -233,6 +265,7 @@ final class OCFAgents {
         guard let program = program(specification) else {
             return completion(.failure(AgentFailure(Self.missing(environment, specification))))
         }
+        readSiteEnvironment()
         let variables = environment.variables(describing: specification)
         let deadline = Clock.monotonic() + RunnerLimits.metadataTime
         call(program, .metadata, variables, outputLimit: RunnerLimits.metadata, deadline: deadline) { outcome in
@@ -245,6 +278,7 @@ final class OCFAgents {
         _ program: String,
         _ action: OCFAction,
         _ variables: [String: String],
+        in cgroup: Cgroup? = nil,
         outputLimit: Int = RunnerLimits.agentOutput,
         deadline: Instant,
         completion: @escaping (ProgramOutcome) -> Void
@@ -252,6 +286,8 @@ final class OCFAgents {
         var invocation = Invocation(program, [action.rawValue])
         invocation.environment = variables
         invocation.directory = "/"
+        invocation.cgroup = cgroup
+        invocation.umask = OCFEnvironment.umask
         invocation.output = .capture(limit: outputLimit)
         // The exit reason is the last thing that an agent says.
         invocation.errors = .captureEnd(limit: RunnerLimits.agentOutput)

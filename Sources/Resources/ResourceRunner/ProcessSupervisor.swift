@@ -7,12 +7,10 @@ internal import Recovery
 internal import Supervision
 
 /// Resources of class `process`: starts them in a group of their own, notices their death at once, stops them wholly.
-///
-/// A process that leaves its group is still found by the mark in its environment; one that wipes its environment too
-/// is not, and outlives its resource.
 final class ProcessSupervisor {
     private let loop: EventLoop
-    private lazy var sweeps: ProcessSweep = ProcessSweep(loop: loop)
+    private let cgroups: ResourceCgroups
+    private let sweeps: ProcessSweep
     private let records: ProcessRecords
     private let logs: ProcessLogs
     private let sink: @Sendable (RunnerEvent) -> Void
@@ -22,6 +20,8 @@ final class ProcessSupervisor {
 
     init(loop: EventLoop, settings: RunnerSettings, sink: @escaping @Sendable (RunnerEvent) -> Void) {
         self.loop = loop
+        cgroups = settings.cgroups
+        sweeps = ProcessSweep(loop: loop, cgroups: cgroups)
         self.sink = sink
         records = ProcessRecords(directory: settings.stateDirectory, kind: "process")
         logs = ProcessLogs(directory: settings.logDirectory)
@@ -58,10 +58,10 @@ final class ProcessSupervisor {
     private func look(_ resource: ResourceName, _ operation: UInt64) -> OperationOutcome {
         if processes[resource] != nil { return .succeeded }
         let finding = records.find(resource)
-        if finding == .nothing { return .notRunning }
+        if finding == .nothing, cgroups.release(resource) { return .notRunning }
         if adopt(finding, startedBy: operation) { return .succeeded }
-        let left = ProcessTable.members(of: resource, group: finding.group)
-        guard left.isEmpty else { return .failed(Self.leftovers(left)) }
+        if let reason: String = leftovers(of: resource, finding) { return .failed(reason) }
+        cgroups.release(resource)
         records.remove(resource)
         return .notRunning
     }
@@ -76,10 +76,9 @@ final class ProcessSupervisor {
             return .succeeded
         }
         let finding = records.find(resource)
-        if finding != .nothing {
+        if finding != .nothing || !cgroups.release(resource) {
             if adopt(finding, startedBy: operation) { return .succeeded }
-            let left = ProcessTable.members(of: resource, group: finding.group)
-            guard left.isEmpty else { return .failed(Self.leftovers(left)) }
+            if let reason: String = leftovers(of: resource, finding) { return .failed(reason) }
         }
         do throws(SystemError) {
             let invocation = try invocation(resource, specification)
@@ -132,6 +131,7 @@ final class ProcessSupervisor {
         invocation.output = .append(path: logs.path(resource))
         invocation.errors = .append(path: logs.path(resource))
         invocation.leftovers = .kill
+        invocation.cgroup = cgroups.prepare(resource)
         return invocation
     }
 
@@ -156,7 +156,7 @@ final class ProcessSupervisor {
         sink(.processExited(unit, startedBy: process.startedBy, reason: reason))
     }
 
-    /// Asks the group to end, kills it after the grace, and succeeds when nothing of it is left.
+    /// Asks the group to end, kills it after the grace, and succeeds if it ended in time and nothing is left.
     private func stop(
         _ resource: ResourceName,
         grace: Duration,
@@ -167,6 +167,7 @@ final class ProcessSupervisor {
             return sweep(resource, group: records.find(resource).group, completion)
         }
         let sequence: StopSequence = grace == .zero ? .kill : .terminate(grace: grace)
+        let deadline: Instant = Clock.monotonic() + grace
         let stopping = ProcessStop(process, sequence, loop: loop) { [weak self] isGone in
             guard let self else { return }
             guard isGone else {
@@ -174,7 +175,8 @@ final class ProcessSupervisor {
                 return completion(.failed("process \(process.pid) survived SIGKILL"))
             }
             processes[resource] = nil
-            sweep(resource, group: process.pid, completion)
+            let wasKilled: Bool = grace != .zero && Clock.monotonic() >= deadline
+            sweep(resource, group: process.pid) { completion($0 == .succeeded && wasKilled ? .timedOut : $0) }
         }
         stopping.begin()
     }
@@ -190,9 +192,15 @@ final class ProcessSupervisor {
         }
     }
 
-    private static func leftovers(_ pids: [Int32]) -> String {
-        let list = pids.prefix(5).map(String.init).joined(separator: ", ")
-        return "its main process has exited, but other processes remain: \(list)"
+    /// Why a resource without a main process does not count as stopped; nil if it does.
+    private func leftovers(of resource: ResourceName, _ finding: ProcessRecord.Finding) -> String? {
+        do throws(SystemError) {
+            let table: ResourceProcesses = try ResourceProcesses(of: [resource], cgroups: cgroups)
+            return ProcessSweep.list(table.members(of: resource, group: finding.group))
+                .map { "its main process has exited, but other processes remain: \($0)" }
+        } catch {
+            return "cannot list its processes: \(error)"
+        }
     }
 
     /// Looks at the logs for as long as something writes them.
@@ -206,8 +214,9 @@ final class ProcessSupervisor {
 }
 
 extension ProcessRecord.Finding {
-    /// The process group that is written down.
+    /// The process group that is written down, unless another process has its number now.
     fileprivate var group: Int32? {
-        if case .record(let record) = self { record.process?.pid } else { nil }
+        guard case .record(let record) = self, let process: ProcessRecord.Identity = record.process else { return nil }
+        return ProcessFacts(of: process.pid)?.startTime ?? process.startTime == process.startTime ? process.pid : nil
     }
 }

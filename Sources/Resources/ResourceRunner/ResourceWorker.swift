@@ -54,7 +54,7 @@ final class ResourceWorker {
         self.loop = loop
         self.sink = sink
         processes = ProcessSupervisor(loop: loop, settings: settings, sink: sink)
-        agents = OCFAgents(loop: loop, settings: settings)
+        agents = OCFAgents(loop: loop, settings: settings) { sink(.warning($0)) }
         units = SystemdUnits(loop: loop, settings: settings) { sink(.warning($0)) }
         addresses = AddressOperations(
             loop: loop,

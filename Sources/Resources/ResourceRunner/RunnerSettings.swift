@@ -1,5 +1,6 @@
 public import OCF
 public import Primitives
+public import Processes
 
 /// Where a runner keeps things, and whose node it works for.
 public struct RunnerSettings: Sendable {
@@ -13,6 +14,10 @@ public struct RunnerSettings: Sendable {
     public var logDirectory = "/var/log/haven"
     /// Where OCF agents live.
     public var ocfRoot = "/usr/lib/ocf"
+    /// The file with the site's variables for OCF agents.
+    public var environmentFile: String = SiteEnvironment.standardPath
+    /// Where the processes of resources are tracked.
+    public var cgroups: ResourceCgroups = ResourceCgroups()
     /// What talks to the node's systemd.
     public var systemctl = "/usr/bin/systemctl"
     /// Where systemd is told about units until the next reboot; it is there where systemd runs.

@@ -31,16 +31,18 @@ public enum HostInit {
         let outerPid = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self")
         let disk = HostDisk(specification: specification, paths: paths, machine: machine)
         let systemd: HostSystemd = HostSystemd(specification: specification, paths: paths, machine: machine)
-        if systemd.isWanted { try systemd.enterGroup(outerPid: outerPid) }
+        let cgroup: HostCgroup = HostCgroup(paths: paths, machine: machine)
+        let hasCgroup: Bool = try cgroup.enter(outerPid: outerPid)
+        if systemd.isWanted, !hasCgroup { throw LabError.failed("systemd hosts need a writable cgroup v2 hierarchy") }
         try disk.layers.mount()
+        try LabTool.run("sh", ["-s"], input: disk.mountScript)
+        if hasCgroup { try cgroup.mount() }
         if systemd.isWanted {
-            try LabTool.run("sh", ["-s"], input: disk.mountScript)
             try systemd.installUnits()
             try Descriptor(owning: dup(STDOUT_FILENO)).writeAll(Array("\(readyWord) \(outerPid)\n".utf8))
             return try systemd.execute()
         }
         let signals = try SignalInput([SIGCHLD])
-        try LabTool.run("sh", ["-s"], input: disk.mountScript)
         startBootPrograms(specification)
         // This also closes the output: whoever started the host stops reading now.
         try Descriptor(owning: STDOUT_FILENO).writeAll(Array("\(readyWord) \(outerPid)\n".utf8))

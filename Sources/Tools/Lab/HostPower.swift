@@ -28,7 +28,7 @@ struct HostPower {
         guard firstProcess == nil else { return }
         // Also what a crashed “power on” left behind.
         try network.disconnect(machine)
-        try HostSystemd.removeGroup(of: machine, paths: paths)
+        try HostCgroup(paths: paths, machine: machine).remove()
         try LabFiles.makeDirectory(paths.machine(machine))
         try HostDisk(specification: specification, paths: paths, machine: machine).create(secrets: secrets)
         do throws(LabError) {
@@ -49,7 +49,7 @@ struct HostPower {
         }
         LabFiles.remove(paths.processFile(machine))
         try network.disconnect(machine)
-        try HostSystemd.removeGroup(of: machine, paths: paths)
+        try HostCgroup(paths: paths, machine: machine).remove()
     }
 
     private func start() throws(LabError) {

@@ -10,7 +10,7 @@ internal import Processes
 /// and a unit for each boot program. A reboot ends the PID namespace, which leaves the host powered off.
 struct HostSystemd {
     private static let program: String = "/lib/systemd/systemd"
-    /// How often a booting host and an emptying control group are checked.
+    /// How often a booting host is checked.
     private static let interval: Duration = .milliseconds(20)
     /// The units that are copied from the real machine, without their `.wants` directories.
     private static let stockUnits: [String] =
@@ -26,23 +26,9 @@ struct HostSystemd {
     /// Whether this machine runs systemd; the client never does.
     var isWanted: Bool { specification.systemdUnit != nil && machine != LabSpecification.client }
 
-    /// Where the real machine has mounted cgroup v2, alone or beside v1.
-    private static var hierarchy: String? { MountTable(process: "self").entries.first { $0.type == "cgroup2" }?.path }
-
-    /// Moves the calling process, the host's PID 1, into a new control group; call it before /sys is replaced.
-    func enterGroup(outerPid: String) throws(LabError) {
-        guard LabFiles.exists(Self.program) else { throw .failed("\(Self.program) is not installed") }
-        guard let hierarchy = Self.hierarchy else { throw .failed("systemd hosts need a mounted cgroup v2 hierarchy") }
-        let group: String = "\(hierarchy)/\(paths.namespace(machine)).\(outerPid)"
-        try LabFiles.write(paths.controlGroup(machine), group)
-        try LabFiles.makeDirectory(group, mode: 0o755)
-        try LabError.wrap { () throws(SystemError) in
-            try Descriptor.open("\(group)/cgroup.procs", O_WRONLY).writeAll(Array("0".utf8))
-        }
-    }
-
     /// Replaces the real machine's units with the host's own; call it once the host's file system is mounted.
     func installUnits() throws(LabError) {
+        guard LabFiles.exists(Self.program) else { throw .failed("\(Self.program) is not installed") }
         guard let path = specification.systemdUnit, let unit = LabFiles.read(path) else {
             throw .failed("cannot read \(specification.systemdUnit ?? "the agent's unit")")
         }
@@ -96,17 +82,15 @@ struct HostSystemd {
 
     /// Turns the calling process into systemd; returns only by throwing.
     func execute() throws(LabError) {
-        guard let unshare = Invocation.find("unshare") else { throw .failed("the program “unshare” is not installed") }
         let script: String = """
             exec >/dev/null
-            mount -t cgroup2 cgroup2 /sys/fs/cgroup
             exec setpriv --bounding-set=-sys_time,-sys_module,-sys_rawio env -i container=haven-lab \
               \(Self.program) --system --unit=multi-user.target --log-target=null --show-status=no
             """
-        let arguments: [String] = [unshare, "--cgroup", "sh", "-ec", script]
+        let arguments: [String] = ["sh", "-ec", script]
         let copies: [UnsafeMutablePointer<CChar>?] = arguments.map { strdup($0) } + [nil]
-        execv(unshare, copies)
-        throw .failed("cannot execute \(unshare) (error \(haven_errno()))")
+        execv("/bin/sh", copies)
+        throw .failed("cannot execute /bin/sh (error \(haven_errno()))")
     }
 
     /// Waits until systemd has started what is enabled.
@@ -121,23 +105,5 @@ struct HostSystemd {
             Pause.until(Clock.monotonic() + Self.interval)
         }
         throw .failed("systemd failed to boot on \(machine): \(LabFiles.read(paths.console(machine)) ?? "")")
-    }
-
-    /// Removes the control group of a host whose processes were killed; does nothing if it has none.
-    static func removeGroup(of machine: String, paths: LabPaths) throws(LabError) {
-        let file: String = paths.controlGroup(machine)
-        guard let group = LabFiles.read(file), !group.isEmpty else { return }
-        let deadline: Instant = Clock.monotonic() + HostPower.timeLimit
-        // A group stays busy until the kernel has ended its last process.
-        while !removeTree(group) {
-            guard Clock.monotonic() < deadline else { throw .failed("cannot remove the cgroup \(group)") }
-            Pause.until(Clock.monotonic() + interval)
-        }
-        LabFiles.remove(file)
-    }
-
-    private static func removeTree(_ group: String) -> Bool {
-        for name in listDirectory(group) { _ = removeTree("\(group)/\(name)") }
-        return rmdir(group) == 0 || !LabFiles.exists(group)
     }
 }

@@ -149,7 +149,7 @@ extension Lab {
     /// Everything of a lab that runs is in one of its network namespaces, so no list of processes has to be right.
     private static func removeEverything(_ paths: LabPaths) throws(LabError) {
         for namespace in paths.namespaces() { try NetworkNamespace.remove(namespace) }
-        for machine in listDirectory(paths.machine("")) { try HostSystemd.removeGroup(of: machine, paths: paths) }
+        for machine in listDirectory(paths.machine("")) { try HostCgroup(paths: paths, machine: machine).remove() }
         try SharedDisk(paths: paths).remove()
         LabFiles.remove(paths.root)
     }

@@ -39,6 +39,11 @@ public struct LabHost: Sendable {
             nsenter,
             ["--target=\(first.pid)", "--mount", "--uts", "--ipc", "--net", "--pid", "--"] + words
         )
+        // systemd owns the cgroups of its host, and starts the agent itself.
+        if !HostSystemd(specification: specification, paths: paths, machine: name).isWanted {
+            call.cgroup = HostCgroup(paths: paths, machine: name).current
+            if call.cgroup != nil { call.arguments.insert("--cgroup", at: 1) }
+        }
         call.environment = Self.environment(specification)
         return call
     }

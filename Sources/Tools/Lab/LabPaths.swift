@@ -18,7 +18,7 @@ struct LabPaths: Sendable {
     func machine(_ name: String) -> String { "\(root)/machines/\(name)" }
     func processFile(_ name: String) -> String { "\(machine(name))/pid" }
     func console(_ name: String) -> String { "\(machine(name))/console.log" }
-    /// Holds the path of the control group of a host with systemd.
+    /// Holds the path of the host's cgroup.
     func controlGroup(_ name: String) -> String { "\(machine(name))/cgroup" }
     func cableOut(_ name: String) -> String { "\(machine(name))/cable-out" }
     /// Survives power cycles.

@@ -97,6 +97,16 @@ extension IntegrationTests {
         {
             let cluster = try TestCluster.current()
             try cluster.shell("ctl3", "getent group haven || groupadd --system haven")
+            try cluster.shell(
+                "ctl3",
+                """
+                haven resource create App process command="/bin/sh -c 'setsid -f env -i sleep 4713; sleep 999'" --disabled
+                haven constraint location App avoids ctl1 ctl2
+                haven resource enable App
+                """
+            )
+            let daemon = "grep -q havend.service/haven-resources/App.resource /proc/$(pgrep -xf 'sleep 4713')/cgroup"
+            try cluster.wait("the daemon is in its cgroup") { try cluster.run("ctl3", ["sh", "-c", daemon]).isSuccess }
             // More than systemd's default limit of five starts.
             for _ in 0..<7 {
                 let pid = try cluster.shell("ctl3", "systemctl show -p MainPID --value havend")
@@ -108,6 +118,10 @@ extension IntegrationTests {
             }
             try cluster.waitUntil("ctl3 is back", on: "ctl3") { $0.online.count == 3 }
             try cluster.wait("the guard runs") { try cluster.run("ctl3", ["pgrep", "-x", "haven-guard"]).isSuccess }
+            try cluster.haven("ctl3", "resource", "delete", "App")
+            try cluster.wait("the daemon is gone") {
+                try !cluster.run("ctl3", ["pgrep", "-xf", "sleep 4713"]).isSuccess
+            }
             let environments = "for pid in $(pgrep '^haven-'); do cat /proc/$pid/environ || true; done"
             let inherited = try cluster.shell("ctl3", environments)
             #expect(inherited.contains("INVOCATION_ID") && !inherited.contains("NOTIFY_SOCKET"))

@@ -83,6 +83,25 @@ final class Node {
 
 @Suite(.enabled(if: Node.isPossible, "needs root for a network namespace of its own"), .timeLimit(.minutes(1)))
 struct GuardTests {
+    @Test(.enabled(if: Cgroup.own.map { access($0.path, W_OK) == 0 } == true, "needs a writable cgroup v2"))
+    func `A leased process without the mark is killed by its cgroup`() async throws {
+        try await Node.run { node in
+            let home = try #require(Cgroup.own).child(node.name)
+            try home.create()
+            defer { #expect(eventually { home.remove() }) }
+            var cgroups = ResourceCgroups()
+            try cgroups.establish(in: home, record: NodeGuard.cgroupRecord(ofList: node.path))
+            var invocation = Invocation("/bin/sleep", ["100"])
+            invocation.cgroup = cgroups.prepare(node.name)
+            let child = try ChildProcess(invocation)
+            node.list.leased = [node.name]
+            try node.list.write(node.path)
+            var nodeGuard = try node.makeGuard()
+            _ = nodeGuard.pass(now: Clock.monotonic())
+            #expect(try child.wait(until: Clock.monotonic() + .seconds(20)) { $0.exit == .killed(signal: SIGKILL) })
+        }
+    }
+
     @Test
     func `While the lease holds nothing is touched, and the guard wakes when it ends`() async throws {
         try await Node.run { node in

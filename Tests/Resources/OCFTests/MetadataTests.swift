@@ -243,7 +243,7 @@ struct OCFTests {
         #expect(environment.variables(describing: specification)["HA_SBIN_DIR"] == nil)
         (environment.tools, environment.socket) = ("/run/haven/tools", "/run/haven/agent.sock")
         let variables = environment.variables(describing: specification)
-        #expect(variables["PATH"]?.hasPrefix("/run/haven/tools:/usr/sbin:") == true)
+        #expect(variables["PATH"]?.hasPrefix("/run/haven/tools:/usr/local/sbin:/usr/local/bin:/usr/sbin:") == true)
         #expect(variables["HA_SBIN_DIR"] == "/run/haven/tools" && variables["HAVEN_SOCKET"] == "/run/haven/agent.sock")
     }
 }

@@ -24,12 +24,14 @@ final class Stand: Sendable {
     init(
         _ scratch: TemporaryDirectory,
         ocfRoot: String? = nil,
+        cgroups: ResourceCgroups = ResourceCgroups(),
         keeper: AddressKeeper? = nil,
         systemd: (systemctl: String, directory: String)? = nil
     ) throws {
         var settings = RunnerSettings(node: "n1", nodeNumber: NodeID(1))
         settings.stateDirectory = "\(scratch.path)/run/resources"
         settings.logDirectory = "\(scratch.path)/log"
+        (settings.cgroups, settings.environmentFile) = (cgroups, "\(scratch.path)/environment")
         if let ocfRoot { settings.ocfRoot = ocfRoot }
         if let systemd { (settings.systemctl, settings.systemdDirectory) = systemd }
         let (stream, feed) = AsyncStream.makeStream(of: RunnerEvent.self)
@@ -84,6 +86,7 @@ final class Stand: Sendable {
         for await event in events {
             if case .ended(let end) = event, end.operation == number { return end }
             if case .warning(let text) = event, text.hasSuffix("remove that ordering") { continue }
+            if case .warning(let text) = event, text.contains("its stop left running") { continue }
             throw Unexpected(event: event)
         }
         throw CancellationError()

@@ -75,7 +75,7 @@ struct ProcessTests {
         let app = shell(scratch.resource("app"), script)
         #expect(try await stand.run(.start, app) == .succeeded)
         let pids = [try await pid(), try await pid("member"), try await pid("escaped")]
-        #expect(try await stand.run(.stop, app, within: .milliseconds(200)) == .succeeded)
+        #expect(try await stand.run(.stop, app, within: .milliseconds(200)) == .timedOut)
         for pid in pids { #expect(isGone(pid)) }
     }
 

@@ -5,6 +5,7 @@ import ClusterSetup
 import Consensus
 import FenceRunner
 import Foundation
+import Guard
 import LinuxIO
 import Logging
 import NodeCore
@@ -253,6 +254,14 @@ struct AgentParts {
         let name = identity.own?.name ?? identity.node.description
         var settings = RunnerSettings(node: name, nodeNumber: identity.node)
         settings.stateDirectory = options.paths.resources
+        let record: String = NodeGuard.cgroupRecord(ofList: options.paths.guardList)
+        settings.cgroups = ResourceCgroups(record: record)
+        do {
+            guard let home: Cgroup = Cgroup.own else { throw AgentFailure("cgroup v2 is not mounted") }
+            try settings.cgroups.establish(in: home, record: record)
+        } catch {
+            log.warning("cannot track resources by cgroup (\(error)); a kill can miss daemons such as nginx")
+        }
         settings.agentSocket = options.paths.socket
         settings.agentLog = { resource, action, line in
             let level: Logger.Level =

@@ -2,6 +2,7 @@ import ClusterModel
 import Glibc
 import KeepalivedConfig
 import LinuxIO
+import Logging
 import Primitives
 import Processes
 import RequestCore
@@ -25,19 +26,29 @@ final class ManagerWatch {
     private static let mostMessages: Int = 4096
     private static let longestFile: Int = 2 << 20
 
+    /// Pacemaker's daemons go on without `pacemakerd`; these two run as root, unlike its controller and scheduler.
+    private static let pacemakerDaemons: [String] = ["pacemakerd", "pacemaker-execd"]
+
     private let loop: EventLoop
+    private let log: Logger
+    private var unreadable: Set<String> = []
     private let report: @Sendable (ManagerClaims) -> Void
     private var claims: ManagerClaims = ManagerClaims()
     private var readAt: Instant?
     private var isContested: Bool = false
     private var timer: EventLoop.Token?
 
-    static func start(report: @escaping @Sendable (ManagerClaims) -> Void) throws(SystemError) -> Worker<Message> {
-        try Worker(name: "manager-watch", limit: mostMessages) { ManagerWatch(loop: $0, report: report).receive }
+    static func start(
+        log: Logger,
+        report: @escaping @Sendable (ManagerClaims) -> Void
+    ) throws(SystemError) -> Worker<Message> {
+        try Worker(name: "manager-watch", limit: mostMessages) {
+            ManagerWatch(loop: $0, log: log, report: report).receive
+        }
     }
 
-    private init(loop: EventLoop, report: @escaping @Sendable (ManagerClaims) -> Void) {
-        (self.loop, self.report) = (loop, report)
+    private init(loop: EventLoop, log: Logger, report: @escaping @Sendable (ManagerClaims) -> Void) {
+        (self.loop, self.log, self.report) = (loop, log, report)
     }
 
     private func receive(_ message: Message) {
@@ -58,17 +69,28 @@ final class ManagerWatch {
         timer = loop.schedule(at: next) { [weak self] in self?.read() }
     }
 
-    /// A configuration that cannot be read counts as unchanged.
+    /// A process table or a configuration that cannot be read counts as unchanged.
     private func read() {
-        let running: [String: [Int32]] = ProcessTable.running(["pacemakerd", "keepalived"])
-        var current: ManagerClaims = ManagerClaims()
-        if let pid: Int32 = running["pacemakerd"]?.first { current.pacemaker = Self.cib(of: pid) ?? claims.pacemaker }
+        defer { schedule() }
+        let running: [String: [Int32]]? = try? ProcessTable.running(Set(Self.pacemakerDaemons + ["keepalived"]))
+            .mapValues { try $0.filter(ProcessTable.belongsToRoot) }
+        guard let running else { return }
+        var (current, failed): (ManagerClaims, Set<String>) = (ManagerClaims(), [])
+        if let pid: Int32 = Self.pacemakerDaemons.compactMap({ running[$0]?.first }).first {
+            let primitives: [ManagerClaims.Primitive]? = Self.cib(of: pid)
+            if primitives == nil { failed.insert("Pacemaker") }
+            current.pacemaker = primitives ?? claims.pacemaker
+        }
         for pid in running["keepalived"] ?? [] {
-            current.keepalived.formUnion(Self.addresses(ofKeepalived: pid) ?? claims.keepalived)
+            let addresses: Set<IPAddress>? = Self.addresses(ofKeepalived: pid)
+            if addresses == nil { failed.insert("keepalived") }
+            current.keepalived.formUnion(addresses ?? claims.keepalived)
+        }
+        for name in failed.subtracting(exchange(&unreadable, with: failed)) {
+            log.warning("cannot read the configuration of the running \(name); stop it if it has Haven's resources")
         }
         if current != claims { report(current) }
         (claims, readAt) = (current, Clock.monotonic())
-        schedule()
     }
 
     /// The stored CIB serves while Pacemaker starts, or if it runs in a container.
@@ -81,14 +103,14 @@ final class ManagerWatch {
                 return ManagerClaims.primitives(inCIB: result.output.bytes)
             }
         }
-        return readFile("/proc/\(pid)/root/var/lib/pacemaker/cib/cib.xml", limit: limit).flatMap(
+        return readRegularFile("/proc/\(pid)/root/var/lib/pacemaker/cib/cib.xml", limit: limit).flatMap(
             ManagerClaims.primitives
         )
     }
 
     private static func addresses(ofKeepalived pid: Int32) -> Set<IPAddress>? {
         func text(_ path: String) -> String? {
-            readFile(path, limit: longestFile).map { String(decoding: $0, as: UTF8.self) }
+            readRegularFile(path, limit: longestFile).map { String(decoding: $0, as: UTF8.self) }
         }
         func resolve(_ path: String, in directory: String) -> String {
             path.hasPrefix("/") ? "/proc/\(pid)/root\(path)" : "\(directory)/\(path)"

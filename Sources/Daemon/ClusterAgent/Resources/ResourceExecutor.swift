@@ -29,7 +29,7 @@ final class ResourceExecutor {
     private let incarnation: Incarnation
 
     init(_ parts: AgentParts) throws(SystemError) {
-        managerWatch = try ManagerWatch.start { [inbox = parts.inbox] in inbox.put(.managerClaims($0)) }
+        managerWatch = try ManagerWatch.start(log: parts.log) { [inbox = parts.inbox] in inbox.put(.managerClaims($0)) }
         incarnation = parts.core.incarnation
         node = parts.identity.node
         operations = parts.operations

@@ -10,23 +10,25 @@ struct HAProxyControl {
     /// On the master socket, this selects the current worker.
     private let prefix: String
 
-    private static var isListening: Bool { RunningProcess.sockets(of: "haproxy").contains(where: \.isListening) }
+    private static var isListening: Bool {
+        get throws { try RunningProcess.sockets(of: "haproxy").contains(where: \.isListening) }
+    }
 
     static func softStop(_ service: SystemService) throws {
         try service.control("disable")
-        guard isListening else { return }
+        guard try isListening else { return }
         try service.forbidRestart()
         try service.control("kill", "--kill-who=main", "--signal=SIGUSR1")
-        try Polling.wait(TakeoverLimits.reaction) { isListening ? ["HAProxy still listens after SIGUSR1"] : [] }
+        try Polling.wait(TakeoverLimits.reaction) { try isListening ? ["HAProxy still listens after SIGUSR1"] : [] }
     }
 
     static func start(_ service: SystemService) throws {
         try service.allowRestart()
-        if isListening { return }
-        func pending() -> [String] { isListening ? [] : ["HAProxy does not listen; check \(service.unit)"] }
+        if try isListening { return }
+        func pending() throws -> [String] { try isListening ? [] : ["HAProxy does not listen; check \(service.unit)"] }
         // A reload keeps the connections that it is still finishing, but has no effect if it exits at that moment.
         if (try? service.control("reload-or-restart")) != nil,
-            Polling.remainder(after: TakeoverLimits.reaction, pending).isEmpty
+            try Polling.remainder(after: TakeoverLimits.reaction, pending).isEmpty
         {
             return
         }
@@ -75,8 +77,10 @@ struct HAProxyControl {
 extension HAProxyControl {
     /// Nil if HAProxy accepts no connections, or has no socket with the level `admin`.
     init?(statsSockets: [String]) {
-        guard Self.isListening else { return nil }
-        let masters: [String] = RunningProcess.all(named: "haproxy").flatMap { $0.arguments.values(after: "-S") }
+        guard (try? Self.isListening) == true,
+            let processes: [RunningProcess] = try? RunningProcess.all(named: "haproxy")
+        else { return nil }
+        let masters: [String] = processes.flatMap { $0.arguments.values(after: "-S") }
             .map { String($0.trimmingPrefix("unix@").prefix { $0 != "," }) }.filter { $0.hasPrefix("/") }
         let candidates: [HAProxyControl] =
             statsSockets.map { HAProxyControl(path: $0, prefix: "") }

@@ -24,18 +24,18 @@ struct InterfaceAddress {
 
 /// Stops and starts the keepalived of this node while its addresses keep serving.
 enum KeepalivedControl {
-    private static var isRunning: Bool { !RunningProcess.all(named: "keepalived").isEmpty }
+    private static var isRunning: Bool { get throws { try !RunningProcess.all(named: "keepalived").isEmpty } }
 
     /// An orderly stop would remove the addresses.
     static func kill(_ service: SystemService) throws {
         try service.control("disable")
-        guard isRunning else { return }
+        guard try isRunning else { return }
         try service.forbidRestart()
         // Otherwise the VRRP process could notice the death of its parent, and stop in order.
         try service.control("kill", "--signal=SIGSTOP")
         // systemctl reports an error if the control group empties while it signals the processes.
         try? service.control("kill", "--signal=SIGKILL")
-        try Polling.wait(TakeoverLimits.reaction) { isRunning ? ["keepalived still runs after SIGKILL"] : [] }
+        try Polling.wait(TakeoverLimits.reaction) { try isRunning ? ["keepalived still runs after SIGKILL"] : [] }
         try service.control("stop")
         // This fails if systemd has unloaded the unit already.
         try? service.control("reset-failed")
@@ -47,7 +47,7 @@ enum KeepalivedControl {
     /// Meanwhile they are on the loopback interface, where the node accepts their packets just the same.
     static func startOnHolder(_ service: SystemService, of addresses: Set<IPAddress>) throws {
         let held: [InterfaceAddress] = try InterfaceAddress.all().filter { addresses.contains($0.address) }
-        if held.isEmpty || isRunning { return }
+        if try held.isEmpty || isRunning { return }
         for entry in held where !entry.isOnLoopback {
             try SystemProgram.run("ip", ["address", "replace", "\(entry.address)", "dev", "lo"])
             try entry.remove()

@@ -26,7 +26,7 @@ enum NodeHandler {
         case .haproxyState(let sockets): return HAProxyControl(statsSockets: sockets)?.state() as HAProxyState?
         case .proxyConnections(let ports):
             let numbers: Set<UInt16> = Set(ports.map(\.endpoint.port))
-            return RunningProcess.sockets(of: "haven-proxy").count {
+            return try RunningProcess.sockets(of: "haven-proxy").count {
                 numbers.contains($0.local.port) && !ParkedBinds.contains($0.local)
             }
         case .change(let change):
@@ -42,6 +42,7 @@ enum NodeHandler {
     private static func perform(_ change: NodeChange, _ session: Session) throws {
         let agent: AgentService = AgentService(paths: .standard)
         switch change {
+        case .carryOverEnvironment: try PacemakerEnvironment.read().carryOver()
         case .pinPorts(let ports): try PortPin.set(ports)
         case .unpinPorts(let ports): try PortPin.clear(ports)
         case .softStopHAProxy(let unit): try HAProxyControl.softStop(SystemService(unit: unit))

@@ -30,6 +30,8 @@ enum NodeRequest: Codable {
 ///
 /// Repeating it does no harm.
 enum NodeChange: Codable {
+    /// Gives Haven's resource and fence agents the site's variables that Pacemaker's have.
+    case carryOverEnvironment
     case pinPorts([SharedPort])
     case unpinPorts([SharedPort])
     case softStopHAProxy(unit: String)

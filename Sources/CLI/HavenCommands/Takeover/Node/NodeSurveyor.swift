@@ -37,7 +37,7 @@ final class NodeSurveyor {
             case .haproxy: try readHAProxy(process)
             }
         }
-        for name in Self.corosyncClients where !RunningProcess.all(named: name).isEmpty {
+        for name in Self.corosyncClients where try !RunningProcess.all(named: name).isEmpty {
             survey.faults.append("\(name) runs and needs Corosync, which a takeover stops; migrate with haven import")
         }
         return survey
@@ -45,7 +45,7 @@ final class NodeSurveyor {
 
     /// Records the program's service, and returns its main process if it runs.
     private func findService(of program: FormerProgram) throws -> RunningProcess? {
-        let processes: [RunningProcess] = RunningProcess.all(named: program.processName)
+        let processes: [RunningProcess] = try RunningProcess.all(named: program.processName)
         let service: SystemService = SystemService(unit: processes.first?.unit ?? "\(program.rawValue).service")
         let mainID: Int32? = Int32(try service.property("MainPID"))
         let main: RunningProcess? = processes.first { $0.id == mainID }
@@ -80,7 +80,7 @@ final class NodeSurveyor {
         guard chdir(directory) == 0 else { throw CommandFailure(.failed, "cannot enter HAProxy's \(directory)") }
         survey.haproxyInputs = process.arguments.values(after: "-f", includingRest: true)
         survey.haproxyEnvironment = process.environment
-        survey.haproxyPorts = Set(RunningProcess.sockets(of: "haproxy").filter(\.isListening).map(\.local))
+        survey.haproxyPorts = Set(try RunningProcess.sockets(of: "haproxy").filter(\.isListening).map(\.local))
         let result: CombinedImport = try recordImport(of: survey.haproxyInputs, environment: process.environment)
         survey.haproxyState = HAProxyControl(statsSockets: result.configuration.properties.statsSockets ?? [])?.state()
     }

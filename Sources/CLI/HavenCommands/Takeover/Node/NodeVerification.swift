@@ -47,7 +47,7 @@ struct NodeVerification: Codable {
 
     /// Logs in to each device and reads the power state of its nodes.
     private static func check(_ devices: [FenceDevice]) throws -> [String] {
-        let runner: FenceRunner = try FenceRunner { _ in }
+        let runner: FenceRunner = try FenceRunner(variables: try PacemakerEnvironment.read().variables) { _ in }
         defer { runner.shutDown() }
         let results: Mutex<[String: Result<DeviceReport, FenceFailure>]> = Mutex([:])
         for device in devices {

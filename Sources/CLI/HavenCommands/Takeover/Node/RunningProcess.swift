@@ -5,15 +5,19 @@ import Processes
 struct RunningProcess {
     let id: Int32
 
+    /// The programs that work only as root; load balancers drop their privileges, and Corosync can.
+    private static let privileged: Set<String> = ["keepalived", "pacemakerd", "sbd", "dlm_controld"]
+
     /// The processes of a program in this network namespace.
-    static func all(named name: String) -> [RunningProcess] {
-        ProcessTable.running([name])[name, default: []].map { RunningProcess(id: $0) }
+    static func all(named name: String) throws -> [RunningProcess] {
+        try ProcessTable.running([name])[name, default: []]
+            .filter { try !privileged.contains(name) || ProcessTable.belongsToRoot($0) }.map { RunningProcess(id: $0) }
     }
 
     /// The TCP sockets that the processes of a program have open.
-    static func sockets(of name: String) -> [TCPSocket] {
+    static func sockets(of name: String) throws -> [TCPSocket] {
         var open: Set<String> = []
-        for process in all(named: name) {
+        for process in try all(named: name) {
             open.formUnion(listDirectory("/proc/\(process.id)/fd").compactMap { process.link("fd/\($0)") })
         }
         return ["/proc/net/tcp", "/proc/net/tcp6"]

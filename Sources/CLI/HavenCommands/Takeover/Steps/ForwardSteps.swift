@@ -51,6 +51,7 @@ struct ForwardSteps {
         }
         try context.change(.haproxy, on: enabled) { .setEnabled(false, units: [$0]) }
         try context.change(.haproxy) { _ in .pinPorts(journal.ports) }
+        try context.change(.pacemaker) { _ in .carryOverEnvironment }
         try apply(configuration, result.imported)
         context.journal.loaded = try session.configuration().0
         if journal.has(.haproxy) { try PortHandover(context: context).waitForProxies() }
