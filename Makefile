@@ -66,6 +66,12 @@ database-lab: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages takeover databases
 	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Takeover/databases/run
 
+# Compares what resource and fence agents inherit under Pacemaker and under Haven. Needs root; takes HAVEN_BIN too.
+.PHONY: agent-environment
+agent-environment: ground $(if $(HAVEN_BIN),,build)
+	@.ci/system-packages takeover
+	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Takeover/environment/run
+
 # Syncs a haproxy.cfg of our own (edge), OpenStack-Ansible's and kolla-ansible's to a lab cluster, changes it, renews a
 # certificate and drains servers with Ansible, under load. Needs root. SITES=kolla selects one, HAVEN_BIN=directory
 # tests those programs without a build.
