@@ -17,6 +17,8 @@ public struct HealthMemory: Hashable, Codable, Sendable {
     public var agent: AgentOpinion
     /// Since when its state is what it is, in milliseconds since 1970.
     public var since: Int64
+    /// True if the cluster took it out of rotation and it has not returned yet; nil otherwise.
+    public var wasTakenOut: Bool?
 
     /// Whether it is about this server.
     public func isAbout(_ server: Server) -> Bool { endpoint == server.endpoint && path == server.path }

@@ -132,6 +132,8 @@ struct ServerDrainsTests {
         #expect(withdrawn("fs", .resource) == ["fs@a", "fs@", "app@a", "app@"])
         #expect(withdrawn("api:a", .resource) == ["api@a"])
         #expect(withdrawn("api:a", .node) == ["fs@a", "app@a", "api@a", "@a"])
+        for index in listener.servers.indices.dropFirst() { listener.servers[index].isBackup = true }
+        #expect(withdrawn("app", nil, standby: ["@a"]) == ["@a"])
         listener.stick = Stickiness(.destination)
         #expect(withdrawn("app", nil, standby: ["@a"]) == ["@a"])
         configuration.resources[1].enabled = false

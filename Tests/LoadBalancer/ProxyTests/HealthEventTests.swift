@@ -287,6 +287,32 @@ struct HealthEventTests {
         #expect(try later.get("/")["x-server"] == "s2")
     }
 
+    @Test(arguments: [NodeCondition.standby, .lost, .stopped])
+    func `Sessions follow the active server when the cluster changes it`(condition: NodeCondition) throws {
+        let agent = try ScriptedServer { $0.send("up\n") }
+        let proxy = try TestProxy(threads: 2)
+        let (endpoint, plan) = try pair(proxy, agent: agent) {
+            $0.servers[0].check = ServerCheck()
+            $0.servers[0].check?.inter = 200
+        }
+        let first = try TestClient(endpoint)
+        #expect(try first.get("/")["x-server"] == "s1")
+        var away = PlannedListener(plan.listener, nodes: ["s1": condition])
+        try proxy.apply([away])
+        if condition == .standby {
+            #expect(try TestClient(endpoint).get("/")["x-server"] == "s1" && first.get("/")["x-server"] == "s1")
+            away.withdraw("s1")
+            try proxy.apply([away])
+        }
+        #expect(first.isClosed())
+        let second = try TestClient(endpoint)
+        #expect(try second.get("/")["x-server"] == "s2")
+        try proxy.apply([plan])
+        #expect(try proxy.eventually { $0.listeners[0].servers[0].status == .up })
+        #expect(second.isClosed())
+        #expect(try TestClient(endpoint).get("/")["x-server"] == "s1")
+    }
+
     // MARK: Tracking
 
     @Test

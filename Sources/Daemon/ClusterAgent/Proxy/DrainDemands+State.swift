@@ -35,7 +35,7 @@ extension DrainDemands {
             guard let drain: AssignmentDrain = stop.drain, drain.scope == .node else { continue }
             if drain.id < byNode[stop.node]?.drain?.id ?? .max { byNode[stop.node] = stop }
         }
-        for planned in listeners where !stops.isEmpty || planned.listener.sticksTogether {
+        for planned in listeners where !stops.isEmpty || planned.listener.hasSingleWriter {
             let listener: Listener = planned.listener
             let hasAvailable: Bool = listener.servers.contains { planned.node(of: $0.name) == .available }
             for server in listener.servers where !planned.node(of: server.name).isGone {
@@ -45,7 +45,7 @@ extension DrainDemands {
                 let stopsService: Bool = !causes.isEmpty
                 if let oldest: Stop = node.flatMap({ byNode[$0] }) { causes.append(oldest) }
                 let isOnStandby: Bool = planned.node(of: server.name) == .standby
-                guard !causes.isEmpty || (listener.sticksTogether && isOnStandby && hasAvailable) else { continue }
+                guard !causes.isEmpty || (isOnStandby && hasAvailable && listener.hasSingleWriter) else { continue }
                 servers[ServerKey(listener: listener.name, server: server.name)] = Demand(
                     drain: causes.compactMap(\.drain?.id).min(),
                     cuts: listener.cutsOnWithdrawal(server),

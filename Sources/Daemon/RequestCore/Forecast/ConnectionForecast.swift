@@ -82,14 +82,36 @@ struct ConnectionForecast {
                 to: condition(of: successor, in: after)
             )
         }
+        let writer: (former: String, next: String)? = writerChange(of: old, becoming: new)
         return binds
             + old.servers.compactMap { server in
                 var fate: (Entry.Outcome, String)? = fate(of: server, becoming: successors[server.name], in: new)
                 if let returning, fate?.0 != .end, successors[server.name]?.isBackup == true {
                     fate = (.end, "\(returning.name) returns, with on-marked-up shutdown-backup-sessions")
                 }
+                if let writer, fate?.0 != .end, server.name == writer.former {
+                    fate = (.end, "\(writer.next) becomes the active server")
+                }
                 return fate.map { Entry($0, listener: old.name, server: server.name, reason: $1) }
             }
+    }
+
+    /// How a standby or its end changes the active server of a pool with one server and backups.
+    private func writerChange(of old: Listener, becoming new: Listener) -> (former: String, next: String)? {
+        guard new.isActiveBackup else { return nil }
+        var watch: ActiveServerWatch = ActiveServerWatch()
+        func members(of listener: Listener, in state: ClusterState) -> [ActiveServerWatch.Member] {
+            listener.servers.map { server in
+                .init(
+                    server.name,
+                    .init(condition(of: server, in: state), isBackup: server.isBackup),
+                    wasTakenOut: [before, after].contains { condition(of: server, in: $0).node == .standby }
+                )
+            }
+        }
+        _ = watch.update(members(of: old, in: before))
+        guard let former: String = watch.active, !watch.update(members(of: new, in: after)).isEmpty else { return nil }
+        return watch.active.map { (former, $0) }
     }
 
     private func fate(of old: Server, becoming new: Server?, in listener: Listener) -> (Entry.Outcome, String)? {

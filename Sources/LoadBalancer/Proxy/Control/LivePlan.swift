@@ -12,6 +12,7 @@ import Rules
 final class LiveListener {
     let id: Int32
     let planned: PlannedListener
+    private let isActiveBackup: Bool
     /// Where it listens.
     let places: [ListeningPlace]
     var servers: [LiveServer] { didSet { image = nil } }
@@ -33,6 +34,27 @@ final class LiveListener {
     /// Set when the plan is applied, because it depends on other listeners.
     var routing: Routing?
     var history: AvailabilityHistory = AvailabilityHistory()
+    private var writer: ActiveServerWatch = ActiveServerWatch()
+
+    /// Takes over what outlasts a change of the plan.
+    func succeed(_ known: LiveListener) {
+        history = known.history
+        if isActiveBackup { writer = known.writer }
+    }
+
+    /// Keeps the sessions of a pool with one server and backups together when the cluster changes that server.
+    func followActiveServer() {
+        guard isActiveBackup else { return }
+        let members: [ActiveServerWatch.Member] = servers.map {
+            let candidate: ActiveServers.Candidate = .init($0.condition, isBackup: $0.configuration.isBackup)
+            return .init($0.configuration.name, candidate, wasTakenOut: $0.wasTakenOut || $0.isTakenOut)
+        }
+        for index in writer.update(members) { servers[index].sessions &+= 1 }
+        for (index, server) in servers.enumerated() {
+            let isOut: Bool = server.isTakenOut || server.wasTakenOut && !server.condition.isEligible
+            if isOut != server.wasTakenOut { servers[index].wasTakenOut = isOut }
+        }
+    }
 
     /// Records whether a server takes new clients; as in HAProxy, a pool without servers is not down.
     func noteAvailability() {
@@ -46,12 +68,14 @@ final class LiveListener {
         let hasOther: Bool = servers.contains { $0.node != .standby && $0.condition.isEligible }
         var hasChanged: Bool = false
         for index in servers.indices where servers[index].node == .standby {
-            let isNeeded: Bool = !hasOther && servers[index].conditionWithoutStandby.isEligible
+            // The active server keeps its role until the agent has let its queries finish and withdraws it.
+            let isWriter: Bool = isActiveBackup && writer.active == servers[index].configuration.name
+            let isNeeded: Bool = (!hasOther || isWriter) && servers[index].conditionWithoutStandby.isEligible
             guard isNeeded != servers[index].isLastResort else { continue }
             servers[index].isLastResort = isNeeded
             hasChanged = true
-            // A single writer must not keep sessions beside its replacement. With `stick on dst` the agent switches it.
-            if hasOther, !planned.listener.sticksTogether,
+            // A single writer must not keep sessions beside its replacement. The agent switches those that it knows.
+            if hasOther, !planned.listener.hasSingleWriter,
                 planned.listener.cutsOnWithdrawal(servers[index].configuration)
             {
                 servers[index].sessions &+= 1
@@ -81,6 +105,7 @@ final class LiveListener {
     init(id: Int32, planned: PlannedListener, servers: [LiveServer], created: Instant, host: KeepAliveOptions.Timing) {
         self.id = id
         self.planned = planned
+        isActiveBackup = planned.listener.isActiveBackup
         places = planned.listener.places
         self.servers = servers
         self.created = created

@@ -12,6 +12,8 @@ struct LiveServer {
     var health: HealthMachine
     /// Whether it takes new clients despite its node's standby, because no other server of its pool can.
     var isLastResort: Bool = false
+    /// See `ActiveServerWatch.Member`; set only in a pool with one server and backups.
+    var wasTakenOut: Bool = false
     /// Whether its checks want no new clients for it.
     var isStopping = false
     /// Whether its service was started and its checks have not brought it up yet.
@@ -69,6 +71,11 @@ struct LiveServer {
         )
     }
 
+    /// Whether the cluster keeps it out of rotation, or has yet to start its service.
+    var isTakenOut: Bool {
+        node != .available || isStarting || configuration.resource != nil && condition.status == .down
+    }
+
     /// Its condition if its node were not in standby.
     var conditionWithoutStandby: ServerCondition {
         var result: ServerCondition = condition
@@ -111,6 +118,7 @@ struct LiveServer {
             since: since
         )
         memory.path = configuration.path
+        memory.wasTakenOut = wasTakenOut ? true : nil
         return memory
     }
 
@@ -184,6 +192,7 @@ struct LiveServer {
         isStopping = memory.isStopping
         agent = memory.agent
         since = memory.since
+        if memory.wasTakenOut == true { wasTakenOut = true }
         isKnown = true
     }
 

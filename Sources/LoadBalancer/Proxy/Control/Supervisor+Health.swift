@@ -143,6 +143,7 @@ extension Supervisor {
                 Journal.write(line, priority: status == .down ? .warning : .notice)
             }
             listeners[listener].noteAvailability()
+            listeners[listener].followActiveServer()
             guard isBack else { continue }
             for server in listeners[listener].servers.indices
             where listeners[listener].servers[server].configuration.isBackup {

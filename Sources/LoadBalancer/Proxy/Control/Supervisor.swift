@@ -295,7 +295,7 @@ final class Supervisor {
             created: known?.created ?? Clock.monotonic(),
             host: hostKeepAlive
         )
-        live.history = known?.history ?? live.history
+        if let known { live.succeed(known) }
         live.encrypt(after: known)
         live.compileRules(known: known, cache: patterns)
         return live

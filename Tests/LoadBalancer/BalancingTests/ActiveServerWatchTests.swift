@@ -1,0 +1,24 @@
+import Balancing
+import LoadBalancerModel
+import Testing
+
+@Suite
+struct ActiveServerWatchTests {
+    /// Each state has a server and two backups: up, down by checks, taken out by the cluster, or back from that.
+    @Test(arguments: [
+        ("uuu ouu", [0, 2]), ("ouu buu", [1, 2]), ("duu dou", [0, 1]), ("dou dbu", [0, 2]), ("udd odd oud", [0, 2]),
+        ("uuu duu", []), ("duu uuu", []), ("uuu uou", []), ("uou ubu", []), ("udd odd bdd", []), ("ouu", []),
+    ])
+    func `Sessions end only when the cluster changes the active server`(states: String, expected: [Int]) {
+        var watch = ActiveServerWatch()
+        let ended = states.split(separator: " ").flatMap { state in
+            watch.update(
+                state.enumerated().map { index, letter in
+                    let condition = ServerCondition(admin: .ready, isHealthy: "ub".contains(letter))
+                    return .init("\(index)", .init(condition, isBackup: index > 0), wasTakenOut: "ob".contains(letter))
+                }
+            )
+        }
+        #expect(ended == expected)
+    }
+}
