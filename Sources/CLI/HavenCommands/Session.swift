@@ -30,6 +30,8 @@ public struct Session {
     public var sendWithin: ((AdminRequest, _ seconds: Int) throws(AdminClientError) -> AdminResponse)?
     /// The terminal to ask the operator on; nil if there is none. The argument says whether standard input was data.
     public var prompt: (_ hasReadInput: Bool) -> Prompt? = { _ in nil }
+    /// Whether changes go to a file instead of the cluster.
+    var isStaged: Bool = false
 
     /// Joins all.
     public init(
@@ -86,9 +88,9 @@ public struct Session {
         for note in try Self.notes(of: response) { print(note) }
     }
 
-    /// Changes the configuration.
-    public func edit(_ edit: ConfigurationEdit) throws(CommandFailure) {
-        try carryOut(.edit(edit, expected: nil))
+    /// Changes the configuration; `force` skips the agent's checks.
+    public func edit(_ edit: ConfigurationEdit, force: Bool = false) throws(CommandFailure) {
+        try conclude(try submit(edit, expected: nil, force: force))
     }
 
     /// How often a change is made anew when others change the configuration at the same time.
@@ -96,12 +98,13 @@ public struct Session {
 
     /// Makes a change that follows from what is configured; anew where somebody else was faster, so that both are made.
     func revise(
+        force: Bool = false,
         _ change: (ClusterConfiguration) throws(CommandFailure) -> ConfigurationEdit
     ) throws(CommandFailure) {
         var left = Self.mostRevisions
         while true {
             let (present, version) = try configuration()
-            let response = try answer(to: .edit(try change(present), expected: version))
+            let response: AdminResponse = try submit(try change(present), expected: version, force: force)
             left -= 1
             if left > 0, case .failed(let failure) = response, failure.kind == .conflict { continue }
             return try conclude(response)
@@ -137,12 +140,5 @@ public struct Session {
         let chosen: [String] = exact.isEmpty ? names.filter { $0.lowercased().contains(text.lowercased()) } : exact
         if json { try printJSON(chosen) } else if !chosen.isEmpty { print(chosen.joined(separator: "\n")) }
         if chosen.isEmpty { throw CommandFailure(.failed, failure) }
-    }
-
-    /// Goes no further if this node objects to what an operator wants; `command` tells him more.
-    func stop(at objections: [String], see command: String) throws(CommandFailure) {
-        if objections.isEmpty { return }
-        let remedy = "see haven \(command), or use --force"
-        throw CommandFailure(.failed, "\(objections.joined(separator: "\n"))\n\(remedy)")
     }
 }

@@ -30,6 +30,8 @@ public struct TCPSockets: ~Copyable, Sendable {
     private static let openStates: UInt32 = [1, 3, 4, 8, 9, 11].reduce(0) { $0 | 1 << $1 }
     /// SYN_RECV.
     private static let handshakeStates: UInt32 = 1 << 3
+    /// LISTEN.
+    private static let listenStates: UInt32 = 1 << 10
     /// INET_DIAG_BC_JMP, INET_DIAG_BC_S_COND and INET_DIAG_BC_D_COND.
     private static let jump: UInt8 = 1
     private static let localCondition: UInt8 = 7
@@ -46,6 +48,11 @@ public struct TCPSockets: ~Copyable, Sendable {
     /// The connections to these addresses whose handshake has begun and is not complete.
     public mutating func handshakes(at local: Set<IPAddress>) throws(SystemError) -> [Entry] {
         try list(Self.handshakeStates, local: local, remote: [])
+    }
+
+    /// Where sockets listen that are bound to one of these addresses.
+    public mutating func listening(at local: Set<IPAddress>) throws(SystemError) -> Set<Endpoint> {
+        Set(try list(Self.listenStates, local: local, remote: []).map(\.local))
     }
 
     private mutating func list(

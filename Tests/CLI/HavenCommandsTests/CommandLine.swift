@@ -23,6 +23,8 @@ final class CommandLineHarness {
     var environment: [String: String] = [:]
     /// Standard output for colour and `--watch`.
     var terminal: Terminal?
+    /// Where the agent finds other programs listening.
+    var listening: Set<Endpoint> = []
     var requests: [AdminRequest] = []
     /// What resource agents have noted.
     var recorded = RecordedAttributes()
@@ -84,14 +86,7 @@ final class CommandLineHarness {
         case .configuration: return .configuration(masked, version: version)
         case .status: return .status(exampleStatus())
         case .edit(let edit, let expected): return apply(edit, expected: expected)
-        case .checkedEdit(let edit, let expected, let dryRun):
-            var checked = CheckedEdit(edit, expected: expected, dryRun: dryRun, from: configuration, version: version)
-            while true {
-                switch checked.step {
-                case .ask(let next): checked.take(try reply(next))
-                case .respond(let response): return response
-                }
-            }
+        case .checkedEdit(let edit, let expected, let dryRun): return try check(edit, expected, dryRun: dryRun)
         case .versions(let query) where query.subject == .configuration(nil):
             return .versions(.configuration(masked, version: version, hasLeader: true))
         case .versions: return .versions(.log([VersionView(version: version)], isRecording: true))
@@ -145,6 +140,23 @@ final class CommandLineHarness {
                 Forecast(moves: [.init(resource: "VirtualIP", from: "controller1", to: target, reason: reason)])
             )
         case .failoverCheck: return .failover(FailoverView(node: "controller1", moves: [], objections: []))
+        }
+    }
+
+    private func check(
+        _ edit: ConfigurationEdit,
+        _ expected: ConfigurationVersion?,
+        dryRun: Bool
+    ) throws(AdminClientError) -> AdminResponse {
+        var checked = CheckedEdit(edit, expected: expected, dryRun: dryRun, from: configuration, version: version) {
+            _ in
+            listening
+        }
+        while true {
+            switch checked.step {
+            case .ask(let next): checked.take(try reply(next))
+            case .respond(let response): return response
+            }
         }
     }
 

@@ -156,7 +156,7 @@ struct GrammarTests {
         }
         let result = cluster.run(line)
         #expect(result.code == 0, "\(result.errors)")
-        #expect(cluster.requests.last == request)
+        #expect(cluster.requests.last?.withoutChecks == request)
     }
 
     @Test(arguments: [

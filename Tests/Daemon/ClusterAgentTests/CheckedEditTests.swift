@@ -16,7 +16,7 @@ struct CheckedEditTests {
     }
 
     private func begin(expected: ConfigurationVersion? = 3, dryRun: Bool = false) -> CheckedEdit {
-        CheckedEdit(edit, expected: expected, dryRun: dryRun, from: LoneLeader.configuration, version: 3)
+        CheckedEdit(edit, expected: expected, dryRun: dryRun, from: LoneLeader.configuration, version: 3) { _ in [] }
     }
 
     @Test
@@ -27,7 +27,7 @@ struct CheckedEditTests {
         #expect(checked.step == .ask(.edit(edit, expected: 3)))
         checked.take(.done(version: 4, notes: []))
         guard case .respond(.done(4, let notes)) = checked.step else { return #expect(Bool(false), "\(checked.step)") }
-        #expect(notes.count == 1 && notes[0].hasPrefix("warning: resource \"web\"") && notes[0].hasSuffix("odd"))
+        #expect(notes == ["Warning: odd"])
     }
 
     @Test(arguments: [false, true])
@@ -56,6 +56,6 @@ struct CheckedEditTests {
         guard case .respond(.failed(let failure)) = begin(expected: 2).step else { return #expect(Bool(false)) }
         #expect(failure.kind == .conflict)
         guard case .respond(.failed(let behind)) = begin(expected: 4).step else { return #expect(Bool(false)) }
-        #expect(behind.kind == .refused && behind.remedy == "try again")
+        #expect(behind.kind == .refused && behind.remedy == "try again" && behind.isUnchecked == true)
     }
 }

@@ -24,6 +24,7 @@ struct SocketListTests {
         #expect(both.count == 2)
         #expect(Set(both.map(\.local)) == Set(both.map(\.remote)))
         #expect(try sockets.list(local: [other], remote: [other]).isEmpty)
+        #expect(try sockets.listening(at: [address, other]) == [endpoint])
         #expect(listening.number != client.number)
     }
 }

@@ -40,10 +40,10 @@ struct AlertRecipientCommand: ParsableCommand {
         @OptionGroup var script: CreateOptions
 
         func run(_ session: Session) throws(CommandFailure) {
-            try session.revise { configuration throws(CommandFailure) in
+            try session.revise(force: force) { configuration throws(CommandFailure) in
                 let owner: Alert = try Selection.choose([alert], configuration.alerts ?? [], noun: .alert, \.name)[0]
                 if script.ifNotExists { try skipExisting(in: owner, configuration) }
-                return try edit(nil, of: owner, arguments, force: force, session)
+                return try edit(nil, of: owner, arguments, session)
             }
         }
 
@@ -80,12 +80,12 @@ struct AlertRecipientCommand: ParsableCommand {
         @OptionGroup var script: EditOptions
 
         func run(_ session: Session) throws(CommandFailure) {
-            try session.revise { configuration throws(CommandFailure) in
+            try session.revise(force: force) { configuration throws(CommandFailure) in
                 let known: [(name: String, alert: Alert)] = (configuration.alerts ?? []).flatMap { alert in
                     alert.recipients.map { ($0.name, alert) }
                 }
                 let owner: Alert = try Selection.choose([id], known, noun: .recipient, \.name)[0].alert
-                return try edit(id, of: owner, arguments, force: force, session)
+                return try edit(id, of: owner, arguments, session)
             }
         }
     }
@@ -109,14 +109,10 @@ struct AlertRecipientCommand: ParsableCommand {
         _ name: String?,
         of alert: Alert,
         _ arguments: [String],
-        force: Bool,
         _ session: Session
     ) throws(CommandFailure) -> ConfigurationEdit {
-        let (draft, recipient): (AlertDraft, AlertRecipient) = try Words.reading { () throws(WordProblems) in
+        let (draft, _): (AlertDraft, AlertRecipient) = try Words.reading { () throws(WordProblems) in
             try AlertWords.recipient(name, of: alert, arguments)
-        }
-        if !force, let text: String = DefinitionCheck.repetition(of: recipient, in: alert) {
-            throw CommandFailure(.failed, "\(text); use --force to repeat it")
         }
         return .storeAlert(try draft.resolved(session.readSecret))
     }

@@ -1,8 +1,15 @@
 import AdminAPI
+import ArgumentParser
 import ClusterConfig
 import ClusterModel
 import ConfigurationSchema
 import Primitives
+
+/// `--force` for the commands that can make a clone promotable.
+struct PromotionCheckOption: ParsableArguments {
+    @Flag(help: "Proceed even if the resource agent is not installed on this node or has no promote action.")
+    var force: Bool = false
+}
 
 /// A new or redefined clone, with the meta attributes that come with it for its resources.
 struct CloneChange {
@@ -29,20 +36,16 @@ struct CloneChange {
         self.clone = clone
     }
 
-    /// Checks that the resource agent has roles.
-    func checkPromotion() throws(CommandFailure) {
-        guard case .ocf(let agent)? = configuration.resources.first(where: { $0.name == clone.resource })?.kind else {
-            return
-        }
-        let view: AgentDescription = try session.query(.resourceAgent(agent))
-        try session.enforce(DefinitionCheck(promoting: agent, view))
-        if view.actions.contains("notify"), clone.notify != true {
-            let remedy: String = "haven resource meta \(clone.name) notify=true"
-            session.print("Its resource agent supports notifications; to enable them: \(remedy)")
-        }
+    func suggestNotifications() {
+        guard clone.notify != true,
+            case .ocf(let agent)? = configuration.resources.first(where: { $0.name == clone.resource })?.kind,
+            (try? session.query(.resourceAgent(agent)))?.actions.contains("notify") == true
+        else { return }
+        let remedy: String = "haven resource meta \(clone.name) notify=true"
+        session.print("Its resource agent supports notifications; to enable them: \(remedy)")
     }
 
-    func commit() throws(CommandFailure) {
+    func commit(force: Bool) throws(CommandFailure) {
         if case .virtualIP? = configuration.resources.first(where: { $0.name == clone.resource })?.kind {
             let remedy: String = "to spread its clients over several nodes, use haven lb listener create"
             throw CommandFailure(
@@ -54,7 +57,7 @@ struct CloneChange {
         if let unknown { throw CommandFailure(.usage, ResourceClone.options.unknown(unknown.name).description) }
         let members: [Resource] = parts.meta.isEmpty ? [] : try configuration.resources(named: [clone.resource])
         let changed: [Resource] = try members.map(parts.updating)
-        try session.edit(changed.isEmpty ? .cloneResource(clone) : .replaceResources(changed, clone))
+        try session.edit(changed.isEmpty ? .cloneResource(clone) : .replaceResources(changed, clone), force: force)
         session.note(parts.notes)
     }
 }

@@ -28,6 +28,8 @@ extension ListenerCommand {
         @Option(help: ArgumentHelp("Reset this option to its default; can be repeated."), completion: options.names)
         var unset: [String] = []
 
+        @OptionGroup var checks: PortCheckOption
+
         @OptionGroup var script: EditOptions
 
         func validate() throws {
@@ -37,7 +39,7 @@ extension ListenerCommand {
         }
 
         func run(_ session: Session) throws(CommandFailure) {
-            try session.changeListener(name) { listener, context throws(WordProblems) in
+            try session.changeListener(name, force: checks.force) { listener, context throws(WordProblems) in
                 try ListenerWords.change(listener, words: words, unset: unset, context: context)
             }
         }

@@ -68,6 +68,12 @@ struct LoadBalancerCommand: ParsableCommand {
     }
 }
 
+/// `--force` for the commands that can add a bind.
+struct PortCheckOption: ParsableArguments {
+    @Flag(help: "Proceed even if another program on this node listens on the address of a single writer.")
+    var force: Bool = false
+}
+
 /// `lb listener`.
 struct ListenerCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -102,10 +108,12 @@ struct ListenerCommand: ParsableCommand {
         )
         var words: [String] = []
 
+        @OptionGroup var checks: PortCheckOption
+
         @OptionGroup var script: CreateOptions
 
         func run(_ session: Session) throws(CommandFailure) {
-            try session.createListener(name, words: words, isPool: false)
+            try session.createListener(name, words: words, isPool: false, force: checks.force)
         }
     }
 

@@ -24,10 +24,12 @@ extension ResourceCommand {
 
         @OptionGroup var options: CloneOptions
 
+        @OptionGroup var checks: PromotionCheckOption
+
         @OptionGroup var script: CreateOptions
 
         func run(_ session: Session) throws(CommandFailure) {
-            try CloneChange(resource, .clone, options.words, session).commit()
+            try CloneChange(resource, .clone, options.words, session).commit(force: checks.force)
         }
     }
 
@@ -50,15 +52,14 @@ extension ResourceCommand {
 
         @OptionGroup var options: CloneOptions
 
-        @Flag(help: "Proceed even if the resource agent is not installed on this node or has no promote action.")
-        var force = false
+        @OptionGroup var checks: PromotionCheckOption
 
         @OptionGroup var script: CreateOptions
 
         func run(_ session: Session) throws(CommandFailure) {
             let change: CloneChange = try CloneChange(resource, .promotable, options.words, session)
-            if !force { try change.checkPromotion() }
-            try change.commit()
+            try change.commit(force: checks.force)
+            if !checks.force { change.suggestNotifications() }
         }
     }
 
@@ -77,8 +78,7 @@ extension ResourceCommand {
         )
         var words: [String]
 
-        @Flag(help: "Proceed even if the resource agent is not installed on this node or has no promote action.")
-        var force: Bool = false
+        @OptionGroup var checks: PromotionCheckOption
 
         @OptionGroup var script: CreateOptions
 
@@ -89,8 +89,8 @@ extension ResourceCommand {
             }
             let rest: [String] = Array(names.dropLast()) + words.dropFirst(names.count)
             let change: CloneChange = try CloneChange(resource, .master, rest, session)
-            if !force { try change.checkPromotion() }
-            try change.commit()
+            try change.commit(force: checks.force)
+            if !checks.force { change.suggestNotifications() }
         }
     }
 

@@ -101,7 +101,7 @@ extension ResourceCommand {
                     .addToGroup(group: configuration.groupName(for: groupName), resources: [name], place: place)
                 )
             }
-            try session.edit(together: edits)
+            try session.edit(together: edits, force: force)
             session.note(agent.notes + parts.notes + PcsGroupConstraints.notes(on: edits, of: configuration))
         }
 
@@ -111,7 +111,11 @@ extension ResourceCommand {
             _ configuration: ClusterConfiguration,
             _ session: Session
         ) throws(CommandFailure) -> OperationSettings {
-            let advised: OperationSettings? = force ? nil : try ResourceCommand.validate(resource, session)
+            var advised: OperationSettings?
+            // The checks of the edit report an agent that is missing.
+            if !force, case .ocf(let agent) = resource.kind {
+                advised = try? session.query(.resourceAgent(agent)).operations
+            }
             let usual: OperationSettings = resource.kind.defaultOperations
             var operations: OperationSettings = noDefaultOps ? usual : advised ?? usual
             operations.followDefaults(from: usual, to: configuration.properties.defaultOperations(of: resource.kind))

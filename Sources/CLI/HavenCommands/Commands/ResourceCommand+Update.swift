@@ -42,10 +42,10 @@ extension ResourceCommand {
                 parts.describesPrimitive
                 ? [try configuration.primitive(named: name)] : try configuration.resources(named: [name])
             let changed: [Resource] = try members.map(parts.updating)
-            if !force, changed[0].kind != members[0].kind { _ = try ResourceCommand.validate(changed[0], session) }
             let clone: ResourceClone? = try parts.changed(configuration.clone(addressedBy: name))
             try session.edit(
-                clone == nil && changed.count == 1 ? .replaceResource(changed[0]) : .replaceResources(changed, clone)
+                clone == nil && changed.count == 1 ? .replaceResource(changed[0]) : .replaceResources(changed, clone),
+                force: force
             )
             session.note(parts.notes)
         }
@@ -76,6 +76,8 @@ extension ResourceCommand {
         )
         var words: [String]
 
+        @OptionGroup var checks: PromotionCheckOption
+
         @OptionGroup var script: EditOptions
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -87,17 +89,8 @@ extension ResourceCommand {
             let edit = try Words.reading { () throws(WordProblems) in
                 try ResourceWords.update(metaOf: name, in: configuration, words: attributes)
             }
-            try session.edit(edit)
+            try session.edit(edit, force: checks.force)
             session.note(parts.notes)
         }
-    }
-
-    /// Has this node look at a resource.
-    ///
-    /// - Returns: The times that its agent advises.
-    static func validate(_ resource: Resource, _ session: Session) throws(CommandFailure) -> OperationSettings? {
-        let report: ValidationReport = try session.query(.validateResource(resource))
-        try session.enforce(DefinitionCheck(resource, report))
-        return report.advised
     }
 }

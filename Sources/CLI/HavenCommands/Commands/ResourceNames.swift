@@ -75,9 +75,9 @@ extension Session {
     }
 
     /// Makes several edits as one change, so that the cluster never acts on a part of them.
-    func edit(together edits: [ConfigurationEdit]) throws(CommandFailure) {
-        if edits.count == 1 { return try edit(edits[0]) }
-        try revise { present throws(CommandFailure) in
+    func edit(together edits: [ConfigurationEdit], force: Bool = false) throws(CommandFailure) {
+        if edits.count == 1 { return try edit(edits[0], force: force) }
+        try revise(force: force) { present throws(CommandFailure) in
             var wanted: ClusterConfiguration = present
             do throws(EditError) {
                 for edit in edits { wanted = try wanted.applying(edit) }

@@ -61,9 +61,8 @@ struct StonithCommand: ParsableCommand {
             var device = try draft.resolved { parameter, source throws(CommandFailure) in
                 try session.readSecret(parameter, source)
             }
-            if !force { try StonithCommand.validate(device, session) }
             if disabled || given.isEnabled == false { device.disabled = .byOperator }
-            try session.edit(.createFenceDevice(device))
+            try session.edit(.createFenceDevice(device), force: force)
             session.note(given.notes)
         }
     }
@@ -98,16 +97,10 @@ struct StonithCommand: ParsableCommand {
             let device = try draft.resolved { parameter, source throws(CommandFailure) in
                 try session.readSecret(parameter, source)
             }
-            if !force { try StonithCommand.validate(device, session) }
-            try session.edit(.replaceFenceDevice(device))
+            try session.edit(.replaceFenceDevice(device), force: force)
             if let isEnabled: Bool = given.isEnabled { try session.edit(.setFenceDevices([name], enabled: isEnabled)) }
             session.note(given.notes)
         }
-    }
-
-    /// Has the device's agent on this node look at its parameters.
-    private static func validate(_ device: FenceDevice, _ session: Session) throws(CommandFailure) {
-        try session.enforce(DefinitionCheck(device, try session.query(.validateFenceDevice(device))))
     }
 
     /// `stonith enable`.

@@ -66,7 +66,7 @@ struct LocalRuleFiles {
 
 extension Session {
     /// Creates a listener or pool from `name=value` arguments.
-    func createListener(_ name: String, words: [String], isPool: Bool) throws(CommandFailure) {
+    func createListener(_ name: String, words: [String], isPool: Bool, force: Bool = false) throws(CommandFailure) {
         func listener(among others: [Listener]) throws(CommandFailure) -> Listener {
             try Words.reading { () throws(WordProblems) in
                 try ListenerWords.parse(
@@ -80,8 +80,8 @@ extension Session {
         let alone: Listener = try listener(among: [])
         // Whether `[::]` includes IPv4 depends on the other listeners.
         let hasIPv6Wildcard: Bool = alone.binds.contains { $0.address == IPAddress("::") }
-        guard alone.rules != nil || hasIPv6Wildcard else { return try edit(.createListener(alone)) }
-        try revise { current throws(CommandFailure) in
+        guard alone.rules != nil || hasIPv6Wildcard else { return try edit(.createListener(alone), force: force) }
+        try revise(force: force) { current throws(CommandFailure) in
             let created: Listener = try listener(among: current.listeners)
             // Storing would replace an existing listener, whereas creating is refused.
             guard created.rules != nil, current.listener(named: name) == nil else { return .createListener(created) }
@@ -93,9 +93,10 @@ extension Session {
     func changeListener(
         _ name: String,
         onlyPools: Bool = false,
+        force: Bool = false,
         _ change: (Listener, BindContext) throws(WordProblems) -> Listener
     ) throws(CommandFailure) {
-        try revise { current throws(CommandFailure) in
+        try revise(force: force) { current throws(CommandFailure) in
             let known: [Listener] = current.listeners.filter { $0.isPool || !onlyPools }
             let present: Listener = try Selection.choose([name], known, noun: onlyPools ? .pool : .listener, \.name)[0]
             let context: BindContext = BindContext(of: name, among: current.listeners)

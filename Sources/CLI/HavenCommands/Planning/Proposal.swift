@@ -119,7 +119,7 @@ struct Proposal {
     func preview(assuming events: Supposition, force: Bool, _ session: Session) throws(CommandFailure) -> ChangePlan {
         warnOfInheritedProblems(session)
         let plan: ChangePlan = try forecast(assuming: events, session)
-        if !force { try check(secrets: plan.effects.secrets, session) }
+        if !force { try check(session) }
         return plan
     }
 
@@ -137,7 +137,7 @@ struct Proposal {
             session.print("nothing changes")
             return false
         }
-        if !options.checks.force { try check(secrets: plan.effects.secrets, session) }
+        if !options.checks.force { try check(session) }
         for difference in plan.differences { session.print("\(difference)") }
         if plan.differences.isEmpty { session.print("secrets are stored again; nothing else changes") }
         if let prompt {
@@ -184,19 +184,10 @@ struct Proposal {
         }
     }
 
-    private func check(secrets: [ForecastEffects.ChangedSecret], _ session: Session) throws(CommandFailure) {
-        let request: AdminRequest = .checkedEdit(.replaceAll(configuration), expected: version, dryRun: true)
-        let checks: CheckReport =
-            if case .checks(let report)? = try? session.send(request) {
-                report
-            } else {
-                // The agent is of an older release, has another version of the configuration, or has timed out.
-                try session.report(of: ChangeChecks(from: current, to: merged, newSecrets: Set(secrets.map(\.owner))))
-            }
+    private func check(_ session: Session) throws(CommandFailure) {
+        let checks: CheckReport = try session.check(configuration, basedOn: (current, version))
         for warning in checks.warnings { session.printError("warning: \(text(of: [warning]))") }
         if !checks.errors.isEmpty { throw CommandFailure(.failed, text(of: checks.errors)) }
-        let shared: [String] = SharedWriter.objections(from: current, to: merged, on: session.host)
-        if !shared.isEmpty { throw CommandFailure(.failed, shared.joined(separator: "\n")) }
     }
 
     private func warnOfInheritedProblems(_ session: Session) {

@@ -25,19 +25,19 @@ struct RepeatableRun {
     }
 
     private func send(_ request: AdminRequest) throws(AdminClientError) -> AdminResponse {
-        guard case .edit(let edit, let expected) = request else { return try session.send(request) }
-        let response: AdminResponse = try sendRemainder(of: edit, expected: expected)
+        guard case .edit = request.withoutChecks else { return try session.send(request) }
+        let response: AdminResponse = try sendRemainder(of: request)
         // The same script may be running on another node, and may have been faster.
         guard case .failed(let failure) = response, failure.kind == .refused else { return response }
-        return try sendRemainder(of: edit, expected: expected, unlessWhole: response)
+        return try sendRemainder(of: request, unlessWhole: response)
     }
 
     /// With `unlessWhole`, an edit of which nothing can be skipped is not sent and gets that response.
     private func sendRemainder(
-        of edit: ConfigurationEdit,
-        expected: ConfigurationVersion?,
+        of request: AdminRequest,
         unlessWhole earlier: AdminResponse? = nil
     ) throws(AdminClientError) -> AdminResponse {
+        guard case .edit(let edit, let expected) = request.withoutChecks else { return try session.send(request) }
         let reply: AdminResponse = try session.send(.configuration)
         guard case .configuration(let current, let version) = reply else { return earlier ?? reply }
         let remainder: EditRemainder =
@@ -46,6 +46,9 @@ struct RepeatableRun {
         for object in remainder.existing { session.report(object) }
         for text in remainder.missing { session.reportMissing(text) }
         guard let rest: ConfigurationEdit = remainder.edit else { return .done(version: version, notes: []) }
+        if case .checkedEdit = request {
+            return try session.send(.checkedEdit(rest, expected: expected, dryRun: false))
+        }
         return try session.send(.edit(rest, expected: expected))
     }
 }

@@ -34,6 +34,7 @@ final class StagedCluster {
         var session: Session = live
         session.send = { [self] request throws(AdminClientError) in try answer(request) }
         session.sendWithin = nil
+        session.isStaged = true
         return session
     }
 
@@ -70,7 +71,8 @@ final class StagedCluster {
             let response: AdminResponse = try answer(.configuration)
             guard case .configuration(let staged, let version) = response else { return response }
             return .versions(.configuration(staged, version: version, hasLeader: true))
-        case .edit(.addNode, _), .edit(.removeNode, _), .checkedEdit: return Self.refused
+        case .edit(.addNode, _), .edit(.removeNode, _): return Self.refused
+        case .checkedEdit: return .failed(AdminFailure(.refused, Self.refusal).unchecked)
         case .edit(let edit, _): return mayChange ? apply(edit) : Self.refused
         case .skipDrain:
             live.printError("note: --now is not staged; the push drains as usual")

@@ -89,7 +89,7 @@ struct SyncRun {
             try stopUnlessAccepted([loss])
             return session.print("nothing changes")
         }
-        try check(plan, from: source, current, on: node)
+        try check(plan, from: source, current, version, on: node)
         if !command.check {
             if plan.configuration != current {
                 let edit: AdminRequest = .edit(.replaceAll(plan.configuration), expected: version)
@@ -126,6 +126,7 @@ struct SyncRun {
         _ plan: SyncPlan,
         from source: SyncSource,
         _ current: ClusterConfiguration,
+        _ version: ConfigurationVersion,
         on node: NodeName
     ) throws(CommandFailure) {
         let problems: [ConfigurationProblem] = ChangeValidation(from: current, to: plan.configuration).added
@@ -134,7 +135,10 @@ struct SyncRun {
         if !removed.isEmpty {
             try stopUnlessForced(files.empty.map { "\($0) is empty, and the sync would remove \(removed.listed())" })
         }
-        try stopUnlessForced(SharedWriter.objections(from: current, to: plan.configuration, on: session.host))
+        if plan.configuration != current {
+            let checks: CheckReport = try session.check(plan.configuration, basedOn: (current, version))
+            try stopUnlessForced(checks.errors.map(\.description))
+        }
         guard current.nodes.count > 1, source.ownAddresses.count == 1 else { return }
         try stopUnlessAccepted(
             SyncCertificates(source.configuration, node: node, session)

@@ -174,7 +174,7 @@ struct ReplacementOptions: ParsableArguments {
         change.hasReadInput = source == "-"
         guard dryRun else {
             let hasChanged: Bool = try change.commit(proposal, session)
-            return try steps.commitRest(session) || hasChanged
+            return try steps.commitRest(force: proposal.checks.force, session) || hasChanged
         }
         let plan: ChangePlan = try change.preview(assuming: Supposition(), force: proposal.checks.force, session)
         if plan.differences.isEmpty {

@@ -50,9 +50,9 @@ struct StepwiseReplacement {
     }
 
     /// Commits the steps after the first; returns whether there were any.
-    func commitRest(_ session: Session) throws(CommandFailure) -> Bool {
+    func commitRest(force: Bool, _ session: Session) throws(CommandFailure) -> Bool {
         for (index, step) in steps.enumerated() {
-            try session.revise { current in
+            try session.revise(force: force) { current in
                 var next: ClusterConfiguration = current
                 let files: [RuleFile] = (current.ruleFiles ?? []) + step.files
                 next.ruleFiles = files.isEmpty ? nil : Self.sorted(files, like: wanted.ruleFiles ?? [], by: \.path)

@@ -1,6 +1,6 @@
 public import ClusterModel
 public import ConfigurationSchema
-import Primitives
+public import Primitives
 
 /// The problems that the checks of a new configuration have found.
 public struct CheckReport: Hashable, Codable, Sendable {
@@ -8,12 +8,31 @@ public struct CheckReport: Hashable, Codable, Sendable {
     public var errors: [ConfigurationProblem] = []
     /// What does not.
     public var warnings: [ConfigurationProblem] = []
+    /// Nil from an older agent, which does not check the ports of single writers.
+    public private(set) var coversPorts: Bool? = true
 
     /// A report without problems.
     public init() {}
+
+    /// The response to an edit that has errors; nil if it may be committed.
+    public var refusal: AdminFailure? {
+        var lines: [String] = []
+        for (index, error) in errors.enumerated() {
+            let isFirst: Bool = index == 0 || errors[index - 1].place.label != error.place.label
+            lines.append(isFirst ? "\(error.place): \(error.text)" : error.text)
+            if errors.dropFirst(index + 1).first?.remedy != error.remedy { lines.append(error.remedy) }
+        }
+        return lines.isEmpty ? nil : AdminFailure(.refused, lines.joined(separator: "\n"))
+    }
+
+    /// The response to the commit, with the warnings among its notes.
+    public func annotating(_ response: AdminResponse) -> AdminResponse {
+        guard case .done(let version, let notes) = response else { return response }
+        return .done(version: version, notes: warnings.map { "Warning: \($0.text)" } + notes)
+    }
 }
 
-/// Runs the checks of the create and update commands on everything that a new configuration adds or changes.
+/// Checks everything that a new configuration adds or changes against one node; `--force` skips this.
 ///
 /// The caller sends `nextQuery` to a node and passes the response to `take`, until there is no query left.
 public struct ChangeChecks: Sendable {
@@ -26,10 +45,22 @@ public struct ChangeChecks: Sendable {
     private var open: ArraySlice<(subject: Subject, place: ConfigurationPlace)> = []
     private var found: CheckReport = CheckReport()
     private let repeatedRecipients: [ConfigurationProblem]
+    private let sharedWriter: SharedWriter
+    private var requiresPromoteAction: Bool = true
+
+    /// The checks of an edit.
+    public init(_ edit: ConfigurationEdit, of current: ClusterConfiguration) throws(EditError) {
+        let wanted: ClusterConfiguration = edit.needsChecks ? try current.applying(edit) : current
+        let owners: [String] = SecretInventory(current).changes(to: SecretInventory(wanted)).map(\.owner)
+        self.init(from: current, to: wanted, newSecrets: Set(owners))
+        // Released versions accept `resource create … promotable` for agents whose metadata omits the action.
+        if case .createClone = edit { requiresPromoteAction = false }
+    }
 
     /// `newSecrets` names the owners of changed secrets, which a masked configuration does not show.
     public init(from current: ClusterConfiguration, to wanted: ClusterConfiguration, newSecrets: Set<String>) {
         repeatedRecipients = Self.repeatedRecipients(from: current, to: wanted)
+        sharedWriter = SharedWriter(from: current, to: wanted)
         let known: [ResourceName: ResourceKind] = Dictionary(current.resources.map { ($0.name, $0.kind) }) { $1 }
         for (index, resource) in wanted.resources.enumerated() where known[resource.name] != resource.kind {
             open.append((.resource(resource), .init(.resources, index: index, label: "resource \"\(resource.name)\"")))
@@ -49,6 +80,14 @@ public struct ChangeChecks: Sendable {
             let label: String = "fence device \"\(device.name)\""
             open.append((.fenceDevice(device), .init(.fenceDevices, index: index, label: label)))
         }
+    }
+
+    /// Checks the ports of new single writers, if any; `listening` finds the node's listening sockets at some addresses.
+    public mutating func checkPorts(listening: (Set<IPAddress>) throws -> Set<Endpoint>) rethrows {
+        if sharedWriter.binds.isEmpty { return }
+        found.errors += sharedWriter.objections(
+            listening: try listening(Set(sharedWriter.binds.map(\.endpoint.address)))
+        )
     }
 
     /// The query for the next check; nil when `report` is complete.
@@ -79,7 +118,9 @@ public struct ChangeChecks: Sendable {
             if !result.errors.isEmpty {
                 open.removeAll { if case .promotion(resource.name, _) = $0.subject { true } else { false } }
             }
-            add(DefinitionCheck(resource, result), at: place) { message in
+            let name: String = resource.kind.agentName
+            add(result, see: "resource describe \(name)\(name.hasSuffix(":IPaddr2") ? " --ocf" : "")", at: place) {
+                message in
                 switch resource.kind {
                 case .virtualIP: "ip"
                 case .process: "command"
@@ -89,7 +130,13 @@ public struct ChangeChecks: Sendable {
             }
         case .promotion(_, let agent):
             if case .resourceAgents(.agent(let description)) = response {
-                add(DefinitionCheck(promoting: agent, description), at: place) { _ in nil }
+                if description.actions.contains("promote") { return true }
+                let problem: ConfigurationProblem = ConfigurationProblem(
+                    place.at("agent"),
+                    "its resource agent has no promote action",
+                    remedy: Self.remedy(see: "resource describe \(agent.type)")
+                )
+                if requiresPromoteAction { found.errors.append(problem) } else { found.warnings.append(problem) }
             } else if case .failed(let failure) = response, failure.kind == .refused {
                 found.errors.append(ConfigurationProblem(place, failure.message, remedy: "install it, or use --force"))
             } else {
@@ -99,7 +146,7 @@ public struct ChangeChecks: Sendable {
             guard let result = AdminQuery<ValidationReport>.validateFenceDevice(device).reply(response) else {
                 return false
             }
-            add(DefinitionCheck(device, result), at: place) { message in
+            add(result, see: "stonith describe \(device.agent)", at: place) { message in
                 Self.parameter(in: message).map { device.secrets[$0] == nil ? "parameters" : "secrets" }
             }
         }
@@ -117,7 +164,7 @@ public struct ChangeChecks: Sendable {
             var accepted: Alert = alert
             accepted.recipients.removeAll { new in !before.contains { $0.name == new.name && $0.value == new.value } }
             for (position, recipient) in alert.recipients.enumerated() {
-                if let text: String = DefinitionCheck.repetition(of: recipient, in: accepted) {
+                if let text: String = repetition(of: recipient, in: accepted) {
                     let label: String = "recipient \"\(recipient.name)\""
                     let place: ConfigurationPlace = .init(.alerts, index: index, server: position, label: label)
                     errors.append(ConfigurationProblem(place, text, remedy: "use --force to repeat it"))
@@ -129,9 +176,24 @@ public struct ChangeChecks: Sendable {
         return errors
     }
 
+    /// The error for a new or changed recipient whose value the alert already has; nil if there is none.
+    private static func repetition(of recipient: AlertRecipient, in alert: Alert) -> String? {
+        guard let value: String = recipient.value else { return nil }
+        let same: [AlertRecipient] = alert.recipients.filter { $0.value == value }
+        if same.isEmpty || same.contains(where: { $0.name == recipient.name }) { return nil }
+        return "alert \"\(alert.name)\" already has the recipient \(value)"
+    }
+
+    private static func remedy(see command: String) -> String { "see haven \(command), or use --force" }
+
     /// `field` finds the key that a message is about; by default it is about the agent.
-    private mutating func add(_ check: DefinitionCheck, at place: ConfigurationPlace, field: (String) -> String?) {
-        let remedy: String = "see haven \(check.help), or use --force"
+    private mutating func add(
+        _ check: ValidationReport,
+        see command: String,
+        at place: ConfigurationPlace,
+        field: (String) -> String?
+    ) {
+        let remedy: String = Self.remedy(see: command)
         found.errors += check.errors.map { ConfigurationProblem(place.at(field($0) ?? "agent"), $0, remedy: remedy) }
         found.warnings += check.warnings.map { ConfigurationProblem(place.at(field($0) ?? "agent"), $0) }
     }

@@ -9,9 +9,9 @@ public enum ChangeSubjects {
         before: ClusterConfiguration?,
         after: ClusterConfiguration
     ) -> Set<ResourceName> {
-        var names: [ResourceName] = requests.flatMap(named)
+        var names: [ResourceName] = requests.map(\.withoutChecks).flatMap(named)
         // Without an edit of its own, a difference is another operator's.
-        if let before, requests.contains(where: { if case .edit = $0 { true } else { false } }) {
+        if let before, requests.contains(where: { if case .edit = $0.withoutChecks { true } else { false } }) {
             let earlier: Set<Resource> = Set(before.resources)
             names += after.resources.filter { !earlier.contains($0) }.map(\.name)
             names += (after.clones ?? []).filter { before.clones?.contains($0) != true }.map(\.resource)

@@ -96,6 +96,8 @@ public struct AdminFailure: Hashable, Codable, Sendable {
     public var remedy: String
     /// What did succeed, for a request that concerns several nodes.
     public var notes: [String]?
+    /// True if this node could not begin the checks of a `checkedEdit`, for example because it may be behind the leader.
+    public var isUnchecked: Bool?
 
     /// States a failure.
     public init(_ kind: Kind, _ message: String, remedy: String = "") {

@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Netlink
 import NodeCore
 import Primitives
 import ReplicatedState
@@ -12,10 +13,13 @@ extension AgentLoop {
         let (current, version): (ClusterConfiguration, ConfigurationVersion) =
             (core.state.configuration, core.state.version)
         let isTaken: Bool = forecasts.offer { [inbox, uid = call.uid, reply = call.reply] in
-            CheckedEdit(edit, expected: expected, dryRun: dryRun, from: current, version: version)
-                .run(uid: uid, inbox, reply: reply)
+            CheckedEdit(edit, expected: expected, dryRun: dryRun, from: current, version: version) { addresses in
+                var sockets: TCPSockets = try TCPSockets()
+                return try sockets.listening(at: addresses)
+            }
+            .run(uid: uid, inbox, reply: reply)
         }
-        if !isTaken { call.reply(.failed(.busy)) }
+        if !isTaken { call.reply(.failed(.busy.unchecked)) }
     }
 }
 

@@ -19,13 +19,14 @@ public struct CheckedEdit: Sendable {
     /// Nil in a dry run.
     private let commit: AdminRequest?
 
-    /// Begins with this node's configuration and its version.
+    /// Begins with this node's configuration and its version; `listening` is for `ChangeChecks.checkPorts`.
     public init(
         _ edit: ConfigurationEdit,
         expected: ConfigurationVersion?,
         dryRun: Bool,
         from current: ClusterConfiguration,
-        version: ConfigurationVersion
+        version: ConfigurationVersion,
+        listening: (Set<IPAddress>) throws -> Set<Endpoint>
     ) {
         commit = dryRun ? nil : .edit(edit, expected: expected)
         let behind: AdminFailure = AdminFailure(
@@ -33,27 +34,21 @@ public struct CheckedEdit: Sendable {
             "this node is still at version \(version)",
             remedy: "try again"
         )
-        step = .respond(.failed(expected ?? 0 > version ? behind : .conflict(at: version)))
+        step = .respond(.failed(expected ?? 0 > version ? behind.unchecked : .conflict(at: version)))
         guard expected == nil || expected == version else { return }
-        do throws(EditError) {
-            // Only the leader can number a new node, and a node has no definition to check.
-            let wanted: ClusterConfiguration = if case .addNode = edit { current } else { try current.applying(edit) }
-            let owners: [String] = ForecastEffects.changedSecrets(from: current, to: wanted).map(\.owner)
-            proceed(ChangeChecks(from: current, to: wanted, newSecrets: Set(owners)))
+        do {
+            var checks: ChangeChecks = try ChangeChecks(edit, of: current)
+            try checks.checkPorts(listening: listening)
+            proceed(checks)
         } catch {
-            step = .respond(.failed(AdminFailure(.refused, "\(error)")))
+            step = .respond(.failed(AdminFailure(.refused, "\(error)").unchecked))
         }
     }
 
     /// Takes the response to the request of `Step.ask`.
     public mutating func take(_ response: AdminResponse) {
         if var checks, checks.nextQuery != nil, checks.take(response) { return proceed(checks) }
-        guard case .done(let version, let notes) = response else {
-            step = .respond(response)
-            return
-        }
-        let warnings: [String] = (checks?.report.warnings ?? []).map { "warning: \($0)" }
-        step = .respond(.done(version: version, notes: warnings + notes))
+        step = .respond(checks?.report.annotating(response) ?? response)
     }
 
     private mutating func proceed(_ checks: ChangeChecks) {
@@ -66,7 +61,6 @@ public struct CheckedEdit: Sendable {
             step = .respond(.checks(checks.report))
             return
         }
-        let errors: String = checks.report.errors.map(\.description).joined(separator: "\n")
-        step = errors.isEmpty ? .ask(commit) : .respond(.failed(AdminFailure(.refused, errors)))
+        step = checks.report.refusal.map { .respond(.failed($0)) } ?? .ask(commit)
     }
 }

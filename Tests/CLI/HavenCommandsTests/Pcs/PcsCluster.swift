@@ -19,9 +19,10 @@ extension CommandLineHarness {
                 return .resourceAgents(.agents(names.map { "ocf:\($0)" }))
             case .resourceAgents(.agent(let agent)):
                 let actions = ["start", "stop", "monitor", "promote", "demote"]
-                return .resourceAgents(.agent(.init(name: agent.type, summary: "", parameters: [], actions: actions)))
-            case .resourceAgents(.validate(let resource)) where !resource.kind.agentName.hasSuffix("apache"):
-                return .resourceAgents(.objections([], advised: nil))
+                var view = AgentDescription(name: agent.type, summary: "", parameters: [], actions: actions)
+                if agent.type == "apache" { view.operations = exampleAgent(agent).operations }
+                return .resourceAgents(.agent(view))
+            case .resourceAgents(.validate): return .resourceAgents(.objections([], advised: nil))
             default: return nil
             }
         }

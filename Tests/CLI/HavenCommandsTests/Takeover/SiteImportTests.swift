@@ -132,15 +132,6 @@ struct SiteImportTests {
         #expect(Obstacle.changes(from: loaded, to: current).map(\.kind) == [.loss])
     }
 
-    @Test(arguments: [("0CEA", "0A", 1), ("0CEA", "01", 0), ("0CEB", "0A", 0)])
-    func `A new single writer on a port in use is refused`(port: String, state: String, count: Int) throws {
-        let harness = CommandLineHarness()
-        harness.files["/proc/net/tcp"] = "0: 1E0200C0:\(port) 00000000:0000 \(state) 0:0 0:0 0 0 0 4711 1\n"
-        let (wanted, host) = (try SampleSite().imported().configuration, harness.session.host)
-        #expect(SharedWriter.objections(from: harness.configuration, to: wanted, on: host).count == count)
-        #expect(SharedWriter.objections(from: wanted, to: wanted, on: host) == [])
-    }
-
     @Test(arguments: [
         ("bind :::3307", 1), ("bind :::3307 v6only", 0), ("bind /run/db.sock", 1), ("global\nnoreuseport", 1),
     ])

@@ -1,0 +1,43 @@
+import AdminAPI
+import ClusterModel
+import Primitives
+import Testing
+
+/// Another load balancer listens on 192.0.2.30:3306.
+@Suite
+struct SharedWriterTests {
+    private let harness = CommandLineHarness()
+    private static let create = "lb listener create db bind=192.0.2.30:3306 mode=tcp stick='on dst'"
+
+    @Test(arguments: [
+        [create], ["\(create) --if-not-exists"], ["apply -f db.yaml"], ["-f s \(create)", "cluster cib-push s"],
+        ["lb listener create db bind=192.0.2.30:1 mode=tcp stick='on dst'", "lb listener set db bind=192.0.2.30:3306"],
+        [
+            "lb pool create galera mode=tcp stick='on dst'",
+            "lb listener create db bind=192.0.2.30:3306 mode=tcp default_backend=galera",
+        ],
+    ])
+    func `The agent refuses a single writer on that port, unless it is forced`(lines: [String]) throws {
+        harness.listening = [try #require(Endpoint("192.0.2.30:3306"))]
+        harness.files["db.yaml"] =
+            "cluster: openstack\nlisteners: [{name: db, bind: '192.0.2.30:3306', mode: tcp, stick: on dst}]"
+        for line in lines.dropLast() { #expect(harness.run(line).code == 0) }
+        let (last, version) = (try #require(lines.last), harness.version)
+        let refused = harness.run(last)
+        #expect(refused.errors.contains("another program listens on 192.0.2.30:3306"))
+        #expect(refused.code == 1 && harness.version == version)
+        #expect(harness.run("\(last) --force").code == 0)
+        #expect(harness.run("lb listener set db retries=2").code == 0)
+    }
+
+    @Test(
+        arguments: [("0CEA", "0A", 1), ("0CEA", "01", 0), ("0CEB", "0A", 0)],
+        [AdminFailure(.malformed, "older"), AdminFailure(.refused, "behind").unchecked]
+    )
+    func `The command checks for an agent that cannot`(socket: (String, String, Int), failure: AdminFailure) {
+        harness.files["/proc/net/tcp"] = "0: 1E0200C0:\(socket.0) 00000000:0000 \(socket.1) 0:0 0:0 0 0 0 4711 1\n"
+        harness.answer = { if case .checkedEdit = $0 { .failed(failure) } else { nil } }
+        #expect(harness.run(Self.create).code == socket.2)
+        #expect(harness.configuration.listeners.count == 1 - socket.2)
+    }
+}
