@@ -15,7 +15,7 @@ struct SizeTests {
         "ClusterConfig.Lowering": 1109,
         "ClusterModel.ClusterConfiguration": 2856,
         "Consensus.ConsensusCore": 2641,
-        "HavenCommands.ResourceCommand": 1461,
+        "HavenCommands.ResourceCommand": 1458,
         "NodeCore.NodeCore": 1343,
         "PacemakerCIB.CIBImport": 1957,
         "Placement.Scheduler": 1674,
