@@ -109,6 +109,7 @@ public struct Trial: Sendable {
             options.addLateStops(seed: seed)
             options.addQueriedDevices(seed: seed)
         }
+        options.drawAddressGroup(seed: seed, isMixed: isMixed)
         options.drawGrace(seed: seed, isMixed: isMixed)
         if seed >= Self.firstGraceSeed { options.drawSyncTimes(seed: seed) }
         options.drawRequests(seed: seed, isMixed: isMixed)

@@ -134,12 +134,12 @@ public struct ClusterOptions: Sendable {
     /// What must be where "app" is.
     static let together = ColocationConstraint(id: "together", resource: "front", with: "app", score: .infinity)
 
-    private static func address(_ name: ResourceName, _ last: UInt8) -> Resource {
+    static func address(_ name: ResourceName, _ last: UInt8) -> Resource {
         guard let address = IPAddress(bytes: [10, 0, 0, last]) else { preconditionFailure("four bytes") }
         return Resource(name: name, kind: .virtualIP(VirtualIP(address: address, prefixLength: 24)))
     }
 
-    private static func process(_ name: ResourceName) -> Resource {
+    static func process(_ name: ResourceName) -> Resource {
         Resource(name: name, kind: .process(ProcessSpecification(command: ["/bin/\(name)"])))
     }
 }
