@@ -149,9 +149,11 @@ final class OCFAgents {
             variables.merge(OCFEnvironment.variables(of: copy)) { _, fixed in fixed }
         }
         if let notification = operation.notification {
+            let isPromotable: Bool = operation.resource.copy?.promoted != nil
             let lists =
                 operation.kind == .notify
-                ? OCFEnvironment.variables(of: notification) : OCFEnvironment.variables(listing: notification)
+                ? OCFEnvironment.variables(of: notification, isPromotable: isPromotable)
+                : OCFEnvironment.variables(listing: notification, isPromotable: isPromotable)
             variables.merge(lists) { _, fixed in fixed }
         }
         variables.merge(AgentOutput.variables(for: program)) { _, fixed in fixed }
