@@ -1,8 +1,10 @@
 extension NodeReport {
     /// The report as it is sent in a session of that protocol level.
     public func limited(to level: UInt8) -> NodeReport {
-        guard level < 4 else { return self }
+        guard level < 5 else { return self }
         var report: NodeReport = self
+        report.devices?.systemUUID = nil
+        guard level < 4 else { return report }
         (report.diskDelay, report.probes, report.health) = (nil, nil, nil)
         guard level < 3 else { return report }
         (report.obstacles, report.storageFault, report.addresses, report.drainedThrough) = (nil, nil, nil, nil)
