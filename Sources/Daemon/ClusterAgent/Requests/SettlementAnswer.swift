@@ -102,6 +102,11 @@ struct SettlementAnswer {
         let target: NodeID? = core.plan?.node(of: resource.name)
         guard let assignment: Assignment = core.state.assignments[resource.name] else {
             if let target { return (.changing, "is about to start on \(core.nodeName(target))") }
+            let stray: ResourceStanding = ResourceStanding(resource, core: core, isQuorate: true)
+            if let node: NodeName = stray.node.map(core.nodeName) {
+                if stray.state == .stopping { return (.changing, "is stopping on \(node)") }
+                if stray.state == .blocked { return (.blocked, "on \(node) \(stray.reason)") }
+            }
             let verdict: String = core.plan?.decision(for: resource.name)?.verdict.text ?? "it is not planned"
             let cause: String? = configuration.nodes.lazy.compactMap { obstacle(to: resource, on: $0.id) }.first
             let text: String = verdict + (cause.map { " (\($0))" } ?? "")

@@ -86,21 +86,38 @@ struct ResourceStanding {
         // Nothing starts an unmanaged resource, so it stays as its node last found it.
         if !core.state.configuration.isManaged(resource.name, on: node), let report = core.reports[node], report.probed
         {
-            let isActive: Bool = report.resources.contains { $0.resource == resource.name && !$0.state.isDown }
-            return isActive ? Self(.started, on: node) : Self(.stopped)
+            return probed(resource.name, in: report, isManaged: false) ?? Self(.stopped)
         }
         return Self(.starting, on: node)
     }
 
+    /// What a report says of a unit that its node does not run for the cluster; nil if it is stopped there.
+    static func probed(_ unit: ResourceName, in report: NodeReport, isManaged: Bool) -> Self? {
+        guard let entry: ResourceReport = report.resources.first(where: { $0.resource == unit && !$0.state.isDown })
+        else {
+            guard !isManaged, report.probes?.pending.contains(unit) == true else { return nil }
+            var standing: Self = Self(.blocked, on: report.node, "its probe has not answered")
+            standing.isUnconfirmed = true
+            return standing
+        }
+        let hasFailedProbe: Bool = entry.state == .stopping && entry.found != true && !isManaged
+        if entry.state == .unknown || hasFailedProbe {
+            return Self(.blocked, on: report.node, "may be running" + (entry.reason.isEmpty ? "" : ": \(entry.reason)"))
+        }
+        return Self(isManaged ? .stopping : .started, on: report.node)
+    }
+
     private static func unassigned(_ resource: Resource, core: NodeCore) -> Self {
-        if !core.state.configuration.isManaged(resource.name, on: nil) {
-            let running: [NodeID] = core.reports.values.filter { report in
-                core.isHeard(report.node)
-                    && report.resources.contains { $0.resource == resource.name && !$0.state.isDown }
-            }.map(\.node)
-            if let node: NodeID = running.min() {
+        let isManaged: Bool = core.state.configuration.isManaged(resource.name, on: nil)
+        if !isManaged || !resource.enabled || core.plan?.node(of: resource.name) == nil {
+            // Nodes report only to the leader.
+            let seen: [Self] = core.reports.values.sorted { $0.node < $1.node }
+                .filter { $0.node == core.id || core.isHeard($0.node) && core.consensus.role == .leader }
+                .compactMap { probed(resource.name, in: $0, isManaged: isManaged) }
+            if let node: NodeID = seen.first(where: { $0.state == .started })?.node {
                 return Self(.started, on: node, "was started outside cluster control")
             }
+            if let first: Self = seen.first { return first }
         }
         let failures: [NodeID: FailureRecord] = core.state.failures[resource.name] ?? [:]
         guard resource.enabled, let newest = failures.max(by: { $0.value.recordedAt < $1.value.recordedAt }) else {
