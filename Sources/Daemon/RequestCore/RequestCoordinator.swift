@@ -21,6 +21,7 @@ struct RequestCoordinator<Work, Response> {
     private struct Entry {
         var work: Work
         let terms: RequestTerms
+        let arrival: UInt64
         var nextTry: Instant?
         /// How long the leader has for a response before it is asked again.
         var backOff: Duration = RequestLimits.retryInterval
@@ -32,14 +33,16 @@ struct RequestCoordinator<Work, Response> {
 
     private let node: NodeID
     private var entries: [Random128: Entry] = [:]
+    private var arrivals: UInt64 = 0
     private var responses: [(id: Random128, response: Response)] = []
 
     /// Makes the coordinator of a node.
     init(node: NodeID) { self.node = node }
 
-    /// The pending requests, in the order in which they expire.
+    /// The pending requests, in the order in which they expire, and then of their arrival.
     var pending: [(id: Random128, work: Work)] {
-        entries.sorted { $0.value.terms.deadline < $1.value.terms.deadline }.map { ($0.key, $0.value.work) }
+        entries.sorted { ($0.value.terms.deadline, $0.value.arrival) < ($1.value.terms.deadline, $1.value.arrival) }
+            .map { ($0.key, $0.value.work) }
     }
 
     /// When `step` must be called at the latest.
@@ -55,7 +58,8 @@ struct RequestCoordinator<Work, Response> {
             guard isLeading else { return .ignored }
         }
         guard entries.count < RequestLimits.pending else { return .full }
-        entries[id] = Entry(work: work, terms: terms)
+        arrivals += 1
+        entries[id] = Entry(work: work, terms: terms, arrival: arrivals)
         return .admitted
     }
 

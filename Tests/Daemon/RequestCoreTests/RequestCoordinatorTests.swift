@@ -34,6 +34,13 @@ struct RequestCoordinatorTests {
     }
 
     @Test
+    func `Requests that arrive at the same moment keep their order`() {
+        var node = Node()
+        for number in 0..<20 { _ = node.admit(number) }
+        #expect(node.coordinator.pending.map(\.work) == Array(0..<20))
+    }
+
+    @Test
     func `A follower repeats a request with back-off, to the current leader`() {
         var node = Node()
         _ = node.admit(isLeading: false)
