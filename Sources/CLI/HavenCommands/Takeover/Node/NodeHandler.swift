@@ -65,7 +65,7 @@ enum NodeHandler {
             let remedy: String = "run haven cluster start --all, so that the cluster can stop as a whole"
             try Polling.wait(TakeoverLimits.settling) { agent.isRunning ? ["the agent still runs; \(remedy)"] : [] }
         case .destroyHaven:
-            if agent.isRunning, let present: ClusterConfiguration = try? session.configuration().0,
+            if agent.isRunning, case (let present, _) = try session.configuration(),
                 !present.resources.isEmpty || !present.listeners.isEmpty
             {
                 let remedy: String = "if it is not needed, run haven cluster stop --all --leave-running"
