@@ -51,7 +51,7 @@ extension RecoveryCore {
                 noteProbeWaits(of: resource, assignment, reason, &round)
                 continue
             }
-            if !mustStop, let obstacle = stopObstacle(to: resource, assignment, graph, &round) {
+            if let obstacle = stopObstacle(to: resource, assignment, graph, &round) {
                 round.conditions.append(.blocked(resource, obstacle))
                 continue
             }

@@ -151,8 +151,8 @@ extension RecoveryCore {
         let hasChecks: Bool = state.configuration.checks?.isEmpty == false
         var result: [NodeID: NodeReadiness] = [:]
         for index in nodes.indices where nodes.values[index].present != nil {
-            let view: NodeView = nodes.values[index]
-            result[nodes.keys[index]] = view.readiness(hasChecks: hasChecks)
+            result[nodes.keys[index]] = nodes.values[index].readiness(hasChecks: hasChecks)
+            if faults.trustPendingChecks { result[nodes.keys[index]]?.checks.uncertain = [] }
         }
         return result.forPlacement
     }

@@ -160,13 +160,14 @@ extension RecoveryCore {
         _ graph: ColocationGraph,
         _ round: inout Round
     ) -> BlockReason? {
-        if let reason = round.standing?.kept[resource] { return reason }
-        if !withdrawals.contains(resource, assignment),
-            let other: ResourceName = siblingInMotion(ofOrphan: resource, on: assignment.node, round)
+        let isDouble: Bool = mustStop(resource, assignment, round.state)
+        if !isDouble, let reason = round.standing?.kept[resource] { return reason }
+        if !withdrawals.contains(resource, assignment), isDouble || sequence?.rank(of: resource) ?? 0 < 0,
+            let other: ResourceName = siblingInMotion(of: resource, on: assignment.node, round)
         {
             return .waitsForResource(other)
         }
-        guard let sequence, let standing = round.standing, !withdrawals.contains(resource, assignment),
+        guard !isDouble, let sequence, let standing = round.standing, !withdrawals.contains(resource, assignment),
             standing.paused.contains(resource) || standing.leaving.contains(resource),
             mayHaveBegun(resource, assignment)
         else { return nil }
@@ -196,11 +197,10 @@ extension RecoveryCore {
         return reason
     }
 
-    /// An instance of an ordered clone waits for its turn even if its node may no longer run resources.
-    private func siblingInMotion(ofOrphan unit: ResourceName, on node: NodeID, _ round: Round) -> ResourceName? {
-        guard let sequence, sequence.rank(of: unit) < 0, let member: ResourceName = UnitName.resource(ofCopy: unit),
-            round.state.configuration.clone(of: member)?.ordered == true
-        else { return nil }
+    /// An instance of an ordered clone waits for its turn even if it was active twice, or its node has become a witness.
+    private func siblingInMotion(of unit: ResourceName, on node: NodeID, _ round: Round) -> ResourceName? {
+        let member: ResourceName = UnitName.configured(unit)
+        guard member != unit, round.state.configuration.clone(of: member)?.ordered == true else { return nil }
         return round.state.configuration.unitNames(of: member).first { isInMotion($0, besides: node, round) }
     }
 

@@ -39,6 +39,8 @@ package struct RecoveryFaults: Hashable, Sendable {
     @Planted package var trustProbeAfterKill: Bool
     /// A stop that needed a kill is not counted as a failure.
     @Planted package var hideKill: Bool
+    /// A node check without a result counts as passed.
+    @Planted package var trustPendingChecks: Bool
 
     /// None.
     package init() {}

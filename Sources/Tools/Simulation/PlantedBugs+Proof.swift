@@ -25,6 +25,7 @@ extension PlantedBug {
         pair("a restarted agent trusts a refused probe", "S1:", .agents { $0.trustRefusedProbe = true }, restart),
         pair("a node that lacks the agent is fenced", "S11", .agents { $0.doubtRefusedStart = true }, missingAgent),
         pair("a kill is not reported", "S14", .recovery { $0.recovery.hideKill = true }, kill),
+        pair("a check without a result passes", "S15", .recovery { $0.recovery.trustPendingChecks = true }, check),
     ]
 
     private static func pair(
@@ -93,6 +94,30 @@ extension PlantedBug {
         other.runner.broken = .init(answer: .missingAgent)
         try move(to: other, &simulator)
         try expect(on: holder, isFenced: false, simulator)
+    }
+
+    /// A node becomes preferred while its check has no result.
+    private static func check(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        let (holder, other) = try prepare(&simulator)
+        func report(pending: Set<String>) {
+            for (index, host) in simulator.hosts.enumerated() {
+                var health: HealthReport = HealthReport()
+                (health.readiness.version, health.readiness.checks.uncertain) = (0, host === other ? pending : [])
+                simulator.feed(index, .health(health))
+            }
+        }
+        report(pending: ["ready"])
+        try simulator.run(for: .seconds(1))
+        simulator.configure {
+            $0.checks = [NodeCheck(name: "ready", resources: ["solo"])]
+            $0.checks?[0].command = ["/bin/true"]
+            $0.locations = [.init(id: "prefer", resource: "solo", node: "n\(other.id.rawValue)", score: Score(1000))]
+        }
+        try simulator.run(for: .seconds(5))
+        if holder.active["solo"] == nil { throw simulator.failure("S15: solo moves before the check has passed") }
+        report(pending: [])
+        try simulator.run(for: .seconds(5))
+        try expect(on: other, isFenced: false, simulator)
     }
 
     private static func kill(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {

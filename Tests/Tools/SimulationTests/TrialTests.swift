@@ -212,6 +212,8 @@ struct TrialTests {
             3_000_041_254,
             // After a failed fence, a node returned and was lost again before the record was closed, and got no grace.
             3_000_061_575,
+            // A role of an ordered clone that was promoted twice was demoted out of turn.
+            7_000_000_501, 7_000_000_741,
         ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }

@@ -203,6 +203,7 @@ extension ClusterSimulator {
             switch notice {
             case .fenceFailing: return "a fence fails"
             case .fenceAwaitsReturn(let node): return "\(node) is in its grace"
+            case .blocked(_, .waitsForProbe(let node)): return "a probe on \(node) is awaited"
             case .flapping(let node): return "\(node) is not steady yet"
             default: continue
             }
