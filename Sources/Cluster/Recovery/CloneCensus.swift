@@ -62,10 +62,11 @@ struct CloneCensus: Sendable {
     /// A new leader assumes that what is assigned to a node without a report runs there.
     func update(_ talk: inout CloneTalk, isNew: Bool) {
         let before: [CloneTalk.Part: CloneTalk.Run] = exchange(&talk.runs, with: [:])
-        for entry in entries {
-            if let run: CloneTalk.Run = run(of: entry, last: before[entry.part], &talk, isNew: isNew) {
-                talk.runs[entry.part] = talk.runs[entry.part] ?? run
-            }
+        // A probe finds a promoted instance under the names of all roles; the assigned one stands for it.
+        let ranked: [Entry] = entries.filter { $0.assignment != nil } + entries.filter { $0.assignment == nil }
+        for entry in ranked where talk.runs[entry.part] == nil {
+            let run: CloneTalk.Run? = run(of: entry, last: before[entry.part], &talk, isNew: isNew)
+            talk.runs[entry.part] = run
         }
         for entry in entries where entry.part.isRole && entry.due == .stop && talk.runs[entry.part] == nil {
             // Pacemaker lists an instance as unpromoted once its demotion has failed.
@@ -87,9 +88,8 @@ struct CloneCensus: Sendable {
         let unverified: CloneTalk.Run = CloneTalk.Run(epoch: epoch, startedBy: 0)
         if entry.isFailed || entry.report?.isFoundRunning == true {
             // It counts as active, but no start has succeeded that the others would be notified of.
-            guard talk.runs[entry.part] == nil || entry.assignment != nil else { return nil }
             if talk.known[entry.part] == nil { talk.abort() }
-            (talk.known[entry.part], talk.runs[entry.part]) = (unverified, unverified)
+            talk.known[entry.part] = unverified
             return unverified
         }
         let same: CloneTalk.Run? = last?.epoch == epoch ? last : nil
