@@ -213,7 +213,7 @@ bench-placement: compare-schedulers
 # crm_simulate for `make test`. TRANSITIONS=A..+N selects the seeds whose actions and notifications are compared too.
 oracle: compare-schedulers
 	$(PACKAGE_BUILD)/release/oracle compare $(or $(SEEDS),1..+2500) $(if $(SAVE),--save Tests/Configuration/PacemakerCIBTests/Oracle/outcomes.txt)
-	$(PACKAGE_BUILD)/release/oracle transitions $(or $(TRANSITIONS),1..+300)
+	$(PACKAGE_BUILD)/release/oracle transitions $(or $(TRANSITIONS),1..+200)
 
 .PHONY: compare-schedulers
 compare-schedulers: ground

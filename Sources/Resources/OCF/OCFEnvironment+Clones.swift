@@ -27,6 +27,12 @@ extension OCFEnvironment {
         var variables = variables(listing: notification, isPromotable: isPromotable)
         variables["OCF_RESKEY_CRM_meta_notify_type"] = notification.phase.rawValue
         variables["OCF_RESKEY_CRM_meta_notify_operation"] = notification.operation.rawValue
+        let results: [CloneOperation: String] = [
+            .demote: "demoted", .stop: "stopped", .start: "running", .promote: "promoted",
+        ]
+        variables["OCF_RESKEY_CRM_meta_notify_key_type"] = notification.phase.rawValue
+        variables["OCF_RESKEY_CRM_meta_notify_key_operation"] =
+            notification.phase == .pre ? notification.operation.rawValue : results[notification.operation]
         return variables
     }
 

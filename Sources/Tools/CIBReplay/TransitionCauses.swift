@@ -51,6 +51,23 @@ struct TransitionCauses {
                 let stages: [Int] = actions.filter { $0.action == first.action }.map(\.stage)
                 return first.action == then.action && Set(stages).count == stages.count
             }
+        case .surplusInstance:
+            guard let limit: Int = clone?.maximum else { return }
+            for (index, call) in transition.expected.enumerated() {
+                guard let active: Int = call.variables["active_resource"]?.split(separator: " ").count else { continue }
+                transition.expected[index].variables["inactive_resource"] = call.variables["inactive_resource"]?
+                    .split(separator: " ").prefix(max(0, limit - active)).joined(separator: " ")
+            }
+        case .replanning:
+            // Before the promotion is announced, the forecast may name another node with the same score.
+            let key: String = "master-\(transition.resource)"
+            let chosen: String? = transition.expected.first?.variables["promote_uname"]
+            guard let score: String = status.nodes.first(where: { $0.name == chosen })?.attributes[key] else { return }
+            let tied: [String?] = status.nodes.filter { $0.attributes[key] == score }.map(\.name)
+            for (index, call) in transition.actual.enumerated()
+            where !call.action.hasSuffix("promote") && tied.contains(call.variables["promote_uname"]) {
+                transition.actual[index].variables["promote_uname"] = chosen
+            }
         default: break
         }
     }
@@ -93,7 +110,7 @@ struct TransitionCauses {
         case .groupGap:
             let earlier: [String] = Array(configuration.group(with: name)?.resources.prefix { $0 != name } ?? [])
             return isSpared && earlier.contains { !histories(of: $0, on: node).contains(where: \.isActive) }
-        case .fenceKey, .clonedGroup, .noQuorum, .independentInstances, .orderedByNode: return false
+        case .fenceKey, .clonedGroup, .noQuorum, .independentInstances, .orderedByNode, .surplusInstance: return false
         }
     }
 

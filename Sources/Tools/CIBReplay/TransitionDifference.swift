@@ -7,6 +7,7 @@ public enum TransitionDifference: String, CaseIterable, Sendable {
     case noQuorum = "No quorum"
     case independentInstances = "Clones without notifications"
     case orderedByNode = "Ordered clones"
+    case surplusInstance = "Surplus instances"
     case failureLimit = "Instance at its failure limit"
     case renumbering = "Renumbered instances"
     case cloneDependent = "Dependents of a clone"

@@ -208,6 +208,7 @@ struct OCFTests {
             "master_resource": "db:2", "master_uname": "ctl3", "promoted_resource": "db:2", "promoted_uname": "ctl3",
             "slave_resource": "db:0", "slave_uname": "ctl1", "unpromoted_resource": "db:0", "unpromoted_uname": "ctl1",
             "inactive_resource": "db:1", "available_uname": "ctl1 ctl2 ctl3", "all_uname": "ctl1 ctl2 ctl3",
+            "key_type": "pre", "key_operation": "promote",
         ]
         let names = expected.map { ("OCF_RESKEY_CRM_meta_notify_\($0.key)", $0.value) }
         #expect(variables == Dictionary(names, uniquingKeysWith: { $1 }))
@@ -215,7 +216,7 @@ struct OCFTests {
         let words = Set(variables.keys).subtracting(lists.keys).map {
             $0.replacing("OCF_RESKEY_CRM_meta_notify_", with: "")
         }
-        #expect(words.sorted() == ["operation", "type"])
+        #expect(words.sorted() == ["key_operation", "key_type", "operation", "type"])
         var copy = ResourceCopy(resource: "db", node: NodeID(1), number: 0, count: 3)
         #expect(OCFEnvironment.variables(of: copy)["OCF_RESKEY_CRM_meta_notify"] == "false")
         copy.notify = true
