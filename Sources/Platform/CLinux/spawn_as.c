@@ -55,10 +55,6 @@ static pid_t clone_into(const struct haven_spawn_request *request, int cgroup, i
     return (pid_t)child;
 }
 
-long haven_spawn_in(const struct haven_spawn_request *request, int cgroup, int mask, pid_t *pid);
-
-long haven_spawn_as(const struct haven_spawn_request *request, pid_t *pid) { return haven_spawn_in(request, -1, -1, pid); }
-
 long haven_spawn_in(const struct haven_spawn_request *request, int cgroup, int mask, pid_t *pid) {
     sigset_t all, before;
     /* Shared with the child, which runs first and alone. */

@@ -71,7 +71,7 @@ struct Launch {
                                 identity: identity
                             )
                             if cgroup < 0, invocation.umask == nil { return haven_spawn(&request, &pid) }
-                            return spawnInCgroup(&request, cgroup, invocation.umask ?? -1, &pid)
+                            return haven_spawn_in(&request, cgroup, invocation.umask ?? -1, &pid)
                         }
                     }
                 }
@@ -164,9 +164,6 @@ extension Invocation {
         throw SystemError(call: "start", subject: executable, code: Int32(-result))
     }
 }
-
-@_silgen_name("haven_spawn_in")
-func spawnInCgroup(_: UnsafePointer<haven_spawn_request>, _: Int32, _: Int32, _: UnsafeMutablePointer<pid_t>) -> Int
 
 /// Calls `body` with a null-terminated array of C strings that live as long as the call.
 private func withCStrings<Result>(

@@ -41,12 +41,12 @@ int posix_spawn_file_actions_addchdir_np(posix_spawn_file_actions_t *actions, co
 #define POSIX_SPAWN_SETSID 0x80
 #endif
 
-/* As haven_spawn, for a request with an identity, which posix_spawn cannot change. */
-long haven_spawn_as(const struct haven_spawn_request *request, pid_t *pid);
+/* As haven_spawn, with what posix_spawn cannot set: an identity, a cgroup's descriptor and a umask; negative for none. */
+long haven_spawn_in(const struct haven_spawn_request *request, int cgroup, int mask, pid_t *pid);
 
 /* Starts the program in a process group of its own, with no signal blocked or ignored, under SCHED_OTHER. */
 static inline long haven_spawn(const struct haven_spawn_request *request, pid_t *pid) {
-    if (request->identity) return haven_spawn_as(request, pid);
+    if (request->identity) return haven_spawn_in(request, -1, -1, pid);
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
     sigset_t all, none;
