@@ -174,7 +174,7 @@ fuzz: ground
 # runs N seeds from A. ARGS="--nodes 5 --mode safety --seconds 60 --verbose" passes options. See
 # docs/internals/simulation.md.
 simulate: simulator
-	.build-simulate/release/simulate run --seeds $(or $(SEEDS),7000000000..+200) $(ARGS)
+	.build-simulate/release/simulate run --seeds $(or $(SEEDS),7100000000..+200) $(ARGS)
 
 # Enables each planted bug in turn; the simulation must detect every one.
 planted-bugs: simulator
