@@ -67,9 +67,9 @@ extension NodeExecutor {
 
     /// Stops the instance after a failed demotion, as Pacemaker does; returns whether the role waits for that.
     mutating func delegatesStop(_ role: inout ResourceCell, _ pass: inout Pass) -> Bool {
-        guard role.awaitsInstanceStop, let copy: ResourceCopy = role.resource.copy else { return false }
+        guard role.awaitsInstanceStop else { return false }
         if isHandsOff(role.resource.name, role) { return true }
-        let name: ResourceName = UnitName.copy(of: copy.resource, on: configuration?.node(node)?.name ?? "")
+        let name: ResourceName = instanceName(of: role.resource.name)
         var instance: ResourceCell? = cells[name].flatMap { isHandsOff(name, $0) || hasFormerSelf(name, $0) ? nil : $0 }
         let before: ResourceCell.Phase? = instance?.phase
         role.delegateStop(to: &instance, now: pass.now)

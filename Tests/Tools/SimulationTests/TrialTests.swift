@@ -214,6 +214,8 @@ struct TrialTests {
             3_000_061_575,
             // A role of an ordered clone that was promoted twice was demoted out of turn.
             7_000_000_501, 7_000_000_741,
+            // With promoted-max=2, one instance counted under both roles, and its recovery never ended.
+            7_000_000_125,
         ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }

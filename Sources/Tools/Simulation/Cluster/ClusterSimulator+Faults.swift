@@ -199,6 +199,7 @@ extension ClusterSimulator {
             record.outcome == .ordered && !isBeyondReach(node, leader)
         }
         if underWay { return "a fence is under way" }
+        if leader.plan == nil { return "the leader has not planned yet" }
         for notice in leader.notices {
             switch notice {
             case .fenceFailing: return "a fence fails"
