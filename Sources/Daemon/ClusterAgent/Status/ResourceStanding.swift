@@ -2,6 +2,7 @@ import AdminAPI
 import ClusterModel
 import Consensus
 import NodeCore
+import Placement
 import Primitives
 import Recovery
 import ReplicatedState
