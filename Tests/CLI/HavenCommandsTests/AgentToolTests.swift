@@ -203,6 +203,25 @@ struct AgentToolTests {
     }
 
     @Test
+    func `A primary that may still run stays promoted, and is not offered as healthy`() {
+        let cluster = CommandLineHarness()
+        cluster.answer = { request in
+            guard case .status = request else { return nil }
+            var status = exampleStatus()
+            status.resources = ["controller2", nil].map { home in
+                let name: String = "db:\(home ?? "promoted")"
+                var unit = ResourceView(name: name, agentName: "x", enabled: true, state: .blocked, node: "controller2")
+                unit.copy = .init(clone: "db-clone", resource: "db", home: home)
+                unit.isUnconfirmed = true
+                return unit
+            }
+            return .status(status)
+        }
+        let expected = #"role="Promoted" active="true" orphaned="false" blocked="true" managed="true" failed="true""#
+        #expect(cluster.tool("crm_mon -1X").output.contains(expected))
+    }
+
+    @Test
     func `Without an agent the exit code says so, and every tool has a version`() {
         let cluster = CommandLineHarness()
         #expect(cluster.tool("pacemakerd -$").output.hasPrefix("Pacemaker 2.1.5\n"))

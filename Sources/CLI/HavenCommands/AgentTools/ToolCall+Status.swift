@@ -174,7 +174,9 @@ extension StatusView {
         guard let copy = resource.copy else { return "Started" }
         let roles = resources.filter { $0.copy?.isRole == true && $0.copy?.clone == copy.clone }
         if roles.isEmpty { return "Started" }
-        return roles.contains { $0.state == .started && $0.node == copy.home } ? "Promoted" : "Unpromoted"
+        // pgsql's standby claims the promotion when it sees no primary, so one that may still run keeps its role.
+        let held: [ResourceView] = roles.filter { $0.state == .started || $0.isUnconfirmed == true }
+        return held.contains { $0.node == copy.home } ? "Promoted" : "Unpromoted"
     }
 }
 
@@ -249,13 +251,16 @@ struct MonitorXML {
     private func resource(_ resource: ResourceView) -> [String] {
         let node = status.nodes.first { $0.name == resource.activeNode }
         let isActive = node != nil
+        let role: String = status.role(of: resource)
+        // The agents of Redis and Galera would wait for a connection to a primary that has not failed.
+        let isFailed: Bool = resource.state == .failed || role == "Promoted" && resource.isUnconfirmed == true
         let facts = [
             // Agents know a copy by the name of what is cloned.
             ("id", resource.copy?.resource ?? resource.name),
             ("resource_agent", resource.agentName.split(separator: ":").joined(separator: ":")),
-            ("role", status.role(of: resource)), ("active", "\(isActive)"), ("orphaned", "false"),
+            ("role", role), ("active", "\(isActive)"), ("orphaned", "false"),
             ("blocked", "\(resource.state == .blocked)"), ("managed", "\(resource.managed)"),
-            ("failed", "\(resource.state == .failed)"), ("failure_ignored", "false"),
+            ("failed", "\(isFailed)"), ("failure_ignored", "false"),
             ("nodes_running_on", isActive ? "1" : "0"),
         ]
         guard let node else { return ["  \(Self.element("resource", facts))"] }
