@@ -23,7 +23,7 @@ struct SizeTests {
         "Recovery.NodeExecutor": 1676,
         "Recovery.RecoveryCore": 2283,
         "ReplicatedState.ClusterState": 1310,
-        "Simulation.ClusterSimulator": 2414,
+        "Simulation.ClusterSimulator": 2356,
     ]
 
     @Test
