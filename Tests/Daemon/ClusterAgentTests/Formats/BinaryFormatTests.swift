@@ -84,6 +84,7 @@ struct BinaryFormatTests {
         case .core(.sheet): "actions"
         case .core(.report): "report"
         case .core(.contacts): "contacts"
+        case .core(.fence): "fence"  // Level 5.
         case .request: "request"
         case .answer: "response"
         case .sticks: "sticks"
