@@ -252,12 +252,16 @@ struct RandomConfiguration {
             ])
             let words = subset([
                 "ip=\(odd())", "on=\(odd())", "password=@/p", "pcmk_delay_base=5", "pcmk_delay_max=1m",
-                "pcmk_reboot_action=off", "pcmk_action_limit=" + pick(["-1", "3"]),
+                "pcmk_reboot_action=off", "pcmk_action_limit=" + pick(["-1", "3"]), "pcmk_monitor_timeout=90",
             ])
             attempt { state in
                 let agent = state.pick(["fence_ipmilan", "fence_apc"])
                 let draft = try FenceDeviceWords.parse(name: name, agent: agent, words: words + [hosts])
                 var device = draft.resolved { _, _ in state.secret() }
+                // An export without operator state enables every device, so none may share a plug even while disabled.
+                var all = state.configuration.fenceDevices + [device]
+                for index in all.indices { all[index].disabled = nil }
+                guard PlugConflict.all(in: all).isEmpty else { throw CancellationError() }
                 device.disabled = state.pick([nil, nil, .byOperator, .disproved(by: "n1")])
                 return .createFenceDevice(device)
             }
