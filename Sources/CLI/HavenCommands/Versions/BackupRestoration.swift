@@ -23,7 +23,10 @@ struct BackupRestoration {
             throw CommandFailure(.unreachable, "\(text) \(Self.setupCommand(backup.configuration))")
         }
         try check(backup.configuration, fits: base.0)
-        let usable: ClusterConfiguration = withoutRefusedDevices(backup.configuration, base.0, session)
+        var usable: ClusterConfiguration = withoutRefusedDevices(backup.configuration, base.0, session)
+        for conflict in Self.disableSharedPlugs(in: &usable.fenceDevices) {
+            session.printError("warning: \(conflict); restored as disabled: correct it, then run haven stonith enable")
+        }
         let fitted: MembershipFit = try MembershipFit(usable, to: base.0, source: "the backup")
         for note in fitted.notes { session.printError(note) }
         try client.awaitProtocolLevel()
@@ -92,6 +95,15 @@ struct BackupRestoration {
             session.printError("warning: \(text), because \(device.agent) \(kind.effect); \(kind.remedy)")
         }
         return result
+    }
+
+    /// Earlier releases accepted two nodes behind one plug; nothing shows which of the devices is wrong.
+    static func disableSharedPlugs(in devices: inout [FenceDevice]) -> [PlugConflict] {
+        let conflicts: [PlugConflict] = PlugConflict.all(in: devices)
+        for (index, device) in devices.enumerated() where conflicts.contains(where: { $0.involves(device.name) }) {
+            devices[index].disabled = .byOperator
+        }
+        return conflicts
     }
 
     private static func setupCommand(_ saved: ClusterConfiguration) -> String {
