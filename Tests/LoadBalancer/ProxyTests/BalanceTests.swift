@@ -117,7 +117,10 @@ struct BalanceTests {
         var paused = planned
         switch pause {
         case .drain: paused.listener.servers[0].state = .drain
-        case .standby: paused.nodes["s1"] = .standby
+        case .standby:
+            paused.nodes["s1"] = .standby
+            // As the agent does with the active server of such a pool, once its queries have finished.
+            paused.withdraw("s1")
         }
         try proxy.apply([paused])
         let client = try TestClient(endpoint)
