@@ -23,6 +23,11 @@ struct Sightings: Sendable {
     /// When a unit was last seen; nil for never.
     func last(_ unit: ResourceName) -> TrueTime? { running.contains(unit) ? lookedAt : ended[unit] }
 
+    /// To the cluster, a false "running" is the same as a crash right after a true one.
+    mutating func noteFalseReport(of unit: ResourceName, at time: TrueTime) {
+        ended[unit] = max(ended[unit] ?? time, time)
+    }
+
     /// From the next look on these run.
     mutating func replace(by units: [ResourceName]) {
         for unit in running where !units.contains(unit) { ended[unit] = lookedAt }
@@ -47,6 +52,9 @@ extension ObservedHistory {
         }
         var running: [ResourceName] = []
         for first in sightings.wanted?.units ?? [] {
+            for time in hosts.compactMap({ $0.falselyRunningAt[first] }) {
+                sightings.noteFalseReport(of: first, at: time)
+            }
             if countsAsRunning(first, hosts, history) {
                 running.append(first)
             } else if sightings.last(first) == nil, hosts.contains(where: { $0.deaths.contains(first) }) {

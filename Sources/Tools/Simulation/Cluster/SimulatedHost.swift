@@ -115,6 +115,8 @@ final class SimulatedHost {
     /// How often `active`, `deaths` and `operations` were written: what follows from them holds until this is another number.
     private(set) var changes = 0
     var agents: SimulatedAgents = SimulatedAgents()
+    /// When an OCF agent last reported a unit as running that was not.
+    var falselyRunningAt: [ResourceName: TrueTime] = [:]
     /// What was active before its latest start, so that a failure of that start does not end it.
     var startedTwice: Set<ResourceName> = []
     /// Starts that the guard has killed.

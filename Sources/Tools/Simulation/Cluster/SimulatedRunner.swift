@@ -51,7 +51,11 @@ struct SimulatedRunner {
         if answer == nil, isFaulty { answer = SimulatedAgents.answers.randomElement(using: &random) }
         let given: RunEvidence.Answer = answer.flatMap { misbehave($0, call, &random) } ?? behave(call)
         let code: Int32? = if case .code(let code) = given { code.rawValue } else { nil }
-        return OperationOutcome(host.agents[operation.resource.instance].end(call, given)).withRole(from: code)
+        let verdict: OCFVerdict = host.agents[operation.resource.instance].end(call, given)
+        if verdict == .success, !isRunning, [.start, .promote, .monitor].contains(call.action) {
+            host.falselyRunningAt[name] = now
+        }
+        return OperationOutcome(verdict).withRole(from: code)
     }
 
     private var rate: SimulatedHost.Runner.Rate? {
