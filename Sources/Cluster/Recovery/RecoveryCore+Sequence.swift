@@ -270,8 +270,11 @@ extension RecoveryCore {
             let known = report(of: next, on: assignment.node)
             if known?.state == .unknown { continue }
             if withdrawals.contains(next, assignment) { return true }
+            let primaries: [ResourceName] = graph.mandatoryPrimaries(of: next, on: assignment.node, in: round.state)
             if let known, known.epoch >= assignment.epoch {
-                if known.state == .stopping || known.state == .starting && known.failures == 0 { return true }
+                // A restart that waits for a released primary would hold up that primary's next start for ever.
+                let isDue: Bool = primaries.allSatisfy { underWay[$0] ?? round.state.assignments[$0]?.node != nil }
+                if known.state == .stopping || known.state == .starting && known.failures == 0 && isDue { return true }
                 continue
             }
             let order = RunOrder(resource: next, epoch: assignment.epoch)
@@ -279,11 +282,8 @@ extension RecoveryCore {
                 return true
             }
             // Its node starts it once something else runs there.
-            let before =
-                graph.mandatoryPrimaries(of: next, on: assignment.node, in: round.state)
-                + sequence.orders(before: next).flatMap(\.firsts).filter {
-                    round.state.assignments[$0]?.node == assignment.node
-                }
+            let firsts: [ResourceName] = sequence.orders(before: next).flatMap(\.firsts)
+            let before = primaries + firsts.filter { round.state.assignments[$0]?.node == assignment.node }
             // With all of that running, only its probe or a configuration that is on its way delays the start.
             let isNext = before.allSatisfy { other in
                 round.state.assignments[other].map { runState(of: other, $0) == .running } ?? false

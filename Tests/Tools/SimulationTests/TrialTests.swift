@@ -216,6 +216,8 @@ struct TrialTests {
             7_000_000_501, 7_000_000_741,
             // With promoted-max=2, one instance counted under both roles, and its recovery never ended.
             7_000_000_125,
+            // In an ordered cloned group, members that waited for a released one kept it from starting on other nodes.
+            7_100_001_974,
         ])
     )
     func `What one node knows and another does not stops nobody`(seed: UInt64) { expectSound(Trial(seed: seed)) }
