@@ -21,7 +21,9 @@ extension Session {
         return report.annotating(try answer(to: commit))
     }
 
-    /// Has a whole configuration checked. The report holds for a commit that expects the version of `base`.
+    /// Has a whole configuration checked.
+    ///
+    /// The report holds for a commit that expects the version of `base`.
     func check(
         _ wanted: ClusterConfiguration,
         basedOn base: (ClusterConfiguration, ConfigurationVersion)

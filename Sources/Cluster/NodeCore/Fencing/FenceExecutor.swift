@@ -20,7 +20,7 @@ struct FenceExecutor: Sendable {
     }
 
     private var runs: [Run] = []
-    /// The latest task for each target. It is kept after its end, so that a duplicate only repeats the answer.
+    /// The latest task for each target, kept after its end, so that a duplicate only repeats the answer.
     private var tasks: [NodeID: Accepted] = [:]
     private var queries: [NodeID: (query: PowerQuery, leader: NodeID)] = [:]
 
