@@ -2,7 +2,7 @@ import ClusterModel
 import Primitives
 import ReplicatedState
 
-/// What the leader knows in one round of the instances of a clone with `notify=true`.
+/// What the leader knows in one round of the instances of a clone with `ClonePhases`.
 struct CloneCensus: Sendable {
     /// A unit on a node that has it assigned or reports it.
     struct Entry: Sendable {

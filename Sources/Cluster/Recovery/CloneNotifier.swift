@@ -2,7 +2,7 @@ import ClusterModel
 import Primitives
 import ReplicatedState
 
-/// Notifies the instances of clones with `notify=true`, and allows each action once it is announced.
+/// Allows each action on a clone with `ClonePhases` in its phase, and sends the notifications of `notify=true`.
 ///
 /// That includes the recovery of a failed instance, for which its node asks for a permit. The nodes' reports say what each
 /// instance has been notified of, so that a new leader continues where the last one ended.
@@ -19,6 +19,7 @@ struct CloneNotifier: Sendable {
 
     private struct Clone: Sendable {
         var census: CloneCensus
+        let notifies: Bool
         var talk: CloneTalk = CloneTalk()
         var delivery: Delivery?
         /// The nodes that did not answer the last notification in time.
@@ -40,15 +41,16 @@ struct CloneNotifier: Sendable {
 
     init(term: Term) { self.term = term }
 
-    /// Whether no resource had `notify=true` at the last observation.
+    /// Whether no resource had phases at the last observation.
     var isIdle: Bool { clones.isEmpty }
 
     /// Takes what has become of the instances and of their notifications, before a round's decisions.
     mutating func observe(_ core: RecoveryCore, _ round: inout Round) {
         let former: [ResourceName: Clone] = exchange(&clones, with: [:])
-        for resource in round.state.configuration.notifiedResources {
+        for (resource, notifies) in ClonePhases.resources(in: round.state) {
             guard let census: CloneCensus = CloneCensus(of: resource, core, round.state) else { continue }
-            var clone: Clone = former[resource] ?? Clone(census: census)
+            let last: Clone? = former[resource]?.notifies == notifies ? former[resource] : nil
+            var clone: Clone = last ?? Clone(census: census, notifies: notifies)
             for entry in clone.census.entries where clone.talk.known[entry.part] != nil {
                 guard let given: Assignment = entry.assignment else { continue }
                 if core.fencer.isDead(given.node, given.incarnation, round.state) {
@@ -56,7 +58,7 @@ struct CloneNotifier: Sendable {
                 }
             }
             (clone.census, clone.talk.wishes, clone.hasNewPhase) = (census, [], false)
-            census.update(&clone.talk, isNew: former[resource] == nil)
+            census.update(&clone.talk, isNew: last == nil)
             takeAnswers(&clone, &round)
             clones[resource] = clone
         }
@@ -119,7 +121,7 @@ struct CloneNotifier: Sendable {
                 if clone.delivery != nil || clone.hasNewPhase || acts { outlook.isBusy = true }
             }
             advance(resource, outlook, &round)
-            guard let clone: Clone = clones[resource] else { continue }
+            guard let clone: Clone = clones[resource], clone.notifies else { continue }
             for (node, report) in clone.census.listeners.sorted(by: { $0.key < $1.key }) {
                 guard let reason = report.failure ?? (clone.silent.contains(node) ? "no answer" : nil) else { continue }
                 round.conditions.append(.notificationFailed(resource, node, reason: reason))
@@ -132,7 +134,7 @@ struct CloneNotifier: Sendable {
         for step in outlook.requested { _ = clone.release(step, now: round.now) }
         while clone.delivery == nil, !clone.hasNewPhase, let news: CloneTalk.News = clone.talk.next(outlook, &round) {
             let listeners: Set<NodeID> = Set(clone.census.listeners.keys)
-            guard !listeners.isEmpty else {
+            guard clone.notifies, !listeners.isEmpty else {
                 clone.hasNewPhase = news.phase == .pre
                 round.wake(at: round.now + .nanoseconds(1))
                 continue

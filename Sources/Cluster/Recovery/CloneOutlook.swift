@@ -3,7 +3,7 @@ import Placement
 import Primitives
 import ReplicatedState
 
-/// The actions on a clone with `notify=true` that follow from the plan and from failures, after a round's decisions.
+/// The actions on a clone with `ClonePhases` that follow from the plan and from failures, after a round's decisions.
 struct CloneOutlook {
     /// The actions that are still to come.
     private(set) var expected: Set<CloneTalk.Step> = []
@@ -84,7 +84,7 @@ struct CloneOutlook {
     private func isUnplanned(_ entry: CloneCensus.Entry) -> Bool {
         guard entry.due != nil, let report: ResourceReport = entry.report else { return false }
         if let given: Assignment = entry.assignment, given.epoch == report.epoch {
-            return report.failures > 0 && core.proposals.isUnderWay(.failure(entry.unit, given.epoch, report.failures))
+            return report.failures > 0 && core.proposals.isWanted(.failure(entry.unit, given.epoch, report.failures))
         }
         guard !core.isHandsOff(entry.unit, entry.part.node, round.state) else { return false }
         let availability: NodeAvailability? = core.plan?.input.nodes[entry.part.node]

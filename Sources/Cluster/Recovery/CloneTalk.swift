@@ -2,7 +2,7 @@ import ClusterModel
 import Primitives
 import ReplicatedState
 
-/// The transition of one clone with `notify=true`: which phase is next, and what its notifications list.
+/// The transition of one clone with `ClonePhases`: which phase is next, and what its notifications list.
 ///
 /// As in Pacemaker, a transition demotes, stops, starts and promotes, in that order. All of its notifications list all
 /// of its actions, and the instances as they were before the first one. Agents recognize a recovery or a switchover by

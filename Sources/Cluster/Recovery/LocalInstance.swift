@@ -3,7 +3,7 @@ import Placement
 import Primitives
 import ReplicatedState
 
-/// One unit of a clone with `notify=true` as its node sees it: what its agent is notified of, and what it waits for.
+/// One unit of a clone with `ClonePhases` as its node sees it: what its agent is notified of, and what it waits for.
 struct LocalInstance {
     private let executor: NodeExecutor
     private let cell: ResourceCell
@@ -12,7 +12,7 @@ struct LocalInstance {
 
     /// Nil for any other unit.
     init?(_ cell: ResourceCell, _ executor: NodeExecutor) {
-        guard let unit: ResourceCopy = cell.resource.copy, unit.notify,
+        guard let unit: ResourceCopy = cell.resource.copy, ClonePhases.apply(to: unit),
             let configuration: ClusterConfiguration = executor.configuration
         else { return nil }
         (self.executor, self.cell, self.copy, self.configuration) = (executor, cell, unit, configuration)
@@ -33,7 +33,8 @@ struct LocalInstance {
     var due: CloneOperation? {
         guard executor.circumstances.clusterLevel >= CopyReport.permitLevel, executor.circumstances.storageFault == nil,
             executor.units.contains(name), executor.units.contains(instanceName), cell.failedStops == 0,
-            configuration.clone(of: copy.resource)?.notify == true, cell.operation?.kind != .stop
+            ClonePhases.apply(to: configuration.clone(of: copy.resource), level: executor.circumstances.clusterLevel),
+            cell.operation?.kind != .stop
         else { return nil }
         switch cell.phase {
         case .pausing: return action(.start)
@@ -98,7 +99,7 @@ struct LocalInstance {
     /// Adds the `notify_*` lists to an operation, and the local `pre` notification if the leader has sent none.
     func describe(_ operation: inout Operation) {
         if operation.kind == .notify { operation.notification = cell.told }
-        guard operation.kind == .start || operation.kind == .stop else { return }
+        guard copy.notify, operation.kind == .start || operation.kind == .stop else { return }
         let isPermitted: Bool = permit?.operation == action(operation.kind)
         // To pgsql an empty list means that there is no standby, so there are no lists before the log is known.
         let isKnown: Bool = operation.kind == .start || executor.places[name] == executor.node

@@ -83,8 +83,7 @@ extension NodeExecutor {
     /// Whether the agent of a unit is at work on another part of it: a copy and its promoted role are one thing to it.
     mutating func isAgentBusy(_ cell: ResourceCell, into effects: inout [ExecutorEffect]) -> Bool {
         guard let copy = cell.resource.copy, copy.promoted != nil else { return false }
-        let own = UnitName.copy(of: copy.resource, on: configuration?.node(node)?.name ?? "")
-        let parts = [own] + roles(of: copy)
+        let parts = [instanceName(of: cell.resource.name)] + roles(of: copy)
         guard let part = parts.first(where: { $0 != cell.resource.name && cells[$0]?.operation != nil }),
             let operation = cells[part]?.operation
         else { return false }

@@ -14,8 +14,7 @@ extension NodeExecutor {
         guard cell.resource.kind.changedParameters(to: configured.kind) != nil else { return false }
         if let copy = configured.copy, copy.isPromotion {
             // A promoted role has the parameters of its copy: if that is restarted, so is the role.
-            let own = UnitName.copy(of: copy.resource, on: configuration?.node(node)?.name ?? "")
-            if cells[own]?.resource.kind == configured.kind { cell.resource = configured }
+            if cells[instanceName(of: configured.name)]?.resource.kind == configured.kind { cell.resource = configured }
             return true
         }
         if let offered = cell.offered, offered.kind == configured.kind { return false }

@@ -53,6 +53,9 @@ struct Proposals {
 
     func isUnderWay(_ key: Key) -> Bool { until[key] != nil }
 
+    /// Whether this round has asked for it; `isUnderWay` still holds in the round that sees it applied.
+    func isWanted(_ key: Key) -> Bool { wanted.contains(key) }
+
     /// Whether it was proposed and is not yet to be proposed again.
     func isUnderWay(_ key: Key, now: Instant) -> Bool { until[key].map { now < $0 } ?? false }
 

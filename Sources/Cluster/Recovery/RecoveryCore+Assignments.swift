@@ -36,8 +36,7 @@ extension RecoveryCore {
                     continue
                 }
                 if isAtHome(assignment, target) {
-                    // A fresh epoch for the same node has that look at it again.
-                    held[resource] = nil
+                    held[resource] = nil  // With a new epoch, the node monitors it again.
                     continue
                 }
             }
@@ -62,7 +61,8 @@ extension RecoveryCore {
             }
             // Who cannot be told to stop keeps it, and need not start it anew if he is heard again before it is released.
             let isReachable = nodes[assignment.node]?.isLost != true
-            if isReachable, mustStop || isPaused || isUseful(toStop: resource, target: target, graph, round.state) {
+            let isInVain: Bool = target.map { isObstructed(resource, at: $0, graph, round.state) } ?? false
+            if isReachable, mustStop || isPaused || !isInVain {
                 if !mustStop, let told = untold(of: resource, assignment, graph, round.state, now: round.now) {
                     round.conditions.append(.blocked(resource, .waitsForNotification(told)))
                     continue
@@ -74,6 +74,7 @@ extension RecoveryCore {
             }
             round.conditions.append(.blocked(resource, reason))
         }
+        withdrawals.noteDeferred(round)
         assign(held, graph, plan, &round)
         yieldToOtherManagers(&round)
     }
@@ -156,16 +157,6 @@ extension RecoveryCore {
             .release(resource: resource, epoch: assignment.epoch),
             &round
         )
-    }
-
-    /// Whether a resource that should not be where it is would not only be stopped for nothing.
-    private func isUseful(
-        toStop resource: ResourceName,
-        target: NodeID?,
-        _ graph: ColocationGraph,
-        _ state: ClusterState
-    ) -> Bool {
-        target.map { !isObstructed(resource, at: $0, graph, state) } ?? true
     }
 
     private mutating func withdraw(_ resource: ResourceName, _ assignment: Assignment, target: NodeID?) {

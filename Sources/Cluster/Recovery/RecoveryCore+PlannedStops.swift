@@ -36,25 +36,28 @@ extension RecoveryCore {
                     && runState(of: unit, assignment) == .running
                 return isUntouched ? nil : assignment.node
             }
-            let next: NodeID? = begun.isEmpty && isAtRest(clone, plan, state) ? units.values.map(\.node).max() : nil
+            let last: NodeID? = units.values.map(\.node).max()
+            let next: NodeID? = begun.isEmpty && isAtRest(clone, next: last, plan, state) ? last : nil
             due.formUnion(units.filter { $0.value.node == next || begun.contains($0.value.node) }.keys)
         }
         // The leader announces the demotion that precedes the stop.
         for (role, given) in state.assignments where UnitName.isPromotion(role) {
-            guard state.configuration.clone(of: UnitName.configured(role))?.notify == true else { continue }
-            if due.contains(state.configuration.unit(of: UnitName.configured(role), on: given.node)) {
-                due.insert(role)
-            }
+            let name: ResourceName = UnitName.configured(role)
+            let clone: ResourceClone? = state.configuration.clone(of: name)
+            guard ClonePhases.apply(to: clone, level: state.protocolLevel) else { continue }
+            if due.contains(state.configuration.unit(of: name, on: given.node)) { due.insert(role) }
         }
         return due
     }
 
     /// Whether no instance of a clone is about to start.
     ///
-    /// One that has failed is not waited for.
-    private func isAtRest(_ clone: ResourceClone, _ plan: PlacementPlan, _ state: ClusterState) -> Bool {
+    /// One that has failed is not waited for, nor the promoted role of the node that is next: its restart begins with
+    /// the demotion.
+    private func isAtRest(_ clone: ResourceClone, next: NodeID?, _ plan: PlacementPlan, _ state: ClusterState) -> Bool {
         state.configuration.copiedResources(of: clone).flatMap(state.configuration.unitNames).allSatisfy { unit in
             guard let target = plan.node(of: unit), state.failures[unit]?[target] == nil else { return true }
+            if UnitName.isPromotion(unit), target == next { return true }
             guard let assignment = state.assignments[unit] else { return false }
             return !isHeard(assignment.node, state) || runState(of: unit, assignment) == .running
         }

@@ -110,11 +110,8 @@ extension RecoveryCore {
         _ standing: Standing,
         _ state: ClusterState
     ) -> Bool {
-        if graph.mandatoryPrimaries(of: resource, on: assignment.node, in: state).contains(
-            where: standing.paused.contains
-        ) {
-            return true
-        }
+        let primaries: [ResourceName] = graph.mandatoryPrimaries(of: resource, on: assignment.node, in: state)
+        if primaries.contains(where: standing.paused.contains) || withdrawals.isDeferred(assignment) { return true }
         let hasBegun = runState.map { !$0.isDown } ?? false
         // An asymmetrical order stops nothing, but still holds back a start that the node has not begun.
         let awaitsStart: Bool = runState == nil && assignment.adopted != true
@@ -220,6 +217,9 @@ extension RecoveryCore {
     ) -> BlockReason? {
         guard let sequence, let standing = round.standing else { return nil }
         if let step = step(beforeStarting: resource, round) { return step }
+        // It would be paused and assigned again in every round, until its primary has stopped.
+        let primaries: [ResourceName] = graph?.mandatoryPrimaries(of: resource, on: target, in: round.state) ?? []
+        if let paused = primaries.first(where: standing.paused.contains) { return .waitsForResource(paused) }
         for order in sequence.orders(before: resource) {
             let isReady =
                 order.kind == .mandatory

@@ -43,7 +43,7 @@ struct RoleRecovery {
             cells[role]?.wasFound = false
             cells[role]?.phase = .stopping(.rest)
         }
-        guard kind == .stop, cell.resource.copy?.notify == true else { return }
+        guard kind == .stop, cell.resource.copy.map(ClonePhases.apply) == true else { return }
         for name in roles {
             guard var role: ResourceCell = cells[name], role.operation == nil, role.isDown,
                 let epoch: Epoch = role.wanted, epoch > role.epoch

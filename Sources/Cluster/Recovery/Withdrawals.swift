@@ -17,6 +17,17 @@ struct Withdrawals: Sendable {
     }
 
     private var entries: [ResourceName: Entry] = [:]
+    private var deferred: Set<Epoch> = []
+
+    /// Whether it must stop for an order constraint, and has been waiting for its own dependents.
+    ///
+    /// It still stops if its prerequisite runs again by then: that one has restarted under it.
+    func isDeferred(_ assignment: Assignment) -> Bool { deferred.contains(assignment.epoch) }
+
+    mutating func noteDeferred(_ round: Round) {
+        let units: Set<ResourceName> = round.standing.map { $0.paused.intersection($0.heldBack) } ?? []
+        deferred = Set(units.compactMap { round.state.assignments[$0]?.epoch })
+    }
 
     func contains(_ unit: ResourceName, _ assignment: Assignment) -> Bool { entry(unit, assignment) != nil }
 

@@ -40,7 +40,7 @@ struct TransitionCauses {
         case .noQuorum where !status.hasQuorum:
             transition.forgetNotifications()
             transition.forgetOrder { $0.isStop && $1.isStop }
-        case .independentInstances where clone != nil && clone?.notify != true:
+        case .independentInstances where clone != nil && clone?.notify != true && clone?.promoted ?? 0 <= 1:
             // The limits `promoted-max` and `clone-max` hold, and so does `ordered`.
             let kept: [[String]] =
                 [["demote", "promote"]] + (clone?.maximum != nil && clone?.unique != true ? [["stop", "start"]] : [])
@@ -68,6 +68,15 @@ struct TransitionCauses {
             where !call.action.hasSuffix("promote") && tied.contains(call.variables["promote_uname"]) {
                 transition.actual[index].variables["promote_uname"] = chosen
             }
+        case .optIn where configuration.properties.symmetricCluster == false:
+            for index in transition.expected.indices { transition.expected[index].variables["available_uname"] = nil }
+            for index in transition.actual.indices { transition.actual[index].variables["available_uname"] = nil }
+        case .blockedGroup where clone != nil && clone?.resource != transition.resource:
+            let members: [ResourceName] = clone.map(configuration.copiedResources) ?? []
+            let all: [OperationHistory] = members.flatMap { name in
+                status.nodes.flatMap { histories(of: name, on: $0.name) }
+            }
+            if all.contains(where: { $0.failure?.operation == "stop" }) { transition.forgetNotifications() }
         default: break
         }
     }
@@ -110,7 +119,9 @@ struct TransitionCauses {
         case .groupGap:
             let earlier: [String] = Array(configuration.group(with: name)?.resources.prefix { $0 != name } ?? [])
             return isSpared && earlier.contains { !histories(of: $0, on: node).contains(where: \.isActive) }
-        case .fenceKey, .clonedGroup, .noQuorum, .independentInstances, .orderedByNode, .surplusInstance: return false
+        case .fenceKey, .clonedGroup, .noQuorum, .independentInstances, .orderedByNode, .surplusInstance, .optIn,
+            .blockedGroup:
+            return false
         }
     }
 

@@ -12,6 +12,8 @@ public enum TransitionDifference: String, CaseIterable, Sendable {
     case renumbering = "Renumbered instances"
     case cloneDependent = "Dependents of a clone"
     case replanning = "Replanning"
+    case optIn = "Available nodes"
+    case blockedGroup = "Failed stop in a cloned group"
     case refusedProbe = "Start after a refused probe"
     case pendingStart = "Pending start"
     case orphan = "Orphans"

@@ -136,7 +136,7 @@ public struct Trial: Sendable {
     /// Adds the clone or cloned group that a seed selects, if any.
     private static func drawClones(seed: UInt64, into options: inout ClusterOptions) {
         if [3, 5].contains(seed % 8) {
-            let promoted: Int = seed % 32 == 29 ? 2 : 1
+            let promoted: Int = seed % 32 == 29 || seed % 32 == 21 && seed >= Self.firstAddressGroupSeed ? 2 : 1
             let relations: [ClusterOptions.RoleRelation] = ClusterOptions.RoleRelation.allCases
             // Lower seeds are regression tests, whose clusters must not change.
             let relation: ClusterOptions.RoleRelation =

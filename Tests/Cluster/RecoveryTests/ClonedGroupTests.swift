@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 import Recovery
 import ReplicatedState
 import Testing
@@ -17,6 +18,20 @@ struct ClonedGroupTests {
         var result = plain
         result.clones = [ResourceClone(of: "shop")]
         return result
+    }
+
+    @Test(arguments: [plain, cloned])
+    func `A member is not assigned again while an earlier one stops for an order`(group: ClusterConfiguration) {
+        let world = World.settled(
+            group.with(Clusters.process("first")).located("first", on: "n1", Score(500))
+                .located("first", on: "n2", Score(400)).located("fs", on: "n3", Score(500))
+                .changed { $0.orders = [OrderConstraint(id: "o", first: "first", then: "fs")] }
+        )
+        let before = world.state
+        world.configure { $0.nodes[0].standby = true }
+        world.run(10_000)
+        #expect(world.state.assignments.count >= 4 && world.violations.isEmpty)
+        #expect(world.state.lastEpoch - before.lastEpoch == Epoch(world.state.assignments.count))
     }
 
     // MARK: - A node

@@ -33,6 +33,31 @@ struct SeveralPromotedTests {
         #expect(Self.places(cloned) == ["fs:n1": 1, "fs:n2": 2])
     }
 
+    /// Galera's last peer loses its quorum while the crashed node is joining it again.
+    @Test(arguments: [4, CopyReport.permitLevel])
+    func `From protocol level 5, a failed instance is not demoted while another is promoted`(level: UInt8) throws {
+        let database = NotificationTests.database.changed { $0.clones = [ResourceClone(of: "db", promoted: 2)] }
+        let world = World.settled(database, level: level)
+        func runs(_ kind: OperationKind, _ role: ResourceName) -> Bool {
+            world.hosts.values.flatMap(\.operations.values).contains { $0.kind == kind && $0.resource.name == role }
+        }
+        let (joiner, peer) = ("db:promoted", "db:promoted:2")
+        world.killProcess(joiner, on: try #require(world.state.assignments[joiner]).node)
+        for _ in 0..<10_000 where !runs(.start, joiner) { world.run(1) }
+        try #require(runs(.start, joiner))
+        world.killProcess(peer, on: try #require(world.state.assignments[peer]).node)
+        var overlaps = false
+        while runs(.start, joiner) {
+            overlaps = overlaps || runs(.stop, peer)
+            world.run(1)
+        }
+        world.run(10_000)
+        #expect(overlaps == (level < CopyReport.permitLevel))
+        #expect(world.count("start \(peer)") == 1)
+        #expect(!world.trace.contains { $0.contains("notify") })
+        #expect(world.isRunning(joiner) && world.isRunning(peer) && world.violations.isEmpty)
+    }
+
     @Test(arguments: ["db:promoted", "db:promoted:2"])
     func `A node starts a follower after whichever role it has, and stops it before`(role: ResourceName) {
         var script = ExecutorScript(Self.configuration)

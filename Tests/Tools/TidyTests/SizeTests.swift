@@ -20,8 +20,8 @@ struct SizeTests {
         "PacemakerCIB.CIBImport": 1957,
         "Placement.Scheduler": 1674,
         "Proxy.Loop": 3452,
-        "Recovery.NodeExecutor": 1676,
-        "Recovery.RecoveryCore": 2283,
+        "Recovery.NodeExecutor": 1674,
+        "Recovery.RecoveryCore": 2277,
         "ReplicatedState.ClusterState": 1310,
         "Simulation.ClusterSimulator": 2356,
     ]

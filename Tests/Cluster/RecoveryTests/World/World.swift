@@ -56,6 +56,22 @@ final class World {
         every(50) { $0.watch() }
     }
 
+    /// A cluster in which everything runs, traced from then on.
+    static func settled(_ configuration: ClusterConfiguration, level: UInt8 = ProtocolLevel.newest) -> World {
+        let world = World(configuration)
+        var circumstances = NodeCircumstances()
+        circumstances.clusterLevel = level
+        world.commit(.raiseLevel(level))
+        world.start()
+        for node in world.nodes { world.tell(node, .circumstances(circumstances)) }
+        world.run(10_000)
+        world.isTracing = true
+        return world
+    }
+
+    /// How often the trace has an operation, such as "stop db".
+    func count(_ operation: String) -> Int { trace.count { $0.hasSuffix(": " + operation) } }
+
     func run(_ milliseconds: Int64) { run(until: now + .milliseconds(milliseconds)) }
 
     func run(until end: Instant) {
