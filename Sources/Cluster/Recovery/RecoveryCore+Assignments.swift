@@ -35,7 +35,7 @@ extension RecoveryCore {
                     round.conditions.append(.blocked(resource, .leftAfterFailure(assignment.node)))
                     continue
                 }
-                if isAtHome(assignment, target) {
+                if isAtHome(assignment, target), round.standing?.paused.contains(resource) != true {
                     held[resource] = nil  // With a new epoch, the node monitors it again.
                     continue
                 }

@@ -36,6 +36,11 @@ struct BlockedCleanupTests {
     }
 
     @Test
+    func `It is stopped while its prerequisite does not run, which may be waiting for that`() {
+        #expect(cleanedUpWhileWaiting().orders(2) == [])
+    }
+
+    @Test
     func `It is assigned to the same node again when the wait ends`() {
         var script = cleanedUpWhileWaiting()
         script.report(3, [.running("db", 1)])
