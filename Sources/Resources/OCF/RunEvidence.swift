@@ -40,6 +40,8 @@ public struct RunEvidence: Sendable {
     private var state: State
     /// The state before the running action.
     private var previous: State = .nothing
+    /// Whether the last action was a stop that counts as done however it ends, but not before it has ended.
+    private var isIgnoredStop: Bool = false
 
     /// Takes `mayRun` as an earlier `havend` of this boot has stored it.
     public init(mayRun: Bool = false) { state = mayRun ? .inherited : .nothing }
@@ -49,11 +51,16 @@ public struct RunEvidence: Sendable {
 
     /// Assumes the worst of an action, which stands if it ends without an answer; store `mayRun` before it runs.
     public mutating func begin(_ call: OCFCall) {
+        endIgnoredStop()
         previous = state
         if call.action == .start || call.action == .promote || call.action == .stop && state == .rejected {
             state = .active
         }
-        if call.action == .stop, call.ignoresFailure { (state, previous) = (.nothing, .nothing) }
+        isIgnoredStop = call.action == .stop && call.ignoresFailure
+    }
+
+    private mutating func endIgnoredStop() {
+        if isIgnoredStop { (state, previous, isIgnoredStop) = (.nothing, .nothing, false) }
     }
 
     /// Records the answer to the action that has begun, and judges it.
@@ -64,6 +71,7 @@ public struct RunEvidence: Sendable {
     ///   - reason: The agent's `ocf-exit-reason`.
     /// - Returns: What the answer means on this node.
     public mutating func end(_ call: OCFCall, _ answer: Answer, reason: String? = nil) -> OCFVerdict {
+        endIgnoredStop()
         let code: OCFExitCode = if case .code(let code) = answer { code } else { .notInstalled }
         let verdict: OCFVerdict = OCFVerdict(
             action: call.action,

@@ -57,4 +57,14 @@ struct RunEvidenceTests {
         let text = "ActiveState=failed\nResult=timeout\nKillMode=\(mode)\nTasksCurrent=\(tasks)\n"
         #expect(SystemdUnitState(parsing: Array(text.utf8))?.condition == (runs ? .lingering : .failed("timeout")))
     }
+
+    @Test(arguments: [false, true])
+    func `A stop whose failure is ignored counts only once it has ended`(timesOut: Bool) {
+        var (evidence, stop) = (RunEvidence(mayRun: true), OCFCall(.stop))
+        stop.ignoresFailure = true
+        evidence.begin(stop)
+        #expect(evidence.mayRun)
+        if timesOut { evidence.begin(OCFCall(.monitor)) } else { _ = evidence.end(stop, .missingAgent) }
+        #expect(!evidence.mayRun)
+    }
 }
