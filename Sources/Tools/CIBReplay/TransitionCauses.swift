@@ -71,6 +71,10 @@ struct TransitionCauses {
         case .optIn where configuration.properties.symmetricCluster == false:
             for index in transition.expected.indices { transition.expected[index].variables["available_uname"] = nil }
             for index in transition.actual.indices { transition.actual[index].variables["available_uname"] = nil }
+        case .omittedPost where clone != nil && clone?.resource != transition.resource:
+            let sent: Set<String> = Set(transition.expected.map(\.action))
+            let omitted: Set<String> = Set(sent.filter { $0.hasPrefix("pre-") }.map { "post-" + $0.dropFirst(4) })
+            transition.actual.removeAll { omitted.contains($0.action) && !sent.contains($0.action) }
         case .blockedGroup where clone != nil && clone?.resource != transition.resource:
             let members: [ResourceName] = clone.map(configuration.copiedResources) ?? []
             let all: [OperationHistory] = members.flatMap { name in
@@ -120,6 +124,7 @@ struct TransitionCauses {
             let earlier: [String] = Array(configuration.group(with: name)?.resources.prefix { $0 != name } ?? [])
             return isSpared && earlier.contains { !histories(of: $0, on: node).contains(where: \.isActive) }
         case .fenceKey, .clonedGroup, .noQuorum, .independentInstances, .orderedByNode, .surplusInstance, .optIn,
+            .omittedPost,
             .blockedGroup:
             return false
         }

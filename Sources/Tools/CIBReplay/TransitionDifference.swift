@@ -13,6 +13,7 @@ public enum TransitionDifference: String, CaseIterable, Sendable {
     case cloneDependent = "Dependents of a clone"
     case replanning = "Replanning"
     case optIn = "Available nodes"
+    case omittedPost = "Omitted post notification"
     case blockedGroup = "Failed stop in a cloned group"
     case refusedProbe = "Start after a refused probe"
     case pendingStart = "Pending start"
