@@ -95,6 +95,17 @@ protocol AgentCommand: ParsableCommand {
     func run(_ session: Session) throws(CommandFailure)
 }
 
+extension AgentCommand {
+    // swift-format-ignore: NoLeadingUnderscores
+    /// ArgumentParser's default name, without `String(describing:)`.
+    ///
+    /// That scans all conformances of the program for each command, which takes half the time of a short command.
+    static var _commandName: String {
+        configuration.commandName
+            ?? "\(Self.self)".reduce("") { $0 + ($1.isUppercase && !$0.isEmpty ? "-" : "") + $1.lowercased() }
+    }
+}
+
 /// The root of all commands.
 struct HavenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -9,12 +9,11 @@ protocol CommandLineAttachment: ResourceAttachment {
     static var commandName: String { get }
     static var abstract: String { get }
     static var examples: String { get }
+    static var help: OptionHelp { get }
     static func edit(_ edit: AttachmentEdit<Self>) -> ConfigurationEdit
 }
 
 extension CommandLineAttachment {
-    static var help: OptionHelp { OptionHelp(options.descriptions, page: "node-check-options") }
-
     /// The name and the arguments that create it.
     var line: String {
         "\(name): " + settings.map { "\($0.name)=\(CommandWords.quoted($0.value))" }.joined(separator: " ")
@@ -23,6 +22,7 @@ extension CommandLineAttachment {
 
 extension NodeCheck: CommandLineAttachment {
     static let commandName: String = "check"
+    static let help: OptionHelp = OptionHelp(options.descriptions, page: "node-check-options")
     static let abstract: String = "Keep resources on nodes that pass a command, TCP, HTTP or ping check."
     static let examples: String = """
         haven node check create proxysql resources=VIP tcp=127.0.0.1:6032
@@ -34,6 +34,7 @@ extension NodeCheck: CommandLineAttachment {
 
 extension NotifyScript: CommandLineAttachment {
     static let commandName: String = "notify"
+    static let help: OptionHelp = OptionHelp(options.descriptions, page: "node-check-options")
     static let abstract: String = "Run commands on a node when it gains or loses a resource, as keepalived does."
     static let examples: String = "haven resource notify create VI_1 resources=VIP command=/etc/haven/notify.sh"
 

@@ -3,9 +3,14 @@ import ConfigurationSchema
 
 /// The `--help` text and the shell completion for the options of a table.
 struct OptionHelp {
-    private let options: [OptionDescription]
-    private let page: String
-    private let separator: String
+    // Stored, because ArgumentParser evaluates the help and the completion of an argument many times in one parse.
+
+    /// Each option with its syntax, summary and default.
+    let text: String
+    /// Completes options, and the values of those that have few.
+    let settings: CompletionKind
+    /// Completes the names of options.
+    let names: CompletionKind
 
     /// Describes options.
     ///
@@ -14,13 +19,12 @@ struct OptionHelp {
     ///   - page: The name of their reference page.
     ///   - separator: What stands between a name and its value.
     init(_ options: [OptionDescription], page: String, separator: String = "=") {
-        self.options = options
-        self.page = page
-        self.separator = separator
+        text = Self.text(options, page: page, separator: separator)
+        settings = Self.settings(options, separator: separator)
+        names = .list(options.map(\.name))
     }
 
-    /// Each option with its syntax, summary and default.
-    var text: String {
+    private static func text(_ options: [OptionDescription], page: String, separator: String) -> String {
         let items: [String] = options.map { option in
             let syntax: String = option.values == .flag ? "" : separator + option.values.syntax
             let hasDefault: Bool = option.values != .flag && !option.defaultText.isEmpty
@@ -30,8 +34,7 @@ struct OptionHelp {
             .joined(separator: "\n")
     }
 
-    /// Completes options, and the values of those that have few.
-    var settings: CompletionKind {
+    private static func settings(_ options: [OptionDescription], separator: String) -> CompletionKind {
         let words: [String] = options.flatMap { option in
             let keywords: [String] = option.values.keywords
             // The name of an operation option begins with its operation, which is another argument.
@@ -41,7 +44,4 @@ struct OptionHelp {
         }
         return .list(Set(words).sorted())
     }
-
-    /// Completes the names of options.
-    var names: CompletionKind { .list(options.map(\.name)) }
 }
