@@ -43,7 +43,8 @@ struct HostShell {
         StrictModes no
         UsePAM no
         PrintMotd no
-        SetEnv PATH=\(LabHost.environment(specification)["PATH"] ?? "")
+        # SHLVL keeps bash from running the ~/.bashrc of the computer.
+        SetEnv SHLVL=1 PATH=\(LabHost.environment(specification)["PATH"] ?? "")
 
         """
     }
@@ -63,6 +64,8 @@ struct HostShell {
           StrictHostKeyChecking no
           UserKnownHostsFile /dev/null
           LogLevel ERROR
+          # The default, post-quantum key exchange takes most of the processor time of a cluster setup.
+          KexAlgorithms curve25519-sha256
 
         """
 }
