@@ -4,6 +4,8 @@ import Primitives
 extension Trial {
     /// Seeds below it have no virtual IP that waits for its dependent.
     static let firstAddressGroupSeed: UInt64 = 7_100_000_000
+    /// Seeds from here on draw from every feature.
+    public static let firstCompleteSeed: UInt64 = firstAddressGroupSeed
 }
 
 extension ClusterOptions {

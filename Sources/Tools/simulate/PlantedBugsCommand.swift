@@ -22,6 +22,11 @@ struct PlantedBugsCommand: ParsableCommand {
             let bug = bugs[Int(number)]
             switch bug.search() {
             case .caught(let seed, let reason):
+                // A seed that fails by itself would pass for a catch.
+                if let failure = Set([1, seed]).compactMap({ bug.run($0, isPlanted: false) }).first {
+                    say("UNPROVEN \(bug.name): its seeds fail without it: \(failure.reason)")
+                    return true
+                }
                 caught.withLock { $0 += 1 }
                 say("caught   \(bug.name), by seed \(seed) of \(bug.seeds): \(reason)")
             case .mistaken(let seed, let reason):

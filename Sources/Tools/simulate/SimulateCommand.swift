@@ -7,7 +7,10 @@ struct SimulateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "simulate",
         abstract: "Runs whole clusters in virtual time, under faults, and checks every promise after every event.",
-        subcommands: [RunCommand.self, ReplayCommand.self, PlantedBugsCommand.self, PartitionsCommand.self],
+        subcommands: [
+            RunCommand.self, RegressionsCommand.self, ReplayCommand.self, PlantedBugsCommand.self,
+            PartitionsCommand.self,
+        ],
         defaultSubcommand: RunCommand.self
     )
 }

@@ -3,12 +3,6 @@ import Testing
 
 @Suite
 struct RequestTests {
-    @Test(arguments: 0..<12 as Range<UInt64>)
-    func `Requests get one true response under faults`(offset: UInt64) {
-        let report = Trial(seed: Trial.firstRequestSeed + offset, seconds: 20).run()
-        #expect(report.failure == nil)
-    }
-
     @Test
     func `Operators send requests only from the first request seed on`() {
         func responses(from first: UInt64) -> Int {
