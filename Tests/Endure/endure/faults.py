@@ -3,10 +3,11 @@
 import os
 import threading
 import time
+import uuid
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import replace
 from random import Random
 
@@ -27,6 +28,26 @@ def drop_rules(table: str, **matches: str) -> str:
         f"chain {hook} {{ type filter hook {hook} priority 0; {match} drop; }};" for hook, match in matches.items()
     )
     return f"{table} {{ {' '.join(chains)} }}"
+
+
+@contextmanager
+def dropped(lab: Lab, device: str, family: str, **matches: str) -> Iterator[None]:
+    table = f"table {family} fault{uuid.uuid4().hex}"
+    must(lab.in_network_of(device, "nft", drop_rules(table, **matches)))
+    try:
+        yield
+    finally:
+        must(lab.in_network_of(device, "nft", f"delete {table}"))
+
+
+def bmc_outage(lab: Lab, host: str, is_dead: bool = True) -> AbstractContextManager[None]:
+    packets = lab.bmc_address(host) + ("" if is_dead else " numgen random mod 100 < 25")
+    return dropped(lab, "mgmt", "inet", input="ip daddr " + packets, output="ip saddr " + packets)
+
+
+def hidden_executable(path: str, replacement: str = "/bin/false") -> tuple[str, str]:
+    """The commands that replace a program and restore it. The mount is private to the host."""
+    return f"mount --bind {replacement} {path}", f"umount -l {path}"
 
 
 class Round:
@@ -125,11 +146,11 @@ class Round:
         window.end = time.time()
 
     def _cut_power(self, fault: Fault, hosts: list[str]) -> None:
-        with ThreadPoolExecutor(len(hosts)) as pool, self._window(Effect.OFF, hosts) as window:
-            list(pool.map(lambda host: self._lab.control("power", "off", host), hosts))
+        with self._window(Effect.OFF, hosts) as window:
+            self._lab.power("off", hosts)
             self.power_cuts.append(Window(Effect.OFF, hosts, window.begin, time.time()))
             time.sleep(fault.length)
-            list(pool.map(lambda host: self._lab.control("power", "on", host), hosts))
+            self._lab.power("on", hosts)
 
     def _partition(self, fault: Fault, groups: list[list[str]]) -> None:
         must(self._lab.control("partition", "/".join(map(",".join, groups))))
@@ -141,8 +162,7 @@ class Round:
         self._hold(fault, f"nft '{drop_rules(table, **matches)}'", f"nft delete {table}")
 
     def _hold(self, fault: Fault, begin: str, end: str) -> None:
-        """One script keeps a short fault short on a busy computer. A power-off ends the script and the fault."""
-        if not self._lab.on(fault.target, f"{begin} && echo begun; sleep {fault.length}; {end}", 60).stdout:
+        if not self._lab.hold(fault.target, begin, fault.length, end):
             self.missed.append(fault)
 
     def _signal(self, fault: Fault, name: str, program: str) -> None:
@@ -159,12 +179,12 @@ class Round:
             self.windows.remove(window)
 
     def _break_proxy(self, fault: Fault) -> None:
-        """Kills the proxy and hides its executable. The mount is private to the host."""
+        """Kills the proxy and hides its executable."""
         processes = self._lab.processes(fault.target, "haven-proxy")
         self.signalled[fault.target, "haven-proxy"] += len(processes)
         self.broken_proxies.add(fault.target)
-        path = '"$(realpath "$(command -v haven-proxy)")"'
-        self._hold(fault, f"mount --bind /bin/false {path} && kill -KILL {' '.join(processes)}", f"umount -l {path}")
+        hide, restore = hidden_executable('"$(realpath "$(command -v haven-proxy)")"')
+        self._hold(fault, f"{hide} && kill -KILL {' '.join(processes)}", restore)
 
     def _delay_syncs(self, fault: Fault, effect: Effect, hosts: list[str], milliseconds: int) -> None:
         def apply(delays: dict[str, int]) -> None:
@@ -182,13 +202,9 @@ class Round:
             apply({})
 
     def _disturb_bmc(self, fault: Fault, is_dead: bool) -> None:
-        table, address = f"table inet fault{fault.seed}", self._lab.bmc_address(fault.target)
-        packets = address if is_dead else f"{address} numgen random mod 100 < 25"
-        rules = drop_rules(table, input="ip daddr " + packets, output="ip saddr " + packets)
-        with self._window(Effect.BMC_DEAD if is_dead else Effect.BMC_LOSSY, [fault.target]):
-            must(self._lab.beside_bmcs("nft", rules))
+        effect = Effect.BMC_DEAD if is_dead else Effect.BMC_LOSSY
+        with self._window(effect, [fault.target]), bmc_outage(self._lab, fault.target, is_dead):
             time.sleep(fault.length)
-            must(self._lab.beside_bmcs("nft", f"delete {table}"))
         # As the manual asks after a repair: failed device checks back off for minutes.
         self._undo.append(lambda: self._succeeds(fault.other, "stonith check"))
 

@@ -1,17 +1,26 @@
 """Runs commands in a lab, and keeps the evidence in a directory."""
 
 import json
+import os
+import shutil
 import signal
 import subprocess
+import threading
 import time
 from collections import Counter
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 Result = subprocess.CompletedProcess[str]
 PROGRAMS = ("havend", "haven-proxy", "haven-guard")
 CRASH_SIGNALS = (signal.SIGABRT, signal.SIGSEGV, signal.SIGILL, signal.SIGTRAP)
 TIMED_OUT = 124
+# Ends the waits of all threads.
+INTERRUPTED: threading.Event = threading.Event()
+Value = TypeVar("Value")
 
 
 class SetupError(Exception):
@@ -37,6 +46,8 @@ def execute(*arguments: str, timeout: float = 60) -> Result:
             text=True,
             errors="replace",
             check=False,
+            # Ctrl-C must not end a command that is half-way through changing the lab.
+            start_new_session=True,
         )
     except subprocess.TimeoutExpired:
         return subprocess.CompletedProcess(arguments, TIMED_OUT, "", "timed out")
@@ -47,9 +58,31 @@ def must(result: Result) -> None:
         raise SetupError(f"{' '.join(result.args)}: {result.stderr.strip() or result.returncode}")
 
 
+def pause(seconds: float) -> None:
+    if INTERRUPTED.wait(seconds):
+        raise SetupError("interrupted")
+
+
+def wait_for(subject: str, condition: Callable[[], Value | None], seconds: float = 60) -> Value:
+    deadline = time.monotonic() + seconds
+    while not (value := condition()):
+        if time.monotonic() > deadline:
+            raise SetupError(f"waited {seconds} s for {subject}")
+        pause(0.5)
+    return value
+
+
+def find_programs() -> None:
+    if programs := os.environ.get("HAVEN_BIN"):
+        os.environ["PATH"] = os.path.abspath(programs) + os.pathsep + os.environ["PATH"]
+    if not shutil.which("haven-lab", path=programs or None):
+        raise SetupError(f"haven-lab is not in {programs or 'PATH'}; set HAVEN_BIN to the directory of the programs")
+
+
 class Lab:
     def __init__(self, name: str, nodes: int, directory: Path) -> None:
         self.name, self.directory = name, directory
+        self.root: Path = Path(f"/run/haven-lab.{name}")
         self.hosts = [f"ctl{number}" for number in range(1, nodes + 1)]
         self.crashed_commands: list[str] = []
         self._trace_offsets: Counter[str] = Counter()
@@ -69,13 +102,31 @@ class Lab:
         return f"10.99.2.{201 + self.hosts.index(host)}"
 
     def control(self, verb: str, *arguments: str, timeout: float = 60) -> Result:
-        return execute("haven", "lab", verb, "--lab", self.name, *arguments, timeout=timeout)
+        return execute("haven-lab", verb, "--lab", self.name, *arguments, timeout=timeout)
 
     def on(self, host: str, script: str, timeout: int = 30) -> Result:
         return self.control("exec", host, "--", "timeout", str(timeout), "sh", "-c", script, timeout=timeout + 5)
 
-    def beside_bmcs(self, *arguments: str) -> Result:
-        return execute("ip", "netns", "exec", f"hvlab-{self.name}.mgmt", *arguments)
+    def in_network_of(self, device: str, *arguments: str) -> Result:
+        """`device` is the "switch", or "mgmt" for the BMCs."""
+        return execute("ip", "netns", "exec", f"hvlab-{self.name}.{device}", *arguments)
+
+    def hold(self, host: str, begin: str, seconds: float, end: str) -> bool:
+        """Whether the fault began. One script keeps it short on a busy computer; a power-off ends both."""
+        return "begun" in self.on(host, f"{begin} && echo begun; sleep {seconds}; {end}", 60).stdout
+
+    def power(self, action: str, hosts: Sequence[str]) -> None:
+        with ThreadPoolExecutor(len(hosts)) as pool:
+            list(pool.map(lambda host: self.control("power", action, host), hosts))
+
+    def boot_id(self, host: str) -> str:
+        """Changes with every boot; empty while the host is off."""
+        with suppress(OSError, ValueError):
+            pid, started = (self.root / "machines" / host / "pid").read_text().split()
+            status = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+            if status[0] != "Z" and status[19] == started:
+                return f"{pid}@{started}"
+        return ""
 
     def haven(self, host: str, command: str, timeout: int = 30) -> Result:
         began = time.time()

@@ -7,7 +7,6 @@ and 2 if the test could not be completed.
 import argparse
 import os
 import re
-import shutil
 import signal
 import tempfile
 import time
@@ -16,7 +15,7 @@ from pathlib import Path
 from random import Random
 
 from . import plan
-from .lab import Lab, SetupError
+from .lab import Lab, SetupError, find_programs
 from .memory import check_memory
 from .proof import prove
 from .scale import check_scale
@@ -84,10 +83,7 @@ def endure(options: argparse.Namespace, directory: Path) -> bool:
 
 
 def run(options: argparse.Namespace, directory: Path) -> bool:
-    if programs := os.environ.get("HAVEN_BIN"):
-        os.environ["PATH"] = os.path.abspath(programs) + os.pathsep + os.environ["PATH"]
-    if not shutil.which("haven", path=programs or None):
-        raise SetupError(f"haven is not in {programs or 'PATH'}; set HAVEN_BIN to the directory of the programs")
+    find_programs()
     if options.mode == "faults":
         return endure(options, directory)
     with running(new_lab(options.nodes, directory / options.mode), Counter()) as trial:

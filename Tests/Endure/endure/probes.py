@@ -16,6 +16,7 @@ import threading
 import time
 from collections.abc import Callable
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 
 VIPS = ("10.99.0.30", "10.99.0.31")
@@ -25,6 +26,8 @@ BASE_FILE = Path("/run/resource-agents/Dummy-Base.state")
 LINGERING = re.compile(r"haven-proxy.*restarted|stalled|not scheduled|resource .* has failed on|is flapping")
 # Seconds between two health checks on a host.
 VERDICT_INTERVAL = 2.0
+# Seconds between two ARP probes for one address.
+ARP_INTERVAL: float = 0.025
 
 
 def record(name: str, *words: object, at: float = 0) -> None:
@@ -101,19 +104,33 @@ def probe_host() -> None:
         time.sleep(0.025)
 
 
-def probe_client() -> None:
-    """Sends 13 requests a second, and numbered ARP probes: two replies with one number mean two holders."""
+def load(name: str, request: Callable[[int], str], pause: float) -> None:
+    """Sends numbered requests, one at a time and without retries, and records the verdict on each."""
+    for number in itertools.count():
+        record("requests", name, request(number))
+        time.sleep(pause)
 
-    def load(name: str, address: tuple[str, int], path: str, pause: float) -> None:
-        for number in itertools.count():
-            line, verdict = f"GET {path.format(number)} HTTP/1.".encode(), "failed"
-            with suppress(OSError), socket.create_connection(address, 1) as connection:
-                connection.sendall(line + b"1\r\nHost: lab\r\nConnection: close\r\n\r\n")
-                answer = connection.makefile("rb").read()
-                if answer[9:12] == b"200":
-                    verdict = "ok" if name == "dashboard" or line in answer else "wrong"
-            record("requests", name, verdict)
-            time.sleep(pause)
+
+def probe_client() -> None:
+    """Sends 13 requests a second."""
+
+    def request(address: tuple[str, int], path: str, number: int) -> str:
+        line = f"GET {path.format(number)} HTTP/1.".encode()
+        with suppress(OSError), socket.create_connection(address, 1) as connection:
+            connection.sendall(line + b"1\r\nHost: lab\r\nConnection: close\r\n\r\n")
+            answer = connection.makefile("rb").read()
+            if answer[9:12] == b"200":
+                return "ok" if path == "/metrics" or line in answer else "wrong"
+        return "failed"
+
+    background(load, "http", partial(request, (VIPS[0], 80), "/{}"), 0.125)
+    background(load, "tcp", partial(request, (VIPS[1], 7000), "/{}"), 0.25)
+    background(load, "dashboard", partial(request, (VIPS[0], 8404), "/metrics"), 1)
+    probe_addresses()
+
+
+def probe_addresses() -> None:
+    """Sends numbered ARP probes: two replies with one number mean two holders."""
 
     def listen() -> None:
         while frame := wire.recv(64):
@@ -125,12 +142,9 @@ def probe_client() -> None:
     # The probe's number is in the sender's hardware address, after 02:ee, and the reply repeats that address.
     head = b"\xff" * 6 + wire.getsockname()[4] + bytes.fromhex("0806 0001 0800 0604 0001 02ee")
     background(listen)
-    background(load, "http", (VIPS[0], 80), "/{}", 0.125)
-    background(load, "tcp", (VIPS[1], 7000), "/{}", 0.25)
-    background(load, "dashboard", (VIPS[0], 8404), "/metrics", 1)
     for number in itertools.count():
         wire.send(head + number.to_bytes(4) + bytes(10) + socket.inet_aton(VIPS[number % 2]))
-        time.sleep(0.0125)
+        time.sleep(ARP_INTERVAL / len(VIPS))
 
 
 if __name__ == "__main__":

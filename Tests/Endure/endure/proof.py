@@ -13,6 +13,17 @@ from .trial import Trial
 from .verdicts import CLIENT_LAG, DETECTION
 
 
+def second_owner(address: str) -> str:
+    """A script that answers for the address for half a second, out of the cluster's sight."""
+    return f"""set -e
+        ip netns add twin
+        ip link add twin link eth0 netns twin type macvlan
+        ip -n twin link set twin up
+        ip -n twin addr add {address}/24 dev twin
+        sleep 0.5
+        ip netns del twin"""
+
+
 def break_invariants(lab: Lab) -> None:
     # verdict: the cluster cannot see a fault on the client's host.
     rules = drop_rules("table inet proof", output="tcp dport 80")
@@ -29,18 +40,7 @@ def break_invariants(lab: Lab) -> None:
     for host in lab.hosts[:2]:
         lab.on(host, f"role=$(cat {ROLE_FILE}); echo Promoted >{ROLE_FILE}; sleep 0.3; echo $role >{ROLE_FILE}")
     # address
-    must(
-        lab.on(
-            "ctl2",
-            f"""set -e
-        ip netns add twin
-        ip link add twin link eth0 netns twin type macvlan
-        ip -n twin link set twin up
-        ip -n twin addr add {VIPS[0]}/24 dev twin
-        sleep 0.5
-        ip netns del twin""",
-        )
-    )
+    must(lab.on("ctl2", second_owner(VIPS[0])))
     # changes
     for command in SERVER:
         must(lab.haven("ctl1", command.format(key="key0", port=1)))

@@ -5,7 +5,7 @@ sites=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 on() {
   local host=$1
   shift
-  haven lab exec --lab "$LAB" "$host" -- "$@"
+  haven-lab exec --lab "$LAB" "$host" -- "$@"
 }
 
 must() {
@@ -46,13 +46,18 @@ ExecStart=/usr/bin/python3 /etc/site/api.py $(address_of "$1") $3
 EOF
 }
 
-# Usage: boot_hosts UNIT...   Lab hosts lack the distribution's units, and cannot apply some of their settings.
+# Usage: boot_hosts UNIT...
 boot_hosts() {
-  local host unit
   must haven lab up --lab "$LAB" --systemd --hosts "$(IFS=,; echo "${HOSTS[*]}")"
+  install_units "$@"
+}
+
+# Usage: install_units UNIT...   Lab hosts lack the distribution's units, and cannot apply some of their settings.
+install_units() {
+  local host unit
   for host in "${HOSTS[@]}"; do
     for unit; do
-      write "$host" "/etc/systemd/system/$unit" \
+      write "$host" "/etc/systemd/system.attached/$unit" \
         < <(sed '/^PrivateTmp=/d; /^OOMScoreAdjust=/d; /^BindReadOnlyPaths=/d' "/lib/systemd/system/$unit")
     done
   done

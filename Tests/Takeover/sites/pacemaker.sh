@@ -6,7 +6,7 @@
 # The token timeout is the one loss that `run` expects. A lab host may not use real-time priority.
 corosync_file() {
   local host
-  printf '%s\n' 'totem {' 'version: 2' 'cluster_name: site' 'token: 12000' '}' \
+  printf '%s\n' 'totem {' 'version: 2' 'cluster_name: site' "${TOKEN_LINE-token: 12000}" '}' \
     'quorum {' 'provider: corosync_votequorum' "$([ ${#HOSTS[@]} != 2 ] || echo 'two_node: 1')" '}' \
     'system {' 'move_to_root_cgroup: no' 'sched_rr: no' '}' 'nodelist {'
   for host in "${HOSTS[@]}"; do

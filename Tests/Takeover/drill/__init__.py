@@ -1,0 +1,1 @@
+"""Compares Haven with the programs that it replaces, under the same faults."""

@@ -1,0 +1,123 @@
+"""Usage: clients.py KIND:ADDRESS:PORT...   Runs on the lab's client, beside a copy of endure/probes.py.
+
+Each endpoint gets requests on new connections, and one session. The kinds are http, tls, postgresql, and writer: a pool
+of which only one server may be in use.
+"""
+
+import http.client
+import ssl
+import sys
+import time
+import uuid
+from contextlib import closing, suppress
+from typing import Any
+
+import psycopg2  # type: ignore[import-untyped]
+from endure.probes import background, load, probe_addresses, record
+
+# Seconds.
+PAUSE: float = 0.15
+# Long enough for one retransmission of a SYN.
+REQUEST_TIMEOUT: int = 2
+SESSION_TIMEOUT: int = 10
+DATABASE_HOSTS: tuple[str, ...] = ("10.99.0.11", "10.99.0.12")
+FAILURES: tuple[type[Exception], ...] = (OSError, http.client.HTTPException, psycopg2.Error)
+TLS: ssl.SSLContext = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
+
+
+class Web:
+    def __init__(self, kind: str, address: str, port: int, timeout: int) -> None:
+        self._kind: str = kind
+        self._connection: http.client.HTTPConnection = (
+            http.client.HTTPSConnection(address, port, timeout=timeout, context=TLS)
+            if kind == "tls"
+            else http.client.HTTPConnection(address, port, timeout=timeout)
+        )
+
+    def use(self) -> bool:
+        self._connection.request("GET", "/")
+        response = self._connection.getresponse()
+        server = response.read().decode()
+        if self._kind == "writer" and response.status == 200:
+            record("writers", server)
+        return response.status == 200
+
+    def close(self) -> None:
+        self._connection.close()
+
+
+class PostgreSQL:
+    def __init__(self, _: str, address: str, port: int, timeout: int) -> None:
+        limits = {"connect_timeout": timeout, "tcp_user_timeout": 1000 * timeout, "keepalives_idle": 1}
+        plain = {"sslmode": "disable", "gssencmode": "disable"}
+        self._connection: Any = psycopg2.connect(
+            host=address, port=port, user="postgres", keepalives_interval=1, **limits, **plain
+        )
+        self._connection.autocommit = True
+        self._cursor: Any = self._connection.cursor()
+
+    def use(self) -> bool:
+        value = uuid.uuid4().hex
+        self._cursor.execute("insert into writes values (%s)", (value,))
+        record("acknowledged", value)
+        return True
+
+    def is_primary(self) -> bool:
+        self._cursor.execute("select not pg_is_in_recovery()")
+        return bool(self._cursor.fetchone()[0])
+
+    def close(self) -> None:
+        self._connection.close()
+
+
+class Client:
+    def __init__(self, endpoint: str) -> None:
+        kind, address, port = endpoint.split(":")
+        self._name: str = endpoint
+        self._kind: str = kind
+        self._address: str = address
+        self._port: int = int(port)
+
+    def start(self) -> None:
+        background(load, self._name, self._request, PAUSE)
+        background(self._keep_session)
+        for address in DATABASE_HOSTS if self._kind == "postgresql" else ():
+            background(self._watch_role, address)
+
+    def _connect(self, timeout: int) -> Web | PostgreSQL:
+        return (PostgreSQL if self._kind == "postgresql" else Web)(self._kind, self._address, self._port, timeout)
+
+    def _request(self, _: int) -> str:
+        with suppress(*FAILURES), closing(self._connect(REQUEST_TIMEOUT)) as connection:
+            return "ok" if connection.use() else "failed"
+        return "failed"
+
+    def _keep_session(self) -> None:
+        while True:
+            was_open = False
+            try:
+                with closing(self._connect(SESSION_TIMEOUT)) as connection:
+                    while connection.use():
+                        was_open = True
+                        time.sleep(PAUSE)
+            except FAILURES as error:
+                # An HTTP server may close an idle connection.
+                if was_open and not (self._kind == "http" and isinstance(error, http.client.RemoteDisconnected)):
+                    record("cuts", self._name, type(error).__name__)
+            time.sleep(PAUSE)
+
+    def _watch_role(self, address: str) -> None:
+        while True:
+            with suppress(*FAILURES), closing(PostgreSQL(self._kind, address, self._port, REQUEST_TIMEOUT)) as server:
+                while True:
+                    if server.is_primary():
+                        record("writers", address)
+                    time.sleep(PAUSE)
+            time.sleep(PAUSE)
+
+
+if __name__ == "__main__":
+    for argument in sys.argv[1:]:
+        Client(argument).start()
+    probe_addresses()

@@ -1,0 +1,68 @@
+"""Stores measurements, one line for each cell, and prints the comparison."""
+
+import json
+import threading
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import asdict
+from pathlib import Path
+
+from endure.lab import SetupError
+
+from .harm import Harm, compare
+from .plan import Cell
+
+VERDICTS: tuple[str, ...] = ("better", "same", "worse", "not compared")
+
+
+class Results:
+    def __init__(self, path: Path) -> None:
+        self._path: Path = path
+        self._lock: threading.Lock = threading.Lock()
+        self._cells: dict[str, tuple[str, list[Harm]]] = {}
+        self._load()
+
+    def _load(self) -> None:
+        path = self._path
+        for number, line in enumerate(path.read_text("utf-8-sig").splitlines() if path.exists() else [], 1):
+            try:
+                if line.strip():
+                    entry = json.loads(line)
+                    self._cells[entry["cell"]] = (entry["versions"], [Harm(**run) for run in entry["runs"]])
+            except (ValueError, KeyError, TypeError) as error:
+                raise SetupError(f"{path}:{number}: not a result ({error}); delete the line") from error
+
+    def runs(self, cell: Cell, versions: str | None = None) -> list[Harm]:
+        """With `versions`, only what those have measured."""
+        measured_by, runs = self._cells.get(cell.name, ("", []))
+        return runs if versions in (None, measured_by) else []
+
+    def versions(self, cells: Sequence[Cell]) -> list[str]:
+        known = (self._cells[cell.name][0] for cell in cells if cell.name in self._cells)
+        return sorted({program for versions in known for program in versions.split(", ")})
+
+    def store(self, cell: Cell, versions: str, runs: list[Harm]) -> None:
+        with self._lock:
+            self._load()  # Another run may have added cells.
+            self._cells[cell.name] = (versions, runs)
+            new = self._path.with_suffix(".new")
+            with new.open("w") as file:
+                for name, (measured_by, harms) in sorted(self._cells.items()):
+                    short = [{key: value for key, value in asdict(harm).items() if value != 0} for harm in harms]
+                    print(json.dumps({"cell": name, "runs": short, "versions": measured_by}), file=file)
+            new.replace(self._path)
+
+
+def table(rows: Sequence[tuple[Cell, Harm | None, list[Harm]]]) -> tuple[str, int]:
+    """The comparison in Markdown, with the worse cells near its end, and the exit code."""
+    lines = ["| Site | Event | Old stack | Haven | Verdict |", "|---|---|---|---|---|"]
+    counts: Counter[str] = Counter()
+    for cell, old, runs in sorted(rows, key=lambda row: VERDICTS.index(compare(*row[1:])[0])):
+        verdict, reasons = compare(old, runs)
+        counts[verdict] += 1
+        columns = [*cell.name.split(), str(old or ""), "; ".join(map(str, runs)), f"{verdict}: {reasons}".rstrip(": ")]
+        lines.append(f"| {' | '.join(columns)} |")
+    false_ok = sum(any(run.false_ok for run in runs) for _, _, runs in rows)
+    totals = ", ".join(f"{counts[verdict]} {verdict}" for verdict in VERDICTS)
+    lines += ["", f"{len(rows)} cells: {totals}; in {false_ok}, the verdict was OK while clients failed"]
+    return "\n".join(lines), 1 if counts["worse"] else 2 if counts["not compared"] else 0

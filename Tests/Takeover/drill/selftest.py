@@ -1,0 +1,72 @@
+"""Tests the drill's decisions, which need no lab. `make test` runs it."""
+
+import tempfile
+import unittest
+from pathlib import Path
+
+from endure.lab import Sample, SetupError
+
+from . import plan
+from .harm import Harm, compare, longest_outage, time_with_two_owners, time_with_two_writers
+from .results import Results, table
+from .sites import SITES
+
+CONTROLLERS, PAIR = SITES[0], SITES[-1]
+CELL = plan.select(PAIR, ["power/off@holder"])[0]
+
+
+class VerdictTests(unittest.TestCase):
+    def test_outages_may_differ_by_two_seconds(self) -> None:
+        for outage, verdict in ((0.9, "better"), (1, "same"), (5, "same"), (5.1, "worse")):
+            self.assertEqual(compare(Harm(3), [Harm(outage)] * 2)[0], verdict)
+
+    def test_a_new_kind_of_harm_outweighs_a_shorter_outage(self) -> None:
+        self.assertEqual(compare(Harm(9, failed=9), [Harm(1, failed=99, cut=1)] * 2), ("worse", "cut"))
+
+    def test_a_worse_run_counts_only_if_it_repeats(self) -> None:
+        for runs, code in (([Harm(9)], 2), ([Harm(9), Harm()], 0), ([Harm(9), Harm(fenced=1)], 1), ([], 2)):
+            self.assertEqual(table([(CELL, Harm(), runs)])[1], code)
+        self.assertEqual(table([(CELL, None, [Harm()])])[1], 2)
+
+    def test_an_unreadable_database_is_never_in_favour_of_haven(self) -> None:
+        self.assertEqual(compare(Harm(), [Harm(lost=None)] * 2), ("worse", "lost"))
+        self.assertEqual(compare(Harm(lost=None), [Harm(lost=1)] * 2), ("worse", "lost"))
+        self.assertEqual(compare(Harm(lost=None), [Harm()]), ("same", ""))
+
+
+class TraceTests(unittest.TestCase):
+    def test_an_outage_lasts_until_the_end_and_needs_no_failed_request(self) -> None:
+        requests = [Sample(1, ["a", "ok"]), Sample(3, ["a", "ok"]), Sample(6, ["a", "failed"])]
+        self.assertEqual(longest_outage(requests, ["a"], 0, 10), 7)
+        self.assertEqual(longest_outage(requests, ["a", "silent"], 0, 10), 10)
+
+    def test_a_handover_is_not_an_overlap(self) -> None:
+        writes = [Sample(n / 10, ["a" if n < 12 else "b"]) for n in range(30)]
+        self.assertEqual(time_with_two_writers(writes), 0)
+        self.assertEqual(time_with_two_writers([*writes, Sample(1.7, ["a"])]), 1)
+        replies = [Sample(n, ["ip", str(n), "a" if n < 4 else "b"]) for n in range(8)]
+        self.assertEqual(time_with_two_owners(replies), 0)
+        self.assertEqual(time_with_two_owners(replies + [Sample(n, ["ip", str(n), "a"]) for n in range(8)]), 0.1)
+
+
+class PlanTests(unittest.TestCase):
+    def test_a_fault_meets_every_target(self) -> None:
+        hosts = [" ".join(cell.events[0].hosts) for cell in plan.select(CONTROLLERS, ["power/off"])]
+        self.assertEqual(hosts, ["ctl1", "ctl2", "ctl3", "ctl2 ctl3", "ctl1 ctl2", "ctl1 ctl2 ctl3"])
+        self.assertEqual(plan.select(PAIR, ["power/off-with-bmc", "power/of"]), [])
+
+    def test_a_sample_repeats_and_its_cells_can_be_selected(self) -> None:
+        cells = plan.select(CONTROLLERS, [])
+        drawn = plan.sample(cells, 1, 6)
+        self.assertEqual(drawn, plan.sample(cells, 1, 6))
+        self.assertNotEqual(drawn, plan.sample(cells, 2, 6))
+        self.assertEqual(sorted(len(cell.events) for cell in drawn), [1, 1, 1, 1, 2, 2])
+        self.assertEqual(plan.select(CONTROLLERS, [cell.name.split()[1] for cell in drawn]), drawn)
+
+    def test_only_the_same_build_resumes(self) -> None:
+        with tempfile.TemporaryDirectory() as directory:
+            path, runs = Path(directory, "results"), [Harm(1.5, lost=None, operator=True), Harm()]
+            Results(path).store(CELL, "one", runs)
+            self.assertEqual((Results(path).runs(CELL, "one"), Results(path).runs(CELL, "two")), (runs, []))
+            path.write_text(path.read_text() + "<<<<<<< HEAD\n")
+            self.assertRaisesRegex(SetupError, "results:2: ", Results, path)
