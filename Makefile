@@ -66,6 +66,16 @@ database-lab: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages takeover databases
 	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Takeover/databases/run
 
+# Runs the same faults under keepalived, HAProxy or Pacemaker and under Haven; fails if Haven does worse. Needs root.
+# SITES=pair and EVENTS=power select cells, SEED=n draws a sample, HAVEN_BIN=directory tests those programs without a
+# build. See docs/internals/drill.md.
+.PHONY: drill drill-prove
+drill drill-prove: ground $(if $(HAVEN_BIN),,build)
+	@.ci/system-packages takeover drill
+	HAVEN_BIN="$(or $(HAVEN_BIN),$(BUILT))" Tests/Takeover/run-drill $(if $(filter drill-prove,$@),--prove) \
+	  --sites '$(SITES)' --events '$(EVENTS)' $(if $(SEED),--seed $(SEED)) $(if $(JOBS),--jobs $(JOBS)) \
+	  $(if $(RESULTS),--results '$(RESULTS)') $(if $(RECORD),--record)
+
 # Compares what resource and fence agents inherit under Pacemaker and under Haven. Needs root; takes HAVEN_BIN too.
 .PHONY: agent-environment
 agent-environment: ground $(if $(HAVEN_BIN),,build)
@@ -82,10 +92,10 @@ sync-lab: ground $(if $(HAVEN_BIN),,build)
 
 # The tour: builds three controllers on this host, injects faults and measures what clients see. Needs root. KEEP=1
 # leaves the lab running, RUNS=n repeats all steps n times, PROFILE=fast|lan|wan selects the timing profile. Results go
-# to lab-report.json.
-lab: build
+# to lab-report.json. HAVEN_BIN=directory tests those programs without a build.
+lab: $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages lab
-	@"$(BUILT)/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
+	@"$(or $(HAVEN_BIN),$(BUILT))/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
 	  $(if $(KEEP),--keep) --report lab-report.json
 
 # Random, overlapping faults against a lab cluster of NODES (3) for MINUTES (30), judged from outside. Needs root.
@@ -116,12 +126,18 @@ model:
 	@.ci/system-packages model
 	Tests/ModelChecking/run
 
-# Runs all tests in parallel; FILTER=regex selects tests, JOBS=n limits the concurrent suites. See
-# docs/internals/testing.md.
+# WHOLE_MODULES=1 is for a build that is made once, as in CI: it is faster, but not incremental, and crashes have no
+# line numbers.
+ONE_TIME_FLAGS := -debug-info-format none --disable-index-store $(addprefix -Xswiftc ,-use-ld=lld \
+  -whole-module-optimization -num-threads 1 -disable-batch-mode -no-emit-module-separately-wmo)
+BUILD_TESTS = $(SWIFT) build --build-tests $(if $(WHOLE_MODULES),$(ONE_TIME_FLAGS))
+
+# Runs all tests in parallel; FILTER=regex selects tests and builds only what they need, JOBS=n limits the concurrent
+# suites. See docs/internals/testing.md.
 test: ground
-	$(SWIFT) build --build-tests
+	$(if $(FILTER),targets=$$(.ci/tests --filter '$(FILTER)' --print-targets) && HAVEN_TESTS=$$targets) $(BUILD_TESTS)
 	@cd .ci && /usr/bin/python3 -B -m unittest --quiet testrunner.selftest
-	@cd Tests/Endure && /usr/bin/python3 -B -m unittest --quiet endure.selftest
+	@PYTHONPATH=Tests/Endure:Tests/Takeover /usr/bin/python3 -B -m unittest --quiet endure.selftest drill.selftest
 	HAVEN_SUSHY_EMULATOR="$$(.ci/sushy-emulator)" .ci/tests $(if $(FILTER),--filter '$(FILTER)') $(if $(JOBS),--jobs $(JOBS))
 
 # The randomized tests at full length; `make test` runs short versions. SEED=n selects other faults.
@@ -131,9 +147,9 @@ test-long: export HAVEN_FAULT_PLANS = 2000
 test-long: export HAVEN_FAULT_CONVERSATIONS = 1000
 test-long: export HAVEN_FAULT_SEED = $(or $(SEED),1)
 test-long: ground
-	$(SWIFT) build --build-tests
+	$(BUILD_TESTS)
 	.ci/tests --timeout 3600 \
-	  --filter '\b(Oracle|Trial|Detection|RegisterFault|ConfigurationFault|Chaos|Conversation|Playbook|PostgresFailover)Tests/'
+	  --filter '\b(Oracle|Detection|RegisterFault|ConfigurationFault|Chaos|Conversation|Playbook|PostgresFailover)Tests/'
 
 # The data plane's tests under AddressSanitizer or ThreadSanitizer, in separate builds; FILTER=ChaosTests selects tests.
 asan tsan: export HAVEN_TESTS = haven-proxy ProxyTests BalancingTests HTTP1Tests HTTP2Tests ProxyProtocolTests RulesTests FuzzingTests
@@ -156,7 +172,7 @@ chaos: export HAVEN_FAULT_PLANS = $(or $(PLANS),5000)
 chaos: export HAVEN_FAULT_CONVERSATIONS = $(or $(CONVERSATIONS),1000)
 chaos: export HAVEN_FAULT_SEED = $(or $(SEED),1)
 chaos: ground
-	$(SWIFT) build --build-tests
+	$(BUILD_TESTS)
 	.ci/tests --timeout 7200 --filter 'ChaosTests|ConversationTests'
 
 # Fuzzes a parser of untrusted input for SECONDS (60): make fuzz PARSER=request-head. Inputs that violate an invariant
@@ -171,10 +187,12 @@ fuzz: ground
 	  .build-fuzz/corpus/$(PARSER) Tests/Tools/FuzzingTests/Corpus/$(PARSER)
 
 # Simulates whole clusters in virtual time under faults, on all CPUs; fails if an invariant is violated. SEEDS=A..+N
-# runs N seeds from A. ARGS="--nodes 5 --mode safety --seconds 60 --verbose" passes options. See
-# docs/internals/simulation.md.
+# runs N seeds from A; without it, the regression seeds run, and 1,000 that follow from the commit.
+# ARGS="--nodes 5 --mode safety --seconds 60 --verbose" passes options. See docs/internals/simulation.md.
+COMMIT_SEED = $(shell echo $$((10000000000 + 1000 * 0x0$$(git rev-parse HEAD 2>/dev/null | cut -c1-6))))
 simulate: simulator
-	.build-simulate/release/simulate run --seeds $(or $(SEEDS),7100000000..+200) $(ARGS)
+	$(if $(SEEDS),,.build-simulate/release/simulate regressions)
+	.build-simulate/release/simulate run --seeds $(or $(SEEDS),$(COMMIT_SEED)..+1000) $(ARGS)
 
 # Enables each planted bug in turn; the simulation must detect every one.
 planted-bugs: simulator
@@ -213,7 +231,7 @@ bench-placement: compare-schedulers
 # crm_simulate for `make test`. TRANSITIONS=A..+N selects the seeds whose actions and notifications are compared too.
 oracle: compare-schedulers
 	$(PACKAGE_BUILD)/release/oracle compare $(or $(SEEDS),1..+2500) $(if $(SAVE),--save Tests/Configuration/PacemakerCIBTests/Oracle/outcomes.txt)
-	$(PACKAGE_BUILD)/release/oracle transitions $(or $(TRANSITIONS),1..+200)
+	$(PACKAGE_BUILD)/release/oracle transitions $(or $(TRANSITIONS),1..+450)
 
 .PHONY: compare-schedulers
 compare-schedulers: ground
@@ -261,7 +279,7 @@ soak: ground build
 # Rewrites the generated pages of docs/reference from the option tables and the command tree.
 .PHONY: reference
 reference: ground
-	$(SWIFT) build --build-tests
+	HAVEN_TESTS=ReferenceTests $(BUILD_TESTS)
 	HAVEN_WRITE_REFERENCE=1 .ci/tests --filter '\bReferenceTests/'
 
 format: toolchain

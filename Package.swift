@@ -645,8 +645,8 @@ targets += group(
 
 // The optimizer takes most of a release build's time, and these mostly wait for an agent, a file or a person.
 let unoptimized: Set<String> = [
-    "ClusterSetup", "FenceCommands", "HAProxyConfig", "HavenCommands", "ImportReport", "KeepalivedConfig", "Lab",
-    "PacemakerCIB", "Tour", "haven-lab", "manpages",
+    "ClusterConfig", "ClusterSetup", "FenceCommands", "HAProxyConfig", "HavenCommands", "ImportReport",
+    "KeepalivedConfig", "Lab", "PacemakerCIB", "Tour", "haven-lab", "manpages",
 ]
 for target in targets where unoptimized.contains(target.name) && Context.environment["HAVEN_FUZZ"] == nil {
     target.swiftSettings?.append(.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release)))

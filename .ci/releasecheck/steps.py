@@ -30,6 +30,8 @@ def all_steps() -> list[Step]:
         Step("vm-lab-13", [["vm-lab", "DEBIAN=13"]], is_lab=True),
         *plain("openstack-lab", "takeover-lab", "database-lab", "sync-lab", is_lab=True),
         *plain("endure", "endure-scale", "endure-memory", "endure-prove", is_lab=True),
+        Step("drill", [["drill", "EVENTS=@holder"]], is_lab=True),
+        *plain("drill-prove", is_lab=True),
         *plain("soak", "bench-lb", "bench-instructions", "bench-changes", "bench-scrape"),
         *plain("bench-heartbeat", "bench-detection", "bench-placement"),
     ]

@@ -14,6 +14,7 @@ from .plan import Job, Kind, plan
 from .process import Launcher, can_isolate, list_tests
 from .results import Result
 from .summary import summarize
+from .targets import all_declared_tests, needed_targets, without_labels
 
 ROOT: Path = Path(__file__).resolve().parents[2]
 PROCESSORS: int = len(os.sched_getaffinity(0))
@@ -29,16 +30,26 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--jobs", type=int, help="how many suites with real processes run at a time")
     parser.add_argument("--timeout", type=int, default=1500, help="seconds after which a job is killed")
     parser.add_argument("--build", type=Path, default=ROOT / ".build/debug", help="directory of the built tests")
+    parser.add_argument("--print-targets", action="store_true", help="print what the filter needs to be built")
     return parser.parse_args()
 
 
 def main() -> int:
     arguments: argparse.Namespace = parse_arguments()
     os.chdir(ROOT)
+    declared: set[str] = all_declared_tests(ROOT)
+    if arguments.print_targets:
+        if not (targets := needed_targets(declared, arguments.filter)):
+            sys.exit(f"no test matches {arguments.filter.pattern}")
+        print(*targets)
+        return 0
     program: Path = arguments.build.resolve() / "havenPackageTests.xctest"
     if not program.exists():
         sys.exit(f"{program} does not exist: run make test")
-    tests: list[str] = [test for test in list_tests(program) if arguments.filter.search(test)]
+    built: list[str] = list_tests(program)
+    tests: list[str] = [test for test in built if arguments.filter.search(test)]
+    if unknown := [test for test in tests if without_labels(test) not in declared]:
+        sys.exit(f"{unknown[0]} was not found in the sources: build again, or extend .ci/testrunner/targets.py")
     if not tests:
         sys.exit(f"no test matches {arguments.filter.pattern}")
     logs: Path = arguments.build.parent / "test-logs"
@@ -46,10 +57,10 @@ def main() -> int:
     logs.mkdir()
 
     launcher: Launcher = Launcher(program, logs, can_isolate(), arguments.timeout)
-    waiting: int = arguments.jobs or (min(2 * PROCESSORS, MOST_WAITING_JOBS) if launcher.isolate else 1)
+    waiting: int = arguments.jobs or (min(3 * PROCESSORS, MOST_WAITING_JOBS) if launcher.isolate else 1)
     slow_first: list[str] = re.findall(r"^[\w.]+", (ROOT / ".ci/slow-suites").read_text(), re.MULTILINE)
     began: float = time.monotonic()
-    results: list[Result] = run(plan(tests, slow_first), launcher, waiting)
+    results: list[Result] = run(plan(tests, built, slow_first), launcher, waiting)
 
     requires_data: bool = bool(os.environ.get("HAVEN_REQUIRE_SHARED"))
     lines, passed = summarize(results, is_root=os.geteuid() == 0, requires_data=requires_data)

@@ -2,6 +2,7 @@
 
 import enum
 import re
+from collections import Counter
 from dataclasses import dataclass
 
 
@@ -33,11 +34,18 @@ LAB_SUITE: str = "IntegrationTests.IntegrationTests"
 
 @dataclass(frozen=True)
 class Job:
-    """The tests whose identifiers begin with `prefix`."""
+    """Tests whose identifiers begin with `prefix`."""
 
     prefix: str
     kind: Kind
     tests: tuple[str, ...]
+    # Whether these are all tests with that prefix.
+    is_whole: bool = False
+
+    @property
+    def filters(self) -> tuple[str, ...]:
+        """As few as possible: Swift Testing matches each one against every test of the program."""
+        return (self.prefix,) if self.is_whole else self.tests
 
     @property
     def name(self) -> str:
@@ -53,14 +61,16 @@ def job_prefix(test: str) -> str:
     return suite.group() if suite else test
 
 
-def plan(tests: list[str], slow_first: list[str]) -> list[Job]:
+def plan(tests: list[str], built: list[str], slow_first: list[str]) -> list[Job]:
     """The jobs in starting order: long ones first, so that none of them is left running alone at the end."""
     groups: dict[str, list[str]] = {}
     for test in tests:
         groups.setdefault(job_prefix(test), []).append(test)
-    jobs: list[Job] = [
-        Job(prefix, Kind.COMPUTE if prefix.split(".")[0] in COMPUTE_MODULES else Kind.WAIT, tuple(members))
-        for prefix, members in groups.items()
-    ]
+    sizes: Counter[str] = Counter(map(job_prefix, built))
+    jobs: list[Job] = []
+    for prefix, members in groups.items():
+        kind: Kind = Kind.COMPUTE if prefix.split(".")[0] in COMPUTE_MODULES else Kind.WAIT
+        is_shared: bool = any(other != prefix and other.startswith(prefix) for other in sizes)
+        jobs.append(Job(prefix, kind, tuple(members), len(members) == sizes[prefix] and not is_shared))
     rank: dict[str, int] = {name: index for index, name in enumerate(slow_first)}
     return sorted(jobs, key=lambda job: (rank.get(job.name, len(rank)), not job.prefix.startswith(LAB_SUITE), job.name))

@@ -66,7 +66,7 @@ class Launcher:
     def command(self, job: Job, events: Path) -> list[str]:
         command: list[str] = [str(self.program), "--testing-library", "swift-testing", "--no-parallel"]
         command += ["--event-stream-output-path", str(events), "--event-stream-version", "6.3"]
-        for test in job.tests:
+        for test in job.filters:
             command += ["--filter", "^" + re.sub(r"([\\^$.|?*+()\[\]{}])", r"\\\1", test)]
         if job.kind is Kind.COMPUTE:
             return ["nice", "-n", "19"] + command

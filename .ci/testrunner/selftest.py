@@ -1,11 +1,13 @@
 """Checks that the runner cannot report a broken run as passed: python3 -m unittest testrunner.selftest, in .ci."""
 
 import json
+import re
 import unittest
 
 from .plan import Job, Kind, plan
 from .results import read_events
 from .summary import summarize
+from .targets import declared_tests, needed_targets
 
 FIRST, SECOND = "M.S/`first`()", "M.S/`second`()"
 JOB = Job("M.", Kind.WAIT, (FIRST, SECOND))
@@ -53,6 +55,18 @@ class RunnerTests(unittest.TestCase):
     def test_every_test_is_in_one_job_and_slow_jobs_start_first(self):
         lab = "IntegrationTests.IntegrationTests/"
         tests = ["BytesTests.A/`x`()", "BytesTests.B/`y`()", lab + "A/`x`()", lab + "B/`x`()", "ProxyTests.`free`()"]
-        jobs = plan(tests, ["IntegrationTests.B"])
+        jobs = plan(tests, tests, ["IntegrationTests.B"])
         self.assertEqual(sorted(test for job in jobs for test in job.tests), sorted(tests))
         self.assertEqual([job.name for job in jobs][:3], ["IntegrationTests.B", "IntegrationTests.A", "BytesTests"])
+
+    def test_only_a_whole_job_is_selected_by_its_prefix(self):
+        self.assertEqual(plan([FIRST, SECOND], [FIRST, SECOND], [])[0].filters, ("M.",))
+        self.assertEqual(plan([FIRST], [FIRST, SECOND], [])[0].filters, (FIRST,))
+
+    def test_a_filter_needs_its_modules_and_their_programs(self):
+        source = "extension A {\n  struct TLS {\n    func helper() {}\n    @Test(arguments: [1])\n    func `a b`(n: Int)"
+        tests = {*declared_tests("ProxyTests", source), *declared_tests("XMLTests", "@Test func free() {}")}
+        self.assertEqual(tests, {"ProxyTests.A/TLS/`a b`", "XMLTests.free"})
+        self.assertEqual(needed_targets(tests, re.compile("TLS/")), ["ProxyTests", "haven-proxy"])
+        self.assertEqual(needed_targets(tests, re.compile("free")), ["XMLTests"])
+        self.assertEqual(needed_targets(tests, re.compile("helper")), [])

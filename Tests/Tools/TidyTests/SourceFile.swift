@@ -51,9 +51,9 @@ func blanked(_ text: String) -> String {
     var rest = Array(text.utf8)[...]
     var result: [UInt8] = []
     while let byte = rest.first {
-        if rest.starts(with: "//".utf8) {
+        if byte == UInt8(ascii: "/"), rest.starts(with: "//".utf8) {
             blank(&rest, into: &result, count: rest.prefix { $0 != UInt8(ascii: "\n") }.count)
-        } else if rest.starts(with: "/*".utf8) {
+        } else if byte == UInt8(ascii: "/"), rest.starts(with: "/*".utf8) {
             blank(&rest, into: &result, count: commentLength(rest))
         } else if byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "#"), let length = literalLength(rest) {
             blank(&rest, into: &result, count: length)
