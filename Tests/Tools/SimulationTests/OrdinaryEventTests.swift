@@ -274,6 +274,22 @@ struct OrdinaryEventTests {
     }
 
     @Test
+    func `A node that missed the stop of all nodes stays when the others start again`() throws {
+        var simulator = try started(withOrderedClone())
+        let leader = try #require(simulator.leader)
+        let absent = try #require(simulator.voters.last { $0 != leader })
+        let stopped = simulator.voters.filter { $0 != absent }
+        simulator.partition([stopped, [absent]])
+        simulator.change(.stopAll, on: leader)
+        try expect(within: .seconds(10), &simulator) { $0.leader == nil }
+        try simulator.run(for: .seconds(10))
+        simulator.heal()
+        for node in stopped { simulator.startAgent(node) }
+        try simulator.run(for: .seconds(5))
+        #expect(brokers(simulator) == [1, 2, 3] && simulator.fences == 0)
+    }
+
+    @Test
     func `The instances of a clone are restarted one at a time`() throws {
         var options = withOrderedClone()
         options.configuration.clones?[0].ordered = nil

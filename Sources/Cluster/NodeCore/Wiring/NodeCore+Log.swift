@@ -236,15 +236,15 @@ extension NodeCore {
 
     /// Leaves if a stop of the whole cluster includes this incarnation.
     ///
-    /// A leader of a later incarnation ends the stop.
+    /// A leader of a later incarnation ends the stop, so a node that learns of it only from that leader stays.
     private mutating func followClusterStop(now: Instant, into effects: inout [NodeEffect]) {
-        guard state.stopped != nil else { return }
-        if state.isStopped(id, incarnation) {
-            guard !departure.hasBegun else { return }
+        guard let stopped: [NodeID: Incarnation] = state.stopped else { return }
+        let isOver: Bool = consensus.leader.map { (stopped[$0] ?? .max) < newestIncarnation(of: $0) } ?? false
+        if !state.isStopped(id, incarnation) {
+            if isLeading { proposeOwn(.stopAllEnded, now: now, into: &effects) }
+        } else if !departure.hasBegun, !isOver {
             effects.append(.event(.stopsWithAll))
             beginLeaving(now: now, into: &effects)
-        } else if isLeading {
-            proposeOwn(.stopAllEnded, now: now, into: &effects)
         }
     }
 }
