@@ -10,7 +10,7 @@ from .faults import Round
 from .fences import Effect, FenceJudge, Window
 from .lab import Lab, Sample, clock
 from .plan import MILD
-from .verdicts import false_verdicts
+from .verdicts import false_verdicts, longest_gap
 
 # Seconds. A host whose probe has been silent for so long is off.
 POWER_SILENCE = 3.0
@@ -45,8 +45,7 @@ class Traces:
                 yield Window(Effect.FENCED, [host], last, min(back, self.end))
 
     def longest_gap(self, client: str) -> float:
-        answers = [at for at, fields in self.samples["requests"] if fields == [client, "ok"]]
-        return max(b - a for a, b in itertools.pairwise(sorted([self._begin, *answers, self.end])))
+        return longest_gap(self.samples["requests"], client, self._begin, self.end)
 
     def check_fences(self) -> Iterator[str]:
         judge = FenceJudge(self._lab.hosts, self._round.windows + self.fences)

@@ -11,6 +11,11 @@ DETECTION = 5.0
 CLIENT_LAG = 2.0
 
 
+def longest_gap(requests: Sequence[Sample], client: str, begin: float, end: float) -> float:
+    answers = [at for at, fields in requests if fields == [client, "ok"]]
+    return max(b - a for a, b in itertools.pairwise(sorted([begin, *answers, end])))
+
+
 def outages(requests: Sequence[Sample], client: str) -> Iterator[tuple[float, float]]:
     """The first and the last failure of each series without an answer in between."""
     own = (sample for sample in requests if sample.fields[0] == client)

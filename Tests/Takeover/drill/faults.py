@@ -127,11 +127,10 @@ class Injection:
         else:
             self._operate(host, f"systemctl restart {kind.removeprefix('restart-')}")
 
-    def _operate(self, host: str, command: str) -> bool:
+    def _operate(self, host: str, command: str) -> None:
         """A stack may refuse a command."""
         result = self._lab.on(host, command, COMMAND_TIMEOUT)
         self._lab.append("commands.log", f"{host} {command} -> {result.returncode} {result.stderr.strip()!r}")
-        return result.returncode == 0
 
     def _end_standby(self, host: str) -> None:
         with suppress(SetupError):

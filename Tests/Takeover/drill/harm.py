@@ -1,12 +1,12 @@
 """Turns the clients' traces into figures, and compares the figures of two stacks."""
 
-import itertools
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from endure.lab import Sample
 from endure.probes import ARP_INTERVAL
+from endure.verdicts import longest_gap
 
 # Seconds by which outages may differ and count as equal.
 OUTAGE_TOLERANCE: float = 2
@@ -63,8 +63,7 @@ def compare(old: Harm | None, runs: Sequence[Harm]) -> tuple[str, str]:
 
 
 def longest_outage(requests: Sequence[Sample], endpoints: Sequence[str], begin: float, end: float) -> float:
-    answers = ([at for at, fields in requests if fields == [endpoint, "ok"]] for endpoint in endpoints)
-    return round(max(b - a for times in answers for a, b in itertools.pairwise(sorted([begin, *times, end]))), 1)
+    return round(max(longest_gap(requests, endpoint, begin, end) for endpoint in endpoints), 1)
 
 
 def time_with_two_owners(replies: Sequence[Sample]) -> float:
