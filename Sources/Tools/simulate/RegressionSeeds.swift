@@ -21,17 +21,17 @@ enum RegressionSeeds {
         2985,
         // A node that returned between the proposal and the commit of a release started what another node was assigned.
         52412,
-        // A node that knows nobody who came later did not understand the leader, who was one of them.
+        // A node that knew none of the later nodes did not understand the leader, which was one of them.
         80, 1203,
         // A leader that could commit nothing without a node of another history waited for that before it would meet it.
         145,
         // A fence of a node that was taken out of the cluster stayed under way for ever.
         267,
-        // A newcomer was shot in the moment in which it was listed.
+        // A learner was fenced in the moment in which it was listed.
         296,
         // Two satellites handed the leadership to each other, again and again.
         882,
-        // A node that had lost its disk started anew under a number that was on record as dead.
+        // A node that had lost its disk restarted under a number that was on record as dead.
         1079,
         // A node whose log ended with its snapshot could not go on alone.
         201_017,
@@ -39,13 +39,13 @@ enum RegressionSeeds {
         201_112, 211_523,
         // Of two decisions about leases the older one was carried out last, so a node got none for ever.
         212_298,
-        // A newcomer that had heard more than the last voter kept that one from going on by an operator's word.
+        // A learner that had heard more than the last voter kept that one from going on by an operator's word.
         213_589,
         // The sheet of another history's leader, of a later term, barred those of a node's own leader for ever.
         315_954,
         // A leader let a voter go that had left, although none of the others could be powered off if it was lost too.
         401_952,
-        // A node gave its log up for a history of which only newcomers were left, who held nothing of it.
+        // A node gave its log up for a history of which only learners were left, who held nothing of it.
         604_818,
         // A leader took voters out who shall vote no more, and had no quorum with those who were left.
         625_605,
@@ -58,7 +58,7 @@ enum RegressionSeeds {
         323_958,
         // A node was powered off in the moment in which it was heard again, before it counted as alive.
         2_207_282,
-        // One that had said once that it heard nobody, and was silent then, counted as deaf for all that time.
+        // One that had said once that it heard no peer, and was silent then, counted as deaf for all that time.
         2_208_716,
         // A node got work before it was on record that its watchdog was armed, the only proof of its end, and died.
         2_218_259, 2_223_954,
@@ -89,7 +89,7 @@ enum RegressionSeeds {
         2_812_444,
         // The only voter that was left had less in its log than one that votes no more, and did not know that of it.
         2_809_246,
-        // A copy on a node that takes none any more waited for its promoted role, which nobody had looked for.
+        // An instance on a node that takes none any more waited for its promoted role, which had not been probed.
         2_919_381,
         // Three resources were drawn to one node by where they had been, and parted as soon as they were there.
         2_919_200,
@@ -109,7 +109,7 @@ enum RegressionSeeds {
         4_000_004_206,
         // The last report of a removed node blocked a resource.
         5_000_001_674,
-        // So it was where fencing is switched off, and nobody told the operator that it was his turn to power the node off.
+        // A watchdog proved nothing, fencing was disabled, and the operator was not asked to power the node off.
         4_003_455, 4_004_863,
         // An agent that had been killed found a resource, which had been cloned since, as its copy: others started beside it.
         4_016_122,
@@ -117,7 +117,7 @@ enum RegressionSeeds {
         5_001_117,
         // A copy that had failed was started again after its resource had been taken out of a cloned group.
         7_006_678,
-        // A node without a vote went on following a leader that had left, and so nobody told it who leads now.
+        // A node without a vote went on following a leader that had left, and never learned of the new one.
         7_009_078,
         // What was left to the operator was monitored under the name that it had before it was cloned.
         8_013_727,
@@ -139,21 +139,21 @@ enum RegressionSeeds {
         14_000_449,
         // A machine that had been taken out had a vote in the history that won.
         14_003_137,
-        // The last voter had listed a node that nobody could power off, which died at once.
+        // The last voter had listed a node that could not be fenced, which died at once.
         11_008_853,
-        // Nobody led, and the node with the longest log needed the vote of one that did not know it.
+        // There was no leader, and the node with the longest log needed the vote of one that did not know it.
         17_003_550,
         // One node was left for two promoted copies, and had the role of the second.
         20_013_501,
         // An operator did not say of a machine that it was off because its agent had left before.
         18_001_976,
-        // Nobody could power a deaf node off, and its watchdog proved nothing while somebody heard it.
+        // A deaf node could not be fenced, and its watchdog proved nothing while a peer heard it.
         11_009_495,
         // A leader that had been away took its first lease by a profile that the rest of its log had ended.
         50_008_499,
         // A heartbeat that later ones had overtaken was taken for a sign of life.
         50_000_544,
-        // Without stickiness a resource was moved for balance, and what started anew after it undid that, for ever.
+        // Without stickiness a resource was moved for balance, and what restarted after it undid that, for ever.
         50_024_261,
         // A node that was added right behind the entry that raised the level was taken for one that had been there.
         60_008_074,
@@ -190,7 +190,7 @@ enum RegressionSeeds {
     ]
 
     private static let pairs: [UInt64] = [
-        // A leader of one that listed a newcomer had no quorum until that one had said that it counts.
+        // A leader of one that listed a learner had no quorum until that one had said that it counts.
         77,
         // A node whose start of something had failed could not give its history up.
         212_942,
