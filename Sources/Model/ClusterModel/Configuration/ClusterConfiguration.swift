@@ -214,6 +214,10 @@ public struct ClusterProperties: Hashable, Codable, Sendable {
     public var fenceGrace: Milliseconds?
     /// `startup-fence-grace`: the same for a node that is absent when quorum is gained; nil: the default.
     public var startupFenceGrace: Milliseconds?
+    /// `heartbeat-fallback`; nil means false.
+    public var heartbeatFallback: Bool?
+    /// `last-node-serves`; nil means false.
+    public var lastNodeServes: Bool?
 
     /// `fence-grace` as it is used.
     public var effectiveFenceGrace: Milliseconds { fenceGrace ?? (profile == .wan ? 15_000 : 5000) }
