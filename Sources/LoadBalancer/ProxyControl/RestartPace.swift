@@ -2,17 +2,17 @@ public import Primitives
 
 /// How soon a proxy that ended or hung is started again, and how often that has happened lately.
 ///
-/// The first time at once: clients wait. One that does not stay is given longer and longer pauses, so that a fault that
-/// repeats itself costs neither the machine nor the log.
+/// The first restart is immediate, and later ones back off up to a second. The limit is low because a node cannot rely on
+/// any other being able to serve.
 public struct RestartPace: Hashable, Sendable {
     /// How long a restart is remembered.
     public static let memory = Duration.seconds(600)
     /// The pause before the second restart within `memory`; doubled with each further one.
     public static let firstPause = Duration.milliseconds(250)
     /// The longest pause.
-    public static let longestPause = Duration.seconds(30)
-    /// The most restarts that are remembered; the pause has long reached its limit by then.
-    static let remembered = 64
+    public static let longestPause: Duration = .seconds(1)
+    /// The most restarts that are remembered; more than fit into `memory`.
+    static let remembered: Int = 1024
 
     private var times: [Instant] = []
 

@@ -4,7 +4,7 @@ internal import Primitives
 
 /// The step in which a node stays online but cannot serve its listeners, as after a broken upgrade.
 extension Itinerary {
-    /// Twice the agent's longest back-off between two starts of the proxy.
+    /// How long the repaired proxy may take to listen on a loaded host.
     private static let proxyRestartTimeout: Duration = .seconds(60)
     /// How long a repaired node must be ready before it takes a virtual IP again.
     private static let readinessDelay: Duration = .seconds(5)

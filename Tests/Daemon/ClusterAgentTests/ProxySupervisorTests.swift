@@ -118,6 +118,21 @@ struct ProxySupervisorTests {
     }
 
     @Test
+    func `A proxy that stalls for two seconds keeps running`() throws {
+        let rig = try Rig()
+        #expect(eventually { rig.answers() && rig.supervisor.isRunning })
+        let stalled = try ProxyPeer(path: rig.controlPath)
+        let began = Clock.monotonic()
+        stalled.signal(SIGSTOP)
+        #expect(!stalled.waitForEnd(deadline: began + .seconds(2)) || Clock.monotonic() > began + .seconds(2))
+        stalled.signal(SIGCONT)
+        // On a loaded host, this thread may have prolonged the stall.
+        let wasLonger = Clock.monotonic() > began + .milliseconds(2200)
+        #expect(eventually { rig.answers() })
+        #expect(rig.supervisor.warnings.isEmpty || wasLonger)
+    }
+
+    @Test
     func `A proxy that dies is started again at once`() throws {
         let rig = try Rig()
         #expect(eventually { rig.answers() })

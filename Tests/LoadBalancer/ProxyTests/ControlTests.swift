@@ -108,7 +108,7 @@ struct ControlTests {
             pauses.append(pace.restart(now: now).milliseconds)
             now = now + .seconds(10)
         }
-        #expect(pauses == [0, 250, 500, 1000, 2000, 4000, 8000, 16_000, 30_000, 30_000])
+        #expect(pauses == [0, 250, 500, 1000, 1000, 1000, 1000, 1000, 1000, 1000])
         #expect(pace.count(now: now) == 10)
         now = now + RestartPace.memory
         #expect(pace.count(now: now) == 0 && pace.restart(now: now) == .zero)

@@ -8,7 +8,7 @@ import RequestCore
 /// Turns the condition of this node's proxy and checks into its readiness for each virtual IP.
 struct ReadinessTracker {
     /// Remembers what failed recently, and for longer what failed repeatedly.
-    private struct RecentFailures {
+    struct RecentFailures {
         private static let firstHold: Duration = .seconds(5)
         private static let longestHold: Duration = .seconds(300)
         private static let growth: Int = 6
