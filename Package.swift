@@ -120,7 +120,7 @@ targets += group(
         shell("Supervision", ["CLinux", "LinuxIO", "Primitives", "Processes"]),
         // The daemons' own log lines.
         shell("ProgramLog", ["Bytes", "CLinux", "LinuxIO", "Primitives"]),
-        tests("ProgramLogTests", ["CLinux", "LinuxIO", "ProgramLog"]),
+        tests("ProgramLogTests", ["CLinux", "LinuxIO", "ProgramLog", "TestSupport"]),
         tests("LinuxIOTests", ["CLinux", "LinuxIO", "Primitives", "TestSupport"]),
         tests("CryptographyTests", ["Bytes", "Cryptography"]),
         tests("TLSClientTests", ["CLinux", "CTLS", "TLSClient"]),
@@ -467,7 +467,8 @@ targets += group(
                 "FenceRunner", "Guard", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel", "NodeCore", "OCF",
                 "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
                 "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
-                "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", "RequestCore", "OCFOperations", logging,
+                "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", "RequestCore", "OCFOperations",
+                "ProgramLog", logging,
             ]
         ),
         tests("RequestCoreTests", ["Primitives", "RequestCore"]),
@@ -486,7 +487,8 @@ targets += group(
                 "Consensus", "Cryptography", "FenceProtocol", "Guard", "LinuxIO", "LoadBalancerModel", "NodeCore",
                 "OCF", "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState",
                 "ResourceRunner", "RuleLanguage", "RuntimeAPI", "Statistics", "Store", "TestSupport", "Timeline",
-                "TransportCore", "Alerting", "Supervision", "NodeChecks", "RequestCore", logging,
+                "TransportCore", "Alerting", "Supervision", "NodeChecks", "RequestCore", "ClusterConfig",
+                "ConfigurationSchema", logging,
             ]
         ),
     ]

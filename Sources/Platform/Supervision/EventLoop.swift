@@ -1,6 +1,7 @@
 public import LinuxIO
 public import Primitives
 public import Processes
+import Synchronization
 
 /// The loop of a worker thread: descriptors, timers and children, each with a handler.
 ///
@@ -13,6 +14,7 @@ public final class EventLoop {
     private var nextNumber: UInt64 = 1
     /// Whether `stop` was called.
     public private(set) var isStopped = false
+    var activity: WorkerActivity?
 
     private struct Watch {
         let descriptor: Int32?
@@ -90,7 +92,9 @@ public final class EventLoop {
     public func pass(until deadline: Instant?) throws(SystemError) {
         var events: [Poller.Event] = []
         let limits = [timers.first?.deadline, deadline].compactMap { $0 }
+        activity?.isIdle.store(true, ordering: .relaxed)
         try poller.wait(until: limits.min(), now: Clock.monotonic(), into: &events)
+        activity?.isIdle.store(false, ordering: .relaxed)
         for event in events where !isStopped {
             watches[event.token]?.handler(event)
         }

@@ -32,7 +32,7 @@ final class NodeCheckService: Sendable {
     private let posted: Mutex<Posted> = Mutex(Posted())
 
     init(node: NodeID, log: Logger) throws(SystemError) {
-        worker = try Worker(name: "node-checks", limit: Self.mailboxLimit) { [results] loop in
+        worker = try Worker(name: "node-checks", limit: Self.mailboxLimit, isVital: true) { [results] loop in
             NodeCheckWorker(node: node, loop: loop, log: log) { states in results.states.withLock { $0 = states } }
                 .handle
         }

@@ -14,9 +14,14 @@ extension Worker where Message == WorkerJob {
     private static var backgroundNice: Int32 { 2 }
 
     /// Starts the thread; `offer` is refused while `limit` jobs wait.
-    convenience init(name: String, limit: Int = 1, isBackground: Bool = false) throws(SystemError) {
+    convenience init(
+        name: String,
+        limit: Int = 1,
+        isBackground: Bool = false,
+        isVital: Bool = false
+    ) throws(SystemError) {
         let increment: Int32 = isBackground ? Self.backgroundNice : 0
-        try self.init(name: name, limit: limit) { loop in
+        try self.init(name: name, limit: limit, isVital: isVital) { loop in
             // On Linux this affects only the calling thread.
             _ = nice(increment)
             return { job in job(loop) }
