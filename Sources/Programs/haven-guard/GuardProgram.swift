@@ -10,6 +10,8 @@ import ProgramLog
 enum GuardProgram {
     /// Above the agent, which it watches; below the kernel's own threads.
     private static let priority: Int32 = 21
+    /// How long a reboot waits for the log line with its reason.
+    private static let flushTimeout: Duration = .milliseconds(100)
     private static let log: ProgramLog = ProgramLog(program: "haven-guard")
 
     /// Guards; the process's exit code.
@@ -60,6 +62,7 @@ enum GuardProgram {
 
     /// Does not return unless the machine does not allow it.
     private static func reboot() {
+        log.flush(timeout: flushTimeout)
         let result = haven_reboot_now()
         log.write(.critical, "\(SystemError(call: "reboot", code: Int32(clamping: -result)))")
     }

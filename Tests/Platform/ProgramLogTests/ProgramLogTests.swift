@@ -1,6 +1,7 @@
 import CLinux
 import FoundationEssentials
 import LinuxIO
+import TestSupport
 import Testing
 
 @testable import ProgramLog
@@ -42,6 +43,30 @@ struct ProgramLogTests {
         let json = Data(line(String(repeating: "\"", count: 100_000)).text(.json, forJournal: false).utf8)
         let message = try JSONDecoder().decode([String: String].self, from: json)["message"]
         #expect(message == String(repeating: "\"", count: LogLine.longestMessage / 2) + "…")
+    }
+
+    @Test
+    func `A pipe that is not read costs lines, which are counted`() throws {
+        var ends: [Int32] = [-1, -1]
+        try #require(haven_pipe(&ends, 0) == 0)
+        let reader = Descriptor(owning: ends[0])
+        defer { _ = haven_close(ends[1]) }
+        try reader.setNonBlocking()
+        let log = ProgramLog(program: "havend", format: .text, descriptor: ends[1], journalStream: nil)
+        for _ in 0..<500 { log.write(.info, String(repeating: "x", count: 1000)) }
+        var text = ""
+        func read(until condition: () -> Bool) throws {
+            try waitUntil("the lines arrive") {
+                text += String(decoding: (try? reader.read(upTo: 1 << 20)) ?? [], as: UTF8.self)
+                return condition()
+            }
+        }
+        try read { text.utf8.count > LogQueue.capacity * 3 / 4 }
+        log.write(.info, "last")
+        try read { text.hasSuffix("last\n") }
+        let words = text.split(separator: "\n").compactMap { $0.split(separator: " ").last }
+        let dropped = words.compactMap { Int($0) }.reduce(0, +)
+        #expect(dropped > 0 && dropped + words.count { $0.hasPrefix("x") } == 500)
     }
 
     @Test
