@@ -14,6 +14,8 @@ public final class AdminServer: Sendable {
     /// Carries out a request of the user with that number.
     public typealias Handler = @Sendable (AdminRequest, _ uid: UInt32) async -> AdminResponse
 
+    private static let lookupTimeout: Duration = .seconds(1)
+
     private let path: String
     private let listener: Int32
     private let handler: Handler
@@ -38,25 +40,39 @@ public final class AdminServer: Sendable {
     ) throws(StartFailure) {
         self.path = path
         self.handler = handler
-        let id: gid_t? = getgrnam(group)?.pointee.gr_gid
+        let directory: String = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
         do throws(SystemError) {
-            if let slash: String.Index = path.lastIndex(of: "/"), slash != path.startIndex {
-                let directory: String = String(path[..<slash])
+            if !directory.isEmpty {
                 try SystemError.check("mkdir", directory) {
                     mkdir(directory, 0o750) == 0 || errno == EEXIST ? 0 : -Int(errno)
                 }
-                try Self.share(directory, with: id, mode: 0o750)
+                try Self.share(directory, with: nil, mode: 0o750)
             }
             // The path is the agent's own, so any other kind of file there is replaced too.
             let kind: FileAttributeType? =
                 try? FileManager.default.attributesOfItem(atPath: path)[.type] as? FileAttributeType
             if kind != .typeSocket { unlink(path) }
             let socket: Descriptor = try LocalListener.open(path: path, .init(mode: 0o600), backlog: 64)
-            try Self.share(path, with: id, mode: 0o660)
+            try Self.admit(group, to: path, in: directory)
             listener = socket.release()
         } catch {
             let taken: String = "\(path): another agent is listening on this socket; stop it first"
             throw StartFailure(description: error.code == EADDRINUSE ? taken : "cannot listen on \(path): \(error)")
+        }
+    }
+
+    /// The agent must start while the name service hangs; the group then gets its access when the lookup returns.
+    private static func admit(_ group: String, to path: String, in directory: String) throws(SystemError) {
+        do throws(SystemError) {
+            try BlockingCalls<String, Void>(timeout: lookupTimeout).run(group, subject: group) {
+                () throws(SystemError) in
+                var found: gid_t = 0
+                let id: gid_t? = haven_find_group(group, &found) >= 0 ? found : nil
+                if !directory.isEmpty { try share(directory, with: id, mode: 0o750) }
+                try share(path, with: id, mode: 0o660)
+            }
+        } catch {
+            guard error.code == ETIMEDOUT else { throw error }
         }
     }
 

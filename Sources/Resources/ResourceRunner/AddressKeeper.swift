@@ -41,7 +41,7 @@ public final class AddressKeeper: Sendable {
         }
         self.kernel = kernel
         // One nudge stands for all that follow it until it is seen.
-        worker = try Worker(name: "address-lease", limit: 1) { loop in
+        worker = try Worker(name: "address-lease", limit: 1, isVital: true) { loop in
             if let realtimePriority { try? Scheduling.becomeRealtime(priority: realtimePriority) }
             let renewal = Renewal(loop: loop, kernel: kernel)
             renewal.look()

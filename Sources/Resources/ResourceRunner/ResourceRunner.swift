@@ -6,12 +6,13 @@ internal import Processes
 public import Recovery
 internal import Supervision
 
-/// Carries out operations on this node's resources, on a thread of its own.
+/// Carries out operations on this node's resources, with one thread for virtual IPs and one for all others.
 ///
-/// Every call returns at once; what came of it is told to the sink, on that thread. When the agent ends, supervised
+/// Every call returns at once; what came of it is told to the sink, on those threads. When the agent ends, supervised
 /// processes and addresses stay; the next agent's probes find them.
 public final class ResourceRunner: Sendable {
     private let worker: Worker<ResourceWorker.Message>
+    private let addresses: Worker<AddressWorker.Message>
     private let sink: @Sendable (RunnerEvent) -> Void
     private let tracker: ConnectionTracker
     let gate: AddressGate
@@ -36,22 +37,30 @@ public final class ResourceRunner: Sendable {
         self.gate = gate
         let tracker: ConnectionTracker = try ConnectionTracker { sink(.network($0)) }
         self.tracker = tracker
-        worker = try Worker(name: "resources", limit: RunnerLimits.mailbox) { loop in
-            let resources = ResourceWorker(
+        worker = try Worker(name: "resources", limit: RunnerLimits.mailbox, isVital: true) { loop in
+            ResourceWorker(loop: loop, settings: settings, sink: sink).receive
+        }
+        addresses = try Worker(name: "addresses", limit: RunnerLimits.mailbox, isVital: true) { loop in
+            let operations: AddressOperations = AddressOperations(
                 loop: loop,
-                settings: settings,
+                network: AddressNetwork(),
                 gate: gate,
                 keeper: keeper,
                 tracker: tracker,
                 sink: sink
             )
-            return { resources.receive($0) }
+            return AddressWorker(operations).receive
         }
     }
 
     /// Runs an operation.
     public func run(_ operation: Operation) {
-        guard !worker.post(.run(operation, drops: gate.count)) else { return }
+        let isQueued: Bool =
+            switch operation.resource.kind {
+            case .virtualIP(let virtual): addresses.post(.run(operation, virtual, drops: gate.count))
+            case .process, .ocf, .systemd: worker.post(.run(operation))
+            }
+        guard !isQueued else { return }
         sink(
             .ended(
                 operation.end(.failed("more than \(RunnerLimits.mailbox) requests are queued for the resource runner"))
@@ -62,7 +71,10 @@ public final class ResourceRunner: Sendable {
     /// Ends an operation now; its end is told as any other's.
     ///
     /// One that has ended already is left alone.
-    public func cancel(_ operation: UInt64) { _ = worker.post(.cancel(operation)) }
+    public func cancel(_ operation: UInt64) {
+        _ = addresses.post(.cancel(operation))
+        _ = worker.post(.cancel(operation))
+    }
 
     /// Watches the network for these virtual IPs, and reports `NetworkEvent`s from now on.
     ///
@@ -71,17 +83,17 @@ public final class ResourceRunner: Sendable {
     ///   - floating: Further addresses that are not this node's own, such as former virtual IPs.
     /// - Returns: False when too many requests wait.
     public func follow(_ configured: [ResourceName: VirtualIP], floating: Set<IPAddress>) -> Bool {
-        worker.post(.follow(configured, floating: floating))
+        addresses.post(.follow(configured, floating: floating))
     }
 
     /// Probes for other hosts that have an address which is not a virtual IP yet.
     public func findConflicts(with virtual: VirtualIP, completion: @escaping @Sendable ([AddressConflict]) -> Void) {
-        if !worker.post(.findConflicts(virtual, completion)) { completion([]) }
+        if !addresses.post(.findConflicts(virtual, completion)) { completion([]) }
     }
 
     /// Finds out why a start of a virtual IP would fail on this node; nil if nothing is in its way.
     public func findObstacle(to virtual: VirtualIP, completion: @escaping @Sendable (String?) -> Void) {
-        if !worker.post(.findObstacle(virtual, completion)) { completion(nil) }
+        if !addresses.post(.findObstacle(virtual, completion)) { completion(nil) }
     }
 
     /// Takes a part of a peer's connection list, for the tickle ACKs after a takeover.
@@ -91,11 +103,11 @@ public final class ResourceRunner: Sendable {
     public func resendConnections() { tracker.resend() }
 
     /// Tells the neighbours again which addresses are here: after a partition healed, some may have heard another owner.
-    public func announceAgain() { _ = worker.post(.announceAgain) }
+    public func announceAgain() { _ = addresses.post(.announceAgain) }
 
     /// Repeats announcements of the addresses that are here until told otherwise, and looks for others who answer for
     /// them: a node that is being powered off may still do so.
-    public func keepAnnouncing(_ keeps: Bool) { _ = worker.post(.keepAnnouncing(keeps)) }
+    public func keepAnnouncing(_ keeps: Bool) { _ = addresses.post(.keepAnnouncing(keeps)) }
 
     /// Asks an OCF agent what it is: for the names of its parameters and the times that it advises.
     public func describe(
@@ -123,6 +135,7 @@ public final class ResourceRunner: Sendable {
         to resource: Resource,
         completion: @escaping @Sendable ([String], _ advised: OperationSettings?) -> Void
     ) {
+        if case .virtualIP = resource.kind { return completion([], nil) }
         guard !worker.post(.objections(resource, completion)) else { return }
         completion(["more than \(RunnerLimits.mailbox) requests are queued for the resource runner"], nil)
     }
@@ -141,6 +154,7 @@ public final class ResourceRunner: Sendable {
     /// Ends the thread; operations under way are cut short and not told, processes and addresses stay.
     public func shutDown() {
         _ = worker.post(.shutDown)
+        _ = addresses.post(.shutDown)
         tracker.shutDown()
     }
 }

@@ -9,17 +9,12 @@ internal import Supervision
 /// How an operation ended, with an agent's exit code where there is one.
 typealias Finish = (OperationOutcome, Int32?) -> Void
 
-/// The runner's thread: hands each operation to the part that knows its kind of resource, and sees that it ends once.
+/// The thread for all resources but virtual IPs: hands each operation to the part that knows its kind.
 final class ResourceWorker {
     /// What other threads ask for.
     enum Message: Sendable {
-        case run(Operation, drops: UInt64)
+        case run(Operation)
         case cancel(UInt64)
-        case follow([ResourceName: VirtualIP], floating: Set<IPAddress>)
-        case findConflicts(VirtualIP, @Sendable ([AddressConflict]) -> Void)
-        case findObstacle(VirtualIP, @Sendable (String?) -> Void)
-        case announceAgain
-        case keepAnnouncing(Bool)
         case describe(OCFSpecification, @Sendable (Result<AgentMetadata, AgentFailure>) -> Void)
         case list(@Sendable ([String]) -> Void)
         case objections(Resource, @Sendable ([String], OperationSettings?) -> Void)
@@ -28,53 +23,23 @@ final class ResourceWorker {
     }
 
     private let loop: EventLoop
-    private let sink: @Sendable (RunnerEvent) -> Void
     private let processes: ProcessSupervisor
     private let agents: OCFAgents
     private let units: SystemdUnits
-    private let addresses: AddressOperations
-    private var underWay: [UInt64: UnderWay] = [:]
+    private let running: RunningOperations
 
-    /// An operation that has not ended.
-    private struct UnderWay {
-        let operation: Operation
-        let began: Instant
-        /// Cuts it short; nil for what cannot be.
-        var cancel: (() -> Void)?
-    }
-
-    init(
-        loop: EventLoop,
-        settings: RunnerSettings,
-        gate: AddressGate,
-        keeper: AddressKeeper?,
-        tracker: ConnectionTracker,
-        sink: @escaping @Sendable (RunnerEvent) -> Void
-    ) {
+    init(loop: EventLoop, settings: RunnerSettings, sink: @escaping @Sendable (RunnerEvent) -> Void) {
         self.loop = loop
-        self.sink = sink
+        running = RunningOperations(sink: sink)
         processes = ProcessSupervisor(loop: loop, settings: settings, sink: sink)
         agents = OCFAgents(loop: loop, settings: settings) { sink(.warning($0)) }
         units = SystemdUnits(loop: loop, settings: settings) { sink(.warning($0)) }
-        addresses = AddressOperations(
-            loop: loop,
-            network: AddressNetwork(),
-            gate: gate,
-            keeper: keeper,
-            tracker: tracker,
-            sink: sink
-        )
     }
 
     func receive(_ message: Message) {
         switch message {
-        case .run(let operation, let drops): run(operation, drops: drops)
-        case .cancel(let number): underWay[number]?.cancel?()
-        case .follow(let configured, let floating): addresses.follow(configured, floating: floating)
-        case .findConflicts(let virtual, let completion): addresses.findConflicts(with: virtual, completion: completion)
-        case .findObstacle(let virtual, let completion): completion(addresses.obstacle(toStartOf: virtual))
-        case .announceAgain: addresses.announceAgain()
-        case .keepAnnouncing(let keeps): addresses.keepAnnouncing(keeps)
+        case .run(let operation): running.run(operation) { hand(operation, $0) }
+        case .cancel(let number): running.cancel(number)
         case .describe(let specification, let completion): agents.describe(specification) { completion($0) }
         case .list(let completion): completion(agents.names())
         case .objections(let resource, let completion): findObjections(to: resource, completion)
@@ -85,28 +50,9 @@ final class ResourceWorker {
         }
     }
 
-    private func run(_ operation: Operation, drops: UInt64) {
-        guard underWay.count < RunnerLimits.operations, underWay[operation.id] == nil else {
-            let reason =
-                "more than \(RunnerLimits.operations) concurrent operations, or an operation with this ID is "
-                + "still running"
-            return sink(.ended(operation.end(.failed(reason))))
-        }
-        underWay[operation.id] = UnderWay(operation: operation, began: Clock.monotonic())
-        let cancel = hand(operation, drops: drops) { [weak self] outcome, exitCode in
-            self?.finish(operation.id, outcome, exitCode)
-        }
-        underWay[operation.id]?.cancel = cancel
-    }
-
-    private func hand(_ operation: Operation, drops: UInt64, _ finish: @escaping Finish) -> (() -> Void)? {
-        // The name becomes part of file names.
-        if let violation = NameRule.violation(operation.resource.copy?.resource ?? operation.resource.name) {
-            finish(.failed(violation), nil)
-            return nil
-        }
+    private func hand(_ operation: Operation, _ finish: @escaping Finish) -> (() -> Void)? {
         switch operation.resource.kind {
-        case .virtualIP(let address): return addresses.run(operation, address, drops: drops) { finish($0, nil) }
+        case .virtualIP: preconditionFailure("virtual IPs run on the address thread")
         case .systemd(let unit) where operation.leavesRunning:
             units.abandon(unit, timeout: operation.timeout, finish)
             return nil
@@ -153,11 +99,5 @@ final class ResourceWorker {
             }
         case .systemd(let unit): units.findObjections(to: unit) { completion($0, nil) }
         }
-    }
-
-    private func finish(_ number: UInt64, _ outcome: OperationOutcome, _ exitCode: Int32?) {
-        guard let ended = underWay.removeValue(forKey: number) else { return }
-        let took = Clock.monotonic() - ended.began
-        sink(.ended(ended.operation.end(outcome, exitCode: exitCode, took: took)))
     }
 }

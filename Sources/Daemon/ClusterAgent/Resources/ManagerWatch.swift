@@ -29,6 +29,9 @@ final class ManagerWatch {
     /// Pacemaker's daemons go on without `pacemakerd`; these two run as root, unlike its controller and scheduler.
     private static let pacemakerDaemons: [String] = ["pacemakerd", "pacemaker-execd"]
 
+    /// The probes of virtual IPs wait for this thread, so its files have a timeout.
+    private let cibReads: BlockingCalls<Int32, [ManagerClaims.Primitive]?> = BlockingCalls(timeout: queryTimeout * 3)
+    private let keepalivedReads: BlockingCalls<Int32, Set<IPAddress>?> = BlockingCalls(timeout: queryTimeout)
     private let loop: EventLoop
     private let log: Logger
     private var unreadable: Set<String> = []
@@ -77,12 +80,14 @@ final class ManagerWatch {
         guard let running else { return }
         var (current, failed): (ManagerClaims, Set<String>) = (ManagerClaims(), [])
         if let pid: Int32 = Self.pacemakerDaemons.compactMap({ running[$0]?.first }).first {
-            let primitives: [ManagerClaims.Primitive]? = Self.cib(of: pid)
+            let primitives: [ManagerClaims.Primitive]? = try? cibReads.run(pid, subject: "CIB") { Self.cib(of: pid) }
             if primitives == nil { failed.insert("Pacemaker") }
             current.pacemaker = primitives ?? claims.pacemaker
         }
         for pid in running["keepalived"] ?? [] {
-            let addresses: Set<IPAddress>? = Self.addresses(ofKeepalived: pid)
+            let addresses: Set<IPAddress>? = try? keepalivedReads.run(pid, subject: "keepalived.conf") {
+                Self.addresses(ofKeepalived: pid)
+            }
             if addresses == nil { failed.insert("keepalived") }
             current.keepalived.formUnion(addresses ?? claims.keepalived)
         }
