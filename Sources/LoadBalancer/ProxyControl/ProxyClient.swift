@@ -66,9 +66,12 @@ public final class ProxyClient: Sendable {
             return PlanResult(generation: 0, refusal: "the running process is too old for them and will be replaced")
         }
         let threads = hello.threads
+        let timeout: Duration = deadline - Clock.monotonic()
         return try state.withLock { (state) throws(ProxyControlError) -> PlanResult in
             var failures: [FailedBind] = []
             var wanted = Set<ListeningPlace>()
+            // Each step has the whole time, because the waits for socket files are no fault of the proxy.
+            var deadline: Instant { Clock.monotonic() + timeout }
             for listener in plan.listeners.lazy.map(\.listener) {
                 for place in listener.places {
                     wanted.insert(place)
@@ -82,7 +85,7 @@ public final class ProxyClient: Sendable {
             var result = try send(plan, to: &state, deadline: deadline)
             if result.refusal == nil {
                 // Nobody listens there any more, since the proxy has answered.
-                for case .local(let path) in state.held.subtracting(wanted) { LocalListener.remove(path: path) }
+                for case .local(let path) in state.held.subtracting(wanted) { SocketFiles.remove(path) }
                 state.held.formIntersection(wanted)
                 state.known = result.count.map { (plan.listeners, $0) }
                 let paths: Set<String> = LogFile.paths(of: plan.listeners.lazy.map(\.listener))
@@ -107,7 +110,7 @@ public final class ProxyClient: Sendable {
             if ListeningPlace.local(bind.path).isAbstract { continue }
             state.settled = state.settled.filter { $0.path != bind.path }
             do throws(SystemError) {
-                try LocalListener.set(bind.rights, of: bind.path)
+                try SocketFiles.setRights(of: bind)
                 state.settled.insert(bind)
             } catch { failures.append(FailedBind(.local(bind.path), reason: error.description)) }
         }
@@ -346,7 +349,7 @@ public final class ProxyClient: Sendable {
     ) throws(ProxyControlError) -> FailedBind? {
         let sockets: ListeningSockets
         do throws(SystemError) {
-            sockets = try ListeningSockets(place, of: listener, count: threads)
+            sockets = try SocketFiles.open(place, of: listener, count: threads)
         } catch {
             // Of a path it is not clear whether it, its user or its group is meant.
             return FailedBind(place, reason: place.isLocal || error.code == ENODEV ? error.description : error.reason)

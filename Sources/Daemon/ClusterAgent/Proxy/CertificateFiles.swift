@@ -18,26 +18,27 @@ struct CertificateFiles {
 
     /// Fills in the contents of the files.
     mutating func complete(_ listeners: [PlannedListener], ticketKeys: [Secret]) -> [PlannedListener] {
+        beginPass()
+        return TLSUse.fill(listeners, ticketKeys: ticketKeys) { content(of: $0) }
+    }
+
+    /// Makes the next reads check the files for changes.
+    mutating func beginPass() {
         finder.cache.beginPass()
         authorities = [:]
-        return listeners.map { planned in
-            var planned: PlannedListener = planned
-            for settings in planned.listener.tlsInUse {
-                planned.setFiles(files(of: settings, ticketKeys), for: settings)
-            }
-            let servers: [(String, PlannedServerTLS)] = planned.listener.servers.compactMap { server in
-                (server.tls ?? server.check?.tls?.settings).map { tls in (server.name, files(of: tls)) }
-            }
-            planned.serverTLS = servers.isEmpty ? nil : Dictionary(servers) { first, _ in first }
-            return planned
+    }
+
+    mutating func content(of use: TLSUse) -> TLSUse.Content {
+        switch use {
+        case .bind(let tls): .bind(files(of: tls))
+        case .server(let tls): .server(files(of: tls))
         }
     }
 
-    private mutating func files(of tls: ListenerTLS, _ ticketKeys: [Secret]) -> PlannedTLS {
+    private mutating func files(of tls: ListenerTLS) -> PlannedTLS {
         var files: PlannedTLS = PlannedTLS(
             certificates: finder.identities(at: tls.certificates, key: tls.key),
-            authority: authority(at: tls.authority),
-            ticketKeys: ticketKeys
+            authority: authority(at: tls.authority)
         )
         files.revocations = authority(at: tls.revocations)
         files.listed = tls.lists.map { $0.flatMap { certificates(listedIn: $0, of: tls) } }
@@ -46,7 +47,7 @@ struct CertificateFiles {
 
     private mutating func files(of tls: ServerTLS) -> PlannedServerTLS {
         var files: PlannedServerTLS = PlannedServerTLS(
-            authority: tls.isVerified ? authority(at: tls.authority ?? Self.systemAuthorities) : nil,
+            authority: authority(at: tls.authorityPath),
             certificate: tls.certificate.map { finder.identity(at: $0, key: tls.key) }
         )
         files.revocations = authority(at: tls.revocations)

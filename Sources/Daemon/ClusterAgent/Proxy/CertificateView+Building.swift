@@ -1,12 +1,24 @@
 import AdminAPI
 import Certificates
 import ClusterModel
+import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
 import ReplicatedState
 
 extension CertificateView {
+    private static let reads: BlockingCalls<NodeID, [CertificateView]> = BlockingCalls(timeout: .seconds(10))
+
+    /// `all` with a timeout, because status queries and rollbacks share the caller's thread.
+    static func response(_ state: ClusterState, on node: NodeID) -> AdminResponse {
+        do throws(SystemError) {
+            return .certificates(try reads.run(node, subject: "the certificate files") { all(in: state, on: node) })
+        } catch {
+            return .failed(AdminFailure(.timeout, "\(error)", remedy: "see haven status"))
+        }
+    }
+
     /// The stored certificates and the files that a node's proxy is given, sorted by path.
     ///
     /// It reads files, so it must not run on the core thread.

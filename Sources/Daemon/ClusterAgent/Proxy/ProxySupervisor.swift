@@ -33,6 +33,7 @@ final class ProxySupervisor: Sendable {
     private let names: HostNames
     private let requests: ProxyRequests = ProxyRequests()
     private let logFiles: LogFiles
+    private let certificates: CertificateLoader
     private let log: Logger
 
     init(
@@ -46,7 +47,8 @@ final class ProxySupervisor: Sendable {
     ) throws(SystemError) {
         (self.program, self.controlPath, self.leasePath) = (program, controlPath, leasePath)
         (self.hardStop, self.sticks, self.drains, self.log) = (hardStop, sticks, drains, log)
-        worker = try JobWorker(name: "haven-proxyctl")
+        worker = try JobWorker(name: "haven-proxyctl", isVital: true)
+        certificates = CertificateLoader(changed: { [worker] in worker.wake() })
         names = try HostNames(path: "\(controlPath).names", changed: { [worker] in worker.wake() })
         logFiles = try LogFiles(changed: { [worker] in worker.wake() })
         worker.runToEnd { [self] in run($0) }
@@ -76,6 +78,7 @@ final class ProxySupervisor: Sendable {
     }
 
     var reportedListeners: [ListenerStatus] { shared.withLock { $0.isRunning ? $0.status?.listeners ?? [] : [] } }
+    var activity: WorkerActivity { worker.activity }
     var isRunning: Bool { shared.withLock { $0.isRunning } }
 
     /// How far the proxy has followed the configuration.
@@ -124,6 +127,7 @@ final class ProxySupervisor: Sendable {
             return [Finding(.proxyDown, "haven-proxy is not installed next to havend", remedy: "reinstall Haven")]
         }
         return shared.withLock { $0.findings(now: Clock.monotonic(), wallClock: Clock.wallMilliseconds()) }
+            + certificates.findings
             + names.faults.map {
                 Finding(
                     .nameUnresolved,
@@ -136,6 +140,7 @@ final class ProxySupervisor: Sendable {
     private func run(_ loop: EventLoop) {
         defer { shared.withLock { $0.hasEnded = true } }
         defer { logFiles.shutDown() }
+        defer { certificates.shutDown() }
         guard let program else { return }
         var child: ChildProcess?
         let handover = ProxyHandover(
@@ -263,7 +268,7 @@ final class ProxySupervisor: Sendable {
         var applied = known
         var (seen, sentFeed): (ProxyView?, ClusterFeed?) = (nil, nil)
         var seenWithdrawn: Set<ServerKey> = []
-        var (files, watch): (CertificateFiles, ListenerWatch) = (CertificateFiles(), ListenerWatch())
+        var watch: ListenerWatch = ListenerWatch()
         var (nextLook, nextStatus, nextHeartbeat): (Instant, Instant, Instant) = (.zero, .zero, .zero)
         var seenNames = names.version
         var reading = StatusReading(remembers: true)
@@ -278,12 +283,11 @@ final class ProxySupervisor: Sendable {
             let (view, version, index, secret) = shared.withLock { $0.demand }
             if let view { drains.follow(view.drains, now: Clock.monotonic()) }
             let withdrawn: Set<ServerKey> = drains.withdrawn
+            if certificates.poll(now: Clock.monotonic()) { nextLook = .zero }
             let isDue: Bool = Clock.monotonic() >= nextLook || names.version != seenNames || withdrawn != seenWithdrawn
-            if let view, view != seen || isDue {
+            if let view, view != seen || isDue, let complete: [PlannedListener] = withFiles(view, secret) {
                 (seenNames, seenWithdrawn) = (names.version, withdrawn)
-                let keys = secret.map { TicketKeys.keys(from: $0, wallClock: Clock.wallMilliseconds()) } ?? []
-                files.use(view.certificates)
-                let listeners = names.complete(files.complete(view.listeners, ticketKeys: keys)).withdrawing(withdrawn)
+                let listeners = names.complete(complete).withdrawing(withdrawn)
                 nextLook = Clock.monotonic() + CertificateFiles.lookInterval
                 seen = view
                 // A process that has no plan yet knows nothing; what the one before it found out is a second old.
@@ -299,7 +303,7 @@ final class ProxySupervisor: Sendable {
             if Clock.monotonic() >= nextStatus, try readStatus(client, &reading) {
                 let interval = handover.isFinishing ? ProxyHandover.tendInterval : Self.statusInterval
                 nextStatus = Clock.monotonic() + interval
-                if let applied { judge(applied, version: version, by: &watch) }
+                if let applied, view == seen { judge(applied, version: version, by: &watch) }
             }
             try sendFeed(to: client, after: &sentFeed)
             try offerLogFiles(to: client, leaving: handover.leavingClients)
@@ -321,6 +325,11 @@ final class ProxySupervisor: Sendable {
             try? loop.pass(until: .earlier(due, Clock.monotonic() + Self.lookInterval))
         }
         return (client, applied)
+    }
+
+    private func withFiles(_ view: ProxyView, _ secret: SecretBytes?) -> [PlannedListener]? {
+        let keys: [Secret] = secret.map { TicketKeys.keys(from: $0, wallClock: Clock.wallMilliseconds()) } ?? []
+        return certificates.complete(view, ticketKeys: keys, now: Clock.monotonic())
     }
 
     private func attendToHold(_ client: ProxyClient, _ handover: ProxyHandover, _ loop: EventLoop) throws {

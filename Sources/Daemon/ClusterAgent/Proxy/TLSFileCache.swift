@@ -46,7 +46,7 @@ struct TLSFileCache {
         let path: String = key.path
         var facts: stat = stat()
         guard stat(path, &facts) == 0 else { return PlannedFile(path: path, fault: "there is no such file") }
-        // Reading a FIFO would block the thread that supervises the proxy.
+        // Reading a FIFO would block.
         guard facts.st_mode & S_IFMT == S_IFREG else {
             return PlannedFile(path: path, fault: "it is not a regular file")
         }
