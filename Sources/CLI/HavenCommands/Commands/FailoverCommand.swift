@@ -36,8 +36,8 @@ struct FailoverCommand: ParsableCommand {
         @Option(help: "The timeout for each move and for the node's return (default: 5m, or 15m for fence).")
         var timeout: String?
 
-        @Option(help: "The time between two requests to a listener. Raise it for small nodes or rate limits.")
-        var interval: String = "50ms"
+        @Option(help: "A fixed time between two requests to a listener (default: 50ms, and up to 1s under load).")
+        var interval: String?
 
         @Flag(help: "Print JSON.")
         var json: Bool = false
@@ -49,7 +49,7 @@ struct FailoverCommand: ParsableCommand {
                     fault: fault,
                     isConfirmed: isConfirmed,
                     timeout: try timeout.map(Self.timeouts.read) ?? fault.timeout,
-                    interval: try Self.intervals.read(interval),
+                    interval: try interval.map(Self.intervals.read),
                     json: json
                 ),
                 session

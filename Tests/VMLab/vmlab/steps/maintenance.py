@@ -15,9 +15,7 @@ def failover_test() -> None:
     active: Guest = cluster.wait_until_healthy()
     singleton: str = active.unit_property("singleton", "InvocationID")
     with cluster.observed():
-        # The default of 20 connections a second takes more than an emulated guest's processor.
-        lines: list[str] = [f"{line} --interval 500ms" for line in guide.commands(guide.FAILOVER)]
-        output: str = "\n".join(guide.type_command(GUESTS[0], line) for line in lines)
+        output: str = "\n".join(guide.type_command(GUESTS[0], line) for line in guide.commands(guide.FAILOVER))
         for way in ("away", "back"):
             result: re.Match[str] | None = re.search(rf"^{way}: .* \d+ ms$", output, re.MULTILINE)
             require(result, f'no outage is reported for "{way}": {output}')

@@ -60,6 +60,8 @@ struct FailoverReport: Encodable {
     /// Nil if the phase was not reached.
     var away: [Measurement]?
     var back: [Measurement]?
+    /// The longest time between two requests to a listener that responded promptly.
+    var intervalMilliseconds: Int64?
     /// Why the test did not finish.
     var error: String?
 }

@@ -21,7 +21,7 @@ struct FailoverTest {
         var fault: Fault
         var isConfirmed: Bool
         var timeout: Milliseconds
-        var interval: Milliseconds
+        var interval: Milliseconds?
         var json: Bool
     }
 
@@ -68,6 +68,10 @@ struct FailoverTest {
 
     private func printResult() throws(CommandFailure) {
         for line in report.summary { print(line) }
+        if options.interval == nil, probe.longestInterval > ProbePacer.shortestInterval * 2 {
+            let pace: String = "requests were up to \(probe.longestInterval.milliseconds) ms apart"
+            session.printError("note: to limit the load, \(pace); a gap may be overstated by that much")
+        }
         if options.json { try session.printJSON(report) }
     }
 
@@ -84,7 +88,7 @@ struct FailoverTest {
         progress = FailoverProgress(node: view.node, moves: view.moves, before: status)
         probe = OutageProbe(
             ProbeTarget.all(in: configuration, moving: view.moves.compactMap(\.address)),
-            interval: options.interval.duration
+            interval: options.interval?.duration
         )
         report = FailoverReport(node: view.node, fault: options.fault, moves: view.moves, stops: progress.stops)
     }
@@ -116,7 +120,10 @@ struct FailoverTest {
         let fault: Supposition = options.fault == .fence ? Supposition(lost: [node]) : Supposition(standby: [node])
         report.pools = PoolWarnings.announce(fault, session)
         probe.begin()
-        defer { probe.end() }
+        defer {
+            probe.end()
+            report.intervalMilliseconds = probe.longestInterval.milliseconds
+        }
         try measureBaseline()
         switch options.fault {
         case .standby:

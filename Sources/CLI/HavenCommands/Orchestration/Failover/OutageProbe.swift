@@ -6,7 +6,7 @@ import LinuxIO
 import Primitives
 import Synchronization
 
-/// Sends requests to targets at a steady rate on a thread of its own, and counts what becomes of them.
+/// Sends requests to targets on a thread of its own, and counts what becomes of them.
 final class OutageProbe: Sendable {
     /// With many targets the interval grows, so that all together get at most this many requests a second.
     static let highestRate: Int = 500
@@ -22,20 +22,30 @@ final class OutageProbe: Sendable {
         var excluded: Set<Int> = []
         var isEnded: Bool = false
         var fault: String?
+        var pacer: ProbePacer = ProbePacer()
+        var longestInterval: Duration = .zero
     }
 
     let targets: [ProbeTarget]
-    /// The time between two requests to one target, whatever became of the earlier ones.
-    let interval: Duration
+    private let shortestInterval: Duration
+    private let isPaced: Bool
     private let state: Mutex<State>
     private let running: DispatchGroup = DispatchGroup()
 
-    init(_ targets: [ProbeTarget], interval: Duration) {
+    /// Without an interval, it adapts to the load.
+    init(_ targets: [ProbeTarget], interval: Duration?) {
         self.targets = targets
-        self.interval = max(interval, Duration.seconds(targets.count) / Self.highestRate)
+        isPaced = interval == nil
+        shortestInterval = max(interval ?? ProbePacer.shortestInterval, .seconds(targets.count) / Self.highestRate)
         let start: Instant = Clock.monotonic()
         state = Mutex(State(tallies: targets.map { _ in RequestTally(start: start) }))
     }
+
+    /// The time between two requests to a target that responds promptly.
+    var interval: Duration { max(shortestInterval, state.withLock { $0.pacer.affordable }) }
+
+    /// The highest `interval` so far, which is the resolution of the gaps.
+    var longestInterval: Duration { max(shortestInterval, state.withLock { $0.longestInterval }) }
 
     func begin() {
         _ = haven_raise_descriptor_limit()
@@ -80,7 +90,7 @@ final class OutageProbe: Sendable {
         while !state.withLock({ $0.isEnded }) {
             var now: Instant = Clock.monotonic()
             if now >= next {
-                next = max(next + interval, now)
+                next = max(next + nextInterval(now: now), now)
                 connectToAll(context, poller, &open, now)
                 expire(&open, greeting: greeting, now)
             }
@@ -93,6 +103,19 @@ final class OutageProbe: Sendable {
                 note(outcome, connection.index, took: now - connection.began, now)
                 open[event.token] = nil
             }
+        }
+    }
+
+    private func nextInterval(now: Instant) -> Duration {
+        guard isPaced else { return shortestInterval }
+        return state.withLock { state in
+            let paced: Duration = state.pacer.nextInterval(now: now) {
+                let bytes: [UInt8] = (try? Descriptor.open("/proc/stat", O_RDONLY).read(upTo: 256)) ?? []
+                let own: Duration = .nanoseconds(Clock.threadCPUNanoseconds())
+                return ProbePacer.Usage(statistics: String(decoding: bytes, as: UTF8.self), own: own)
+            }
+            state.longestInterval = max(state.longestInterval, state.pacer.affordable)
+            return max(shortestInterval, paced)
         }
     }
 
@@ -140,7 +163,9 @@ final class OutageProbe: Sendable {
     private func note(_ outcome: ProbeConnection.Outcome, _ index: Int, took: Duration, _ now: Instant) {
         state.withLock { state in
             switch outcome {
-            case .answered: state.tallies[index].noteAnswer(took: took, now: now)
+            case .answered:
+                state.tallies[index].noteAnswer(took: took, now: now)
+                state.pacer.noteAnswer(took: took, now: now)
             case .failed(let reason): state.tallies[index].noteFailure(reason, now: now)
             }
         }
