@@ -8,13 +8,15 @@ enum FilterQuery {
     case table(FilterBatch.Family)
     /// The rules of that table.
     case rules(FilterBatch.Family)
+    /// Another program's table of the family `inet`.
+    case foreignTable(String)
     /// The elements of a set that have not expired.
     case elements(LeaseTables.Set)
 
     /// Whether the reply has several messages and ends with NLMSG_DONE.
     var isDump: Bool {
         switch self {
-        case .generation, .table: false
+        case .generation, .table, .foreignTable: false
         case .rules, .elements: true
         }
     }
@@ -25,11 +27,13 @@ enum FilterQuery {
             switch self {
             case .generation: (16, nil)
             case .table(let family): (1, family)
+            case .foreignTable: (1, .inet)
             case .rules(let family): (7, family)
             case .elements(let set): (13, set.table)
             }
         var attributes: FilterAttributes = FilterAttributes()
-        if family != nil { attributes.text(1, LeaseTables.name) }
+        let table: String = if case .foreignTable(let name) = self { name } else { LeaseTables.name }
+        if family != nil { attributes.text(1, table) }
         if case .elements(let set) = self { attributes.text(2, set.name) }
         return FilterBatch.message(
             FilterBatch.subsystem << 8 | verb,

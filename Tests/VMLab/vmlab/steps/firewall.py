@@ -1,7 +1,6 @@
 """Haven beside the node's own firewall."""
 
 import errno
-import re
 import subprocess
 
 from .. import client, cluster
@@ -29,19 +28,15 @@ cat /run/changes
 
 
 def firewalld() -> None:
-    """firewalld filters, and reloading it on every node moves nothing that can still serve"""
+    """firewalld filters, and reloading it on every node moves nothing"""
     active: Guest = cluster.wait_until_healthy()
     _require_filtering()
     singleton: str = active.unit_property("singleton", "InvocationID")
-    began: str = active.run("date +%s")
     with cluster.observed(lossless=False):
         for guest in GUESTS:
             _reload_firewalld(guest)
             cluster.wait_until_healthy()
-    if active.unit_property("singleton", "InvocationID") != singleton:
-        # firewalld drops new connections while it reloads. If that outlasts the health checks, the VIP must leave.
-        require(_lost_all_servers(active, began), "the singleton was moved or restarted")
-        note(f"the reload cut {active} off from all servers, so the singleton was moved or restarted")
+    require(active.unit_property("singleton", "InvocationID") == singleton, "the singleton was moved or restarted")
     _require_filtering()
     _require_haven_tables()
 
@@ -71,17 +66,6 @@ def _reload_firewalld(guest: Guest) -> None:
     require(result.returncode == 0 or is_slow, f"firewalld cannot reload on {guest}: {result.stdout}{result.stderr}")
     # firewalld answers only after the reload, and reports a failed one in its state.
     eventually(f"firewalld has reloaded on {guest}", lambda: guest.run("firewall-cmd --state"))
-
-
-def _lost_all_servers(guest: Guest, since: str) -> bool:
-    """Whether the guest's proxy had all servers down at once, after this time in seconds since 1970."""
-    log: str = guest.run(f"journalctl --sync && journalctl --output cat --unit havend --since @{since}")
-    down: set[str] = set()
-    for server, state in re.findall(r"server web/(\S+) is (UP|DOWN)", log):
-        down = down | {server} if state == "DOWN" else down - {server}
-        if len(down) == len(GUESTS):
-            return True
-    return False
 
 
 def _require_filtering() -> None:
