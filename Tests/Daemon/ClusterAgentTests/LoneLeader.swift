@@ -8,11 +8,13 @@ import Recovery
 
 /// A cluster of one node that leads, with a disk that writes at once.
 struct LoneLeader {
-    private(set) var core: NodeCore
+    var core: NodeCore
     private(set) var now = Instant(nanoseconds: 1_000_000_000)
     /// What became of changes, in order.
     private(set) var answers: [(request: Random128, outcome: ChangeOutcome)] = []
 
+    /// How the next operations other than probes end; after these, they succeed.
+    var outcomes: [OperationOutcome] = []
     /// Why it had to end, if it had to.
     private(set) var stops: [String] = []
     /// What it has written.
@@ -24,10 +26,16 @@ struct LoneLeader {
     )
 
     /// Nil only if a fresh node cannot start; without `elects` it has just started and leads nothing yet.
-    init?(elects: Bool = true, level: UInt8 = ProtocolLevel.newest, disk: DurableState = DurableState()) {
+    init?(
+        _ configuration: ClusterConfiguration = configuration,
+        elects: Bool = true,
+        level: UInt8 = ProtocolLevel.newest,
+        disk: DurableState = DurableState()
+    ) {
         self.disk = disk
-        guard
-            let core = NodeCore.first(of: Self.configuration, disk: disk, level: level, now: now)
+        // Satellites that are never heard would keep the protocol level from rising.
+        let initialLevel = configuration.nodes.count > 1 ? level : nil
+        guard let core = NodeCore.first(of: configuration, disk: disk, level: level, from: initialLevel, now: now)
         else { return nil }
         self.core = core
         var effects: [NodeEffect] = []
@@ -65,7 +73,7 @@ struct LoneLeader {
             case .snapshot(let index, let state): feed(.snapshot(upTo: index, data: WireCodec.codec.encodeState(state)))
             case .mustStop(let reason): stops.append(reason)
             case .run(let operation):
-                let outcome = operation.kind == .probe ? OperationOutcome.notRunning : .succeeded
+                let outcome = operation.kind == .probe ? OperationOutcome.notRunning : outcomes.popLast() ?? .succeeded
                 feed(.operationEnded(operation.resource.name, operation: operation.id, outcome))
             default: break
             }
@@ -80,6 +88,7 @@ extension NodeCore {
         disk: DurableState = DurableState(),
         contacts: [NodeID] = [],
         level: UInt8 = ProtocolLevel.newest,
+        from initialLevel: UInt8? = nil,
         now: Instant
     ) -> NodeCore? {
         NodeCore(
@@ -91,6 +100,7 @@ extension NodeCore {
             durable: disk,
             codec: WireCodec.codec,
             level: level,
+            initialLevel: initialLevel,
             seed: 1,
             now: now
         )

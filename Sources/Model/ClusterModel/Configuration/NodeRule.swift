@@ -140,7 +140,7 @@ extension NodeRule.Kind {
             for index in 0..<max(parts.0.count, parts.1.count) {
                 let one = index < parts.0.count ? parts.0[index] : "0"
                 let other = index < parts.1.count ? parts.1[index] : "0"
-                let result = Int(one).flatMap { one in Int(other).map { one - $0 } } ?? order(one, other) ?? 0
+                let result = order(Int(one), Int(other)) ?? order(one, other) ?? 0
                 if result != 0 { return result }
             }
             return 0
