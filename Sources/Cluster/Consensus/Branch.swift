@@ -20,6 +20,11 @@ public struct BranchMark: Hashable, Sendable {
     /// The history that the cluster began with.
     public static let origin = BranchMark(id: 0, generation: 0, base: 0, founder: NodeID(0), founderLed: false)
 
+    /// Stands for a founder that could not serve clients.
+    ///
+    /// Every release ranks the highest node ID last, so older peers reach the same result.
+    public static let yieldingFounder: NodeID = NodeID(.max)
+
     /// States everything.
     public init(id: UInt64, generation: UInt32, base: UInt64, founder: NodeID, founderLed: Bool) {
         self.id = id

@@ -68,6 +68,11 @@ public struct QuorumSettings: Hashable, Sendable {
     public var arbiters: [IPAddress] = []
     /// Whether half of the voters renews leases (RULE 4.3-a).
     public var holdsByHalf: Bool
+    /// Whether this node cannot serve clients, so that it continues alone later, on a branch that loses a tie.
+    public var yields: Bool = false
+
+    /// How much longer this node waits before it continues alone, so that a serving peer has its branch first.
+    var branchDelay: Duration { yields ? .seconds(5) : .zero }
 
     /// States everything.
     public init(

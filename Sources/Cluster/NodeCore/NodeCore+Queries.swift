@@ -5,16 +5,16 @@ public import Primitives
 public import Recovery
 public import ReplicatedState
 
+/// Why a node keeps the cluster's protocol level below this node's own.
+public enum LevelHold: Hashable, Sendable {
+    /// Its session with this node uses this lower protocol level.
+    case speaks(NodeID, UInt8)
+    /// It is not heard, so its protocol level is unknown.
+    case isSilent(NodeID)
+}
+
 /// What the agent and the simulator can ask a node.
 extension NodeCore {
-    /// Why a node keeps the cluster's protocol level below this node's own.
-    public enum LevelHold: Hashable, Sendable {
-        /// Its session with this node uses this lower protocol level.
-        case speaks(NodeID, UInt8)
-        /// It is not heard, so its protocol level is unknown.
-        case isSilent(NodeID)
-    }
-
     /// The most operators' requests in flight on a leader.
     public static var mostRequests: Int { ProposalTracker.limit }
 

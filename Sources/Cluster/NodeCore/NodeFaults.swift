@@ -25,6 +25,8 @@ package struct NodeFaults: Hashable, Sendable {
     @Planted package var reportOnlyToOwnLeader: Bool
     /// A leader plans an edit again that an earlier leader has committed.
     @Planted package var forgetKnownAnswers: Bool
+    /// Leadership, fence races and merges disregard which node serves; in every build, because old seeds need it.
+    package var ignoreWhoServes: Bool = false
 
     /// All off.
     package init() {}

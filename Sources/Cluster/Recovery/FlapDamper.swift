@@ -9,6 +9,7 @@ struct FlapDamper: Sendable {
         var isImpaired: Bool = false
         var recoveredAt: Instant?
         var steadyAt: Instant?
+        var watchedUntil: Instant?
     }
 
     /// A node flaps if it recovers twice within this time.
@@ -32,14 +33,20 @@ struct FlapDamper: Sendable {
             if let last: Instant = record.recoveredAt, now - last < Self.window {
                 record.steadyAt = now + Self.steadyTime
             }
-            record.recoveredAt = now
+            (record.recoveredAt, record.watchedUntil) = (now, now + Self.steadyTime)
         }
         (record.isImpaired, record.faults) = (faults > record.faults, faults)
         records[node] = record
     }
 
     /// An operator has chosen the node.
-    mutating func trust(_ node: NodeID) { records[node]?.steadyAt = nil }
+    mutating func trust(_ node: NodeID) {
+        records[node]?.steadyAt = nil
+        records[node]?.watchedUntil = nil
+    }
+
+    /// When every node that has recovered will have been steady.
+    var watchedUntil: Instant? { records.values.compactMap(\.watchedUntil).max() }
 
     /// Updates `flapping`, and returns whether it changed.
     mutating func refresh(_ round: inout Round) -> Bool {

@@ -8,6 +8,8 @@ public struct RecoveryProgress: Hashable, Sendable {
     public let isPlanned: Bool
     /// The reachable nodes that have no lease yet, or have not confirmed the current configuration and their actions.
     public let lagging: [NodeID]
+    /// Until when a node that has recovered may turn out to be flapping.
+    public internal(set) var watchesFlapsUntil: Instant?
 }
 
 extension RecoveryCore {
@@ -22,7 +24,7 @@ extension RecoveryCore {
                 || view.report?.probes.map { !$0.pending.isEmpty || $0.request < state.probes?.last ?? 0 } == true
         }
         let isPlanned: Bool = plannedVersion == state.version && proposals.deadline == nil
-        return RecoveryProgress(isPlanned: isPlanned, lagging: lagging)
+        return RecoveryProgress(isPlanned: isPlanned, lagging: lagging, watchesFlapsUntil: flaps.watchedUntil)
     }
 }
 

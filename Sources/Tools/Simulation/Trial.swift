@@ -74,8 +74,7 @@ public struct Trial: Sendable {
         self.seed = seed
         let drawn = [1, 2, 2, 3, 3, 3, 4, 4, 5, 5, 5, 5].randomElement(using: &random) ?? 3
         let count = nodes ?? drawn
-        self.nodes = count
-        self.mode = mode
+        (self.nodes, self.mode) = (count, mode)
         milliseconds = mode == .liveness ? min(seconds * 1000, Self.shortFaults) : seconds * 1000
         var options = ClusterOptions(
             // Two nodes without fencing go on alone in histories of their own.
@@ -115,6 +114,7 @@ public struct Trial: Sendable {
         options.drawRequests(seed: seed, isMixed: isMixed)
         options.drawAgents(seed: seed, isMixed: isMixed)
         options.drawBMCOutage(seed: seed)
+        options.prefersServingNodes = seed >= Self.firstServingSeed
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/internals/safety.md,
         // docs/guide/quorum.md), and nothing that rests on one history would mean anything. So controllers lie only

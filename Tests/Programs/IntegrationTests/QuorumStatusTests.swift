@@ -26,25 +26,25 @@ extension IntegrationTests {
 
         /// The survivor keeps its address if it leads; otherwise its lease ends with the leader.
         private func noDevice(_ cluster: TestCluster, losesLeader: Bool) throws {
-            let leader = try #require(cluster.status("ctl1")?.quorum.leader)
-            let follower = leader == "ctl1" ? "ctl2" : "ctl1"
+            let (leader, follower): (String, String) = losesLeader ? ("ctl1", "ctl2") : ("ctl2", "ctl1")
             let (lost, survivor) = losesLeader ? (leader, follower) : (follower, leader)
-            try cluster.haven(survivor, "resource", "move", "VirtualIP", survivor)
-            try cluster.waitUntil("it is there", on: survivor) { $0.place(of: "VirtualIP") == survivor }
+            try cluster.haven(survivor, "resource", "move", "VirtualIP", leader)
+            try cluster.waitUntil("leadership follows the address", on: survivor) {
+                $0.place(of: "VirtualIP") == leader && $0.quorum.leader == leader && $0.quorum.isQuorate
+            }
             try cluster.lab.power(.off, lost)
             let half = losesLeader ? TestCluster.halfWithoutLease : TestCluster.half
             try cluster.waitUntilSaid(
                 ["Quorate: NO", half, "They cannot be powered off: no fence device for \(lost)"],
                 by: survivor
             )
-            // Without a lease the address stays configured, and silent, for the retention.
             try cluster.wait("only a survivor that leads has the address") {
                 try cluster.owners(of: TestCluster.virtualAddress) == (losesLeader ? [] : [survivor])
             }
             try cluster.lab.power(.on, lost)
             try cluster.waitForVoters(["ctl1", "ctl2"])
             try cluster.wait("the address is served") {
-                try cluster.owners(of: TestCluster.virtualAddress) == [survivor]
+                try cluster.owners(of: TestCluster.virtualAddress).count == 1
             }
         }
 

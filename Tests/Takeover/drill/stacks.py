@@ -50,6 +50,10 @@ class Stack(ABC):
     def leader(self) -> str | None:
         return None
 
+    def possible_leader(self, wanted: str) -> str:
+        """The node that leads in a cell that asks for `wanted`."""
+        return wanted
+
     def park(self) -> None:
         """Stops the resources for a snapshot, so that `boot` decides where they start."""
         for host in reversed(self.lab.hosts):
@@ -130,6 +134,10 @@ class Haven(Stack):
     def leader(self) -> str | None:
         return str(self.lab.query(HOLDER, "status").get("quorum", {}).get("leader") or "")
 
+    def possible_leader(self, wanted: str) -> str:
+        """In a pair, leadership follows the resources."""
+        return HOLDER if self.site.nodes == 2 else wanted
+
     def park(self) -> None:
         for host in reversed(self.lab.hosts):
             # The wait fails on the last node, whose resources have nowhere to go.
@@ -143,6 +151,9 @@ class Haven(Stack):
             if (current := wait_for("a leader", self.leader)) == leader:
                 break
             self.run(current, "systemctl restart havend")
+        if leader != HOLDER:
+            # A leader that stayed in standby for a second longer than the holder would hand over.
+            self.run(HOLDER, f"haven node unstandby {HOLDER} && haven node unstandby {leader}")
         self._unpark()
 
 

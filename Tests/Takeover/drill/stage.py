@@ -58,6 +58,7 @@ class Stage:
         must(lab.control("heal"))
         for disk in self.disks.values():
             disk.roll_back()
+        leader = self.stack.possible_leader(leader)
         self.stack.boot(leader)
         self._await_site()
         if (actual := self.stack.leader()) not in (None, leader):

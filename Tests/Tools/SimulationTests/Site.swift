@@ -22,6 +22,7 @@ struct Site {
         options.configuration.orders = [OrderConstraint(id: "after", first: "solo", then: "client")]
         options.fenceDelay = 1_000_000_000...1_000_000_000
         options.machines.clockErrorPercent = 0
+        options.prefersServingNodes = false
         edit(&options)
         var cluster = ClusterSimulator(options: options, seed: seed)
         let writes = (options.syncTimes.values.max() ?? .zero) * 20

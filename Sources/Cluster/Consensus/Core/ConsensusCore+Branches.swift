@@ -56,7 +56,7 @@ extension ConsensusCore {
     /// history of every interruption.
     mutating func considerActingAlone() {
         guard let lostSince = lossToActOn, !isVetoed(lostSince: lostSince) else { return }
-        beginBranch(random.next(), [])
+        beginBranch(random.next(), [], yields: settings.yields)
     }
 
     /// Since when the other of two is lost, once this node would go on alone for it; nil while it would not.
@@ -68,7 +68,7 @@ extension ConsensusCore {
         var lostSince: Instant?
         for node in votingNodes.nodes where node != id {
             guard let slot = slot(of: node), case .lost(let since) = records[slot].state,
-                clock - since >= leaseTimeOver
+                clock - since >= leaseTimeOver + settings.branchDelay
             else { return nil }
             lostSince = since
         }
@@ -82,7 +82,7 @@ extension ConsensusCore {
     static let leastTimeTogether = Duration.seconds(5)
 
     /// Begins a branch of this node's own: from here on it alone votes, and the agent starts anew with that.
-    private mutating func beginBranch(_ branchID: UInt64, _ confirmed: [Voter]) {
+    private mutating func beginBranch(_ branchID: UInt64, _ confirmed: [Voter], yields: Bool = false) {
         endHolding()
         for voter in confirmed {
             learn(DeathFact(node: voter.node, incarnation: voter.incarnation, proof: .poweredOff))
@@ -91,8 +91,8 @@ extension ConsensusCore {
             id: branchID,
             generation: branch.generation + 1,
             base: own.changes,
-            founder: id,
-            founderLed: own.lastLeader == id
+            founder: yields ? BranchMark.yieldingFounder : id,
+            founderLed: own.lastLeader == id && !yields
         )
         let alone = ListedVoters(index: log.last.index, set: VoterSet([quorum.own]))
         outbox.writes.branch = DurableBranch(mark: mark, voters: alone)

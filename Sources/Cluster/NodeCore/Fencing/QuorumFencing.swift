@@ -27,6 +27,9 @@ struct QuorumFencing: Sendable {
         case fencing([Voter])
     }
 
+    /// Covers the stagger of a half without the leader, and a slow BMC.
+    private static let leastHeadStart: Duration = .seconds(15)
+
     /// The voters that consensus needs proven dead.
     private(set) var targets: [Voter] = []
     private var phase: Phase = .idle
@@ -194,6 +197,18 @@ struct QuorumFencing: Sendable {
             if isTarget(assignment.node) { there += priority } else { here += priority }
         }
         return there > here ? delay.duration : .zero
+    }
+
+    /// How much longer a half that cannot serve waits, so that the other half fences first despite its own delays.
+    ///
+    /// It is the same on every node, so two such halves keep their order.
+    static func headStart(in state: ClusterState, at wallClock: Int64) -> Duration {
+        let delays: [Int64] = state.configuration.voters.map { node in
+            var plan: FencingPlan = state.fencingPlan(for: node.id, at: wallClock)
+            plan.delay = state.configuration.properties.priorityFencingDelay?.duration ?? .zero
+            return plan.delayRange.upperBound
+        }
+        return leastHeadStart + .milliseconds(delays.max() ?? 0)
     }
 
     private mutating func fail(_ reason: String, now: Instant, into effects: inout [NodeEffect]) {

@@ -9,6 +9,8 @@ import ReplicatedState
 struct ConsensusSettings: Sendable {
     /// The nodes that get no lease from this node.
     private(set) var deniedLeases: Set<NodeID> = []
+    /// Whether this side of a split lets the other side win.
+    private(set) var yields: Bool = false
     private var fenceable: NodeSet = NodeSet()
     private var profile: TimingProfile
     /// A node that applies two changes at once may end with its old profile while leases of the other one remain.
@@ -41,6 +43,29 @@ struct ConsensusSettings: Sendable {
         return true
     }
 
+    /// A side yields if none of its nodes can serve clients.
+    ///
+    /// That lasts until it has a quorum, because a switch port may forward nothing for a while after its carrier returns.
+    mutating func updateYielding(state: ClusterState, consensus: ConsensusCore, reports: [NodeID: NodeReport]) -> Bool {
+        func canServe(_ node: NodeID) -> Bool {
+            // Only a leader gets the current reports of its peers.
+            let isCurrent: Bool = node == consensus.id || consensus.role == .leader
+            return ServingAbility.canServe(
+                node,
+                obstacles: isCurrent ? reports[node]?.obstacles ?? [:] : [:],
+                in: state
+            )
+        }
+        let former: Bool = yields
+        yields = !consensus.isQuorate && (former || !([consensus.id] + consensus.hears.nodes).contains(where: canServe))
+        return yields != former
+    }
+
+    /// What heartbeats carry about the applied state.
+    static func ownStatus(of state: ClusterState, digest: UInt64) -> Input {
+        .ownStatus(configurationDigest: digest, changes: state.operatorChanges ?? 0, gaveWay: state.historiesGone ?? [])
+    }
+
     /// The voting rules that follow from the applied state.
     func quorum(for state: ClusterState, contacts: NodeSet, arbiters: [IPAddress]) -> QuorumSettings {
         // One of two nodes without fencing continues alone or not at all: it must not keep leases as a half.
@@ -55,6 +80,7 @@ struct ConsensusSettings: Sendable {
         settings.keepsVoters = state.stopped != nil
         settings.actsAlone = isPairWithoutFencing && state.stopped == nil
         settings.arbiters = arbiters
+        settings.yields = yields
         return settings
     }
 }

@@ -14,6 +14,7 @@ struct LeaderTerm: Sendable {
     private(set) var isEstablished: Bool = false
     /// Whether recovery was last told that a quorum answers.
     private(set) var isQuorate: Bool = true
+    var preference: LeaderPreference = LeaderPreference()
     /// Nil while this node does not lead.
     private let term: Term?
     /// The lost nodes that a voter with a lease hears, as recovery was last told.

@@ -96,6 +96,14 @@ extension NodeCore {
         step(.settings(quorum), now: now, into: &effects)
     }
 
+    mutating func favorServingNode(now: Instant, into effects: inout [NodeEffect]) {
+        if settings.updateYielding(state: state, consensus: consensus, reports: peers.reports) {
+            updateQuorumSettings(now: now, into: &effects)
+        }
+        let next: NodeID? = leadership.preference.successor(state, consensus, recovery, peers.reports, now: now)
+        if let next { step(.transferLeadership(to: next), now: now, into: &effects) }
+    }
+
     mutating func updateFenceableNodes(now: Instant, into effects: inout [NodeEffect]) {
         let nodes: NodeSet = peers.fenceableNodes { consensus.isHeard($0) }
         if settings.update(fenceable: nodes) { updateQuorumSettings(now: now, into: &effects) }
@@ -108,12 +116,7 @@ extension NodeCore {
 
     /// Sets what heartbeats carry about this node's applied state.
     mutating func updateOwnStatus(now: Instant, into effects: inout [NodeEffect]) {
-        let status: Input = .ownStatus(
-            configurationDigest: codec.digest(state),
-            changes: state.operatorChanges ?? 0,
-            gaveWay: state.historiesGone ?? []
-        )
-        step(status, now: now, into: &effects)
+        step(ConsensusSettings.ownStatus(of: state, digest: codec.digest(state)), now: now, into: &effects)
     }
 
     /// Sends the member list to a peer whose heartbeat shows that it may not know all members.

@@ -16,9 +16,10 @@ extension NodeCore {
             let grace: Duration = max(.zero, state.graceTimes.fence - consensus.fenceWaitOverlap)
             let startup: Duration = state.configuration.properties.effectiveStartupFenceGrace.duration
             let startupEnd: Instant = checks.map { absences.graceEnd(of: $0.node, in: state) }.max() ?? now
+            let headStart: Duration = settings.yields ? QuorumFencing.headStart(in: state, at: wallClock) : .zero
             let waits: Bool = quorumFencing.waits(for: checks, now: now, into: &effects) { since, delay in
                 // Every wait is added to the stagger before `since`, which decides a fence race.
-                since + (since < startupEnd ? max(grace, startup) : grace) + delay
+                since + (since < startupEnd ? max(grace, startup) : grace) + delay + headStart
             }
             if waits { return }
         }

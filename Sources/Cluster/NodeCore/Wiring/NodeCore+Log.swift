@@ -282,7 +282,7 @@ private struct ConfigurationRevision: Equatable {
 
 extension ClusterState {
     /// The nodes whose current incarnation has a pending fence.
-    fileprivate var nodesBeingFenced: Set<NodeID> {
+    var nodesBeingFenced: Set<NodeID> {
         var nodes: Set<NodeID> = []
         for (node, fence) in fences where fence.outcome != .verified {
             if fence.incarnation >= (incarnations[node] ?? 0) { nodes.insert(node) }

@@ -48,7 +48,7 @@ struct EventText {
         case .quorumFencingFails(let reason):
             return [(.error, "no quorum, and the other nodes cannot be fenced: \(reason)")]
         case .branchLost(let mark):
-            let founder: NodeName = name(mark.founder)
+            let founder: NodeName = mark.founder == BranchMark.yieldingFounder ? "its peer" : name(mark.founder)
             return [(.warning, "the cluster continues on the branch of \(founder): this node stops all resources")]
         case .stopsWithAll: return [(.notice, "leaving the cluster: all nodes are being stopped")]
         case .storage(let fault?):

@@ -37,6 +37,11 @@ public struct ClusterOptions: Sendable {
     public var reportsReadiness: Bool = false
     /// Whether operators send their commands to any node, as requests.
     var sendsRequests: Bool = false
+    /// Whether the node that serves leads and wins splits, as in production; off for scenarios that place the leader.
+    public var prefersServingNodes: Bool {
+        get { !faults.ignoreWhoServes }
+        set { faults.ignoreWhoServes = !newValue }
+    }
     /// Mistakes to be found.
     package var faults: NodeFaults = NodeFaults()
     var agentFaults: RunEvidence.Faults = RunEvidence.Faults()
