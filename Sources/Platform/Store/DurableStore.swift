@@ -11,12 +11,16 @@ import Synchronization
 public final class DurableStore: Sendable {
     /// The file.
     public let path: String
+    /// The space that writes use when the disk is full.
+    public let reserve: SpaceReserve
     private let queue: DatabaseQueue
     private let broken = Mutex<StoreError?>(nil)
 
-    private init(path: String, queue: DatabaseQueue) {
+    private init(in directory: StateDirectory, format: StoreFormat) throws(StoreError) {
+        let (path, reserve): (String, SpaceReserve) = (directory.path(of: .state), SpaceReserve(in: directory))
+        queue = try reserve.spending { () throws(StoreError) in try StateDatabase.open(path, format: format) }
         self.path = path
-        self.queue = queue
+        self.reserve = reserve
     }
 
     /// Makes a fresh store; for set-up and joining only, because a store that is lost holds a vote that is forgotten.
@@ -28,7 +32,7 @@ public final class DurableStore: Sendable {
         let path = directory.path(of: .state)
         try StateDatabase.translating(path) { try SQLiteVersion.loaded().requireSupported() }
         try directory.makeEmptyFile(.state)
-        let store: DurableStore = DurableStore(path: path, queue: try StateDatabase.open(path, format: format))
+        let store: DurableStore = try DurableStore(in: directory, format: format)
         try store.transaction { database in
             try database.executeSchema()
             try format.migrate(database, path: path)
@@ -50,9 +54,8 @@ public final class DurableStore: Sendable {
             try library.requireSupported()
             if library < .strictTables { try StrictTables.replace(at: path) }
         }
-        let queue: DatabaseQueue = try StateDatabase.open(path, format: format)
-        try StateDatabase.check(queue, path: path)
-        let store: DurableStore = DurableStore(path: path, queue: queue)
+        let store: DurableStore = try DurableStore(in: directory, format: format)
+        try StateDatabase.check(store.queue, path: path)
         try store.transaction { try format.migrate($0, path: path) }
         return store
     }
@@ -96,22 +99,33 @@ public final class DurableStore: Sendable {
         }
     }
 
-    private func transaction<Result>(
-        _ body: (Database) throws -> Result
-    ) throws(StoreError) -> Result {
+    private func transaction<Result>(_ body: (Database) throws -> Result) throws(StoreError) -> Result {
+        do throws(StoreError) { return try commit(body) } catch {
+            guard case .diskFull = error else { throw error }
+        }
+        // After a checkpoint the write-ahead log is overwritten from its start, so only new data needs space.
+        try? reserve.spending { () throws(StoreError) in
+            try access { try $0.execute(sql: "PRAGMA wal_checkpoint(RESTART)") }
+        }
+        return try reserve.spending { () throws(StoreError) in try commit(body) }
+    }
+
+    private func commit<Result>(_ body: (Database) throws -> Result) throws(StoreError) -> Result {
+        try access { database in
+            var result: Result?
+            try database.inTransaction(.immediate) {
+                result = try body(database)
+                return .commit
+            }
+            guard let result else { throw StoreError.failed(path: path, detail: "no result") }
+            return result
+        }
+    }
+
+    private func access<Result>(_ body: (Database) throws -> Result) throws(StoreError) -> Result {
         if let failure = broken.withLock({ $0 }) { throw failure }
         do throws(StoreError) {
-            return try StateDatabase.translating(path) {
-                var result: Result?
-                try queue.inDatabase { database in
-                    try database.inTransaction(.immediate) {
-                        result = try body(database)
-                        return .commit
-                    }
-                }
-                guard let result else { throw StoreError.failed(path: path, detail: "no result") }
-                return result
-            }
+            return try StateDatabase.translating(path) { try queue.inDatabase(body) }
         } catch {
             switch error {
             case .failed, .damaged: broken.withLock { $0 = error }

@@ -14,6 +14,8 @@ public struct StateDirectory: Hashable, Sendable {
         case identity = "identity"
         /// What the secrets in the state are sealed with.
         case key = "state.key"
+        /// Disk space that is held back; see `SpaceReserve`.
+        case reserve = "reserve"
     }
 
     /// The largest small file.

@@ -1,7 +1,8 @@
 import Foundation
-import Store
 import TestSupport
 import Testing
+
+@testable import Store
 
 /// The test program starts itself again as the process that dies or fills its disk.
 private enum Child {
@@ -63,15 +64,18 @@ struct CrashTests {
         return (newest("acknowledged "), newest("incarnation "))
     }
 
-    @Test(.enabled(if: geteuid() == 0, "needs root for a small file system of its own"))
-    func `A full disk is an error, loses nothing, and ends when there is room again`() throws {
+    @Test(
+        .enabled(if: geteuid() == 0, "needs root for a small file system of its own"),
+        arguments: ["fill", "reserve"]
+    )
+    func `A full disk loses nothing, and is an error only without a reserve`(role: String) throws {
         let scratch = try TemporaryDirectory(mode: 0o700)
         let process = Process()
         process.executableURL = URL(fileURLWithPath: "/usr/bin/unshare")
-        let mount = "mount -t tmpfs -o size=1m,mode=700 tmpfs \"$0\" && exec \"$@\""
+        let mount = "mount -t tmpfs -o size=\(role == "fill" ? 1 : 16)m,mode=700 tmpfs \"$0\" && exec \"$@\""
         process.arguments =
             ["-m", "--propagation", "private", "/bin/sh", "-c", mount, scratch.state.path]
-            + Child.command("fill", scratch.state.path)
+            + Child.command(role, scratch.state.path)
         let pipe = Pipe()
         process.standardOutput = pipe
         process.standardError = pipe
@@ -106,6 +110,33 @@ struct StoreChild {
             try store.write(batch)
             Self.say("acknowledged \(index)")
         }
+    }
+
+    @Test(.enabled(if: role?.first == "reserve", "runs only as the child of the full disk test"))
+    func `Writes and restarts while another program takes all free space`() throws {
+        let directory: StateDirectory = StateDirectory(path: try #require(Self.role?.last))
+        let reserve: SpaceReserve = try DurableStore.create(in: directory).reserve
+        try #require(reserve.replenish() == .ample && reserve.size == 2 << 20)
+        try #require(FileManager.default.createFile(atPath: directory.path + "/log", contents: nil))
+        let log: FileHandle = try #require(FileHandle(forWritingAtPath: directory.path + "/log"))
+        func fill() { while (try? log.write(contentsOf: Data(count: 4096))) != nil {} }
+        try log.write(contentsOf: Data(count: 13 << 20))
+        try #require(reserve.replenish() == .low)
+        for start: UInt64 in 0..<3 {
+            fill()
+            let store: DurableStore = try DurableStore.open(in: directory)
+            try #require(try store.beginIncarnation() == start + 1 && store.recover().lastIndex == start * 50)
+            for index in start * 50 + 1...start * 50 + 50 {
+                fill()
+                try #require(reserve.replenish() == .exhausted)
+                var batch: DurableBatch = DurableBatch()
+                batch.entries = [StoredEntry(index: index, term: 1, kind: 0, payload: Array(repeating: 7, count: 200))]
+                try store.write(batch)
+            }
+        }
+        try log.truncate(atOffset: 0)
+        try #require(reserve.replenish() == .ample && reserve.size == 2 << 20)
+        Self.say("full disk survived")
     }
 
     @Test(.enabled(if: role?.first == "fill", "runs only as the child of the full disk test"))

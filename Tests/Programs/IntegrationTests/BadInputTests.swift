@@ -234,12 +234,13 @@ extension IntegrationTests {
         }
 
         @Test
-        func `A node whose disk is full steps aside, and takes part again when there is room`() throws {
+        func `A node without space or reserve steps aside, and takes part again when there is room`() throws {
             let cluster = try TestCluster.current()
             try cluster.haven("ctl2", "cluster", "stop")
             try cluster.shell(
                 "ctl2",
                 """
+                rm /var/lib/haven/reserve
                 cp -a /var/lib/haven /run/kept
                 mount -t tmpfs -o size=1m,mode=700 tmpfs /var/lib/haven
                 cp -a /run/kept/. /var/lib/haven/
@@ -248,6 +249,10 @@ extension IntegrationTests {
             try cluster.haven("ctl2", "cluster", "start")
             try cluster.waitUntil("it is back", on: "ctl1") { $0.online.count == 3 }
             try cluster.shell("ctl2", "cat /dev/zero >/var/lib/haven/filler 2>/dev/null || true")
+            try cluster.wait("the full disk is a warning") {
+                try cluster.run("ctl1", ["haven", "status", "--check", "--json"]).output.text.contains("storage-low")
+            }
+            try cluster.shell("ctl2", "mv /var/lib/haven/reserve /var/lib/haven/spent")
             for number in 0..<30 {
                 try cluster.haven(
                     "ctl1",

@@ -31,6 +31,7 @@ struct BranchRecord: Codable {
     }
 
     func write(_ paths: AgentPaths) throws {
+        SpaceReserve(in: StateDirectory(path: paths.state)).releaseForFiles()
         try DurableFile.replace(paths.rejoin, content: Array(try WireJSON.encode(self)), mode: 0o600)
     }
 
@@ -41,6 +42,7 @@ struct BranchRecord: Codable {
         guard let data = FileManager.default.contents(atPath: paths.rejoin) else { return }
         let record = try WireJSON.decode(BranchRecord.self, from: Array(data))
         var identity = try Identity.load(paths.identity)
+        SpaceReserve(in: StateDirectory(path: paths.state)).releaseForFiles()
         let aside = paths.histories + "/\(record.former)"
         // Once the old store is there the one in its place is new.
         if !FileManager.default.fileExists(atPath: aside + "/state.db") {

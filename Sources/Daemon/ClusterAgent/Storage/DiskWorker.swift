@@ -74,14 +74,22 @@ final class DiskWorker: Sendable {
     /// How long a full disk is left alone before the next try.
     private static let retryPause: Duration = .milliseconds(500)
 
+    let space: SpaceWatch?
     /// Also held here, so that the thread does not close the database while the process exits.
     private let commit: Commit
     private let worker: Worker<Message>
 
     /// Starts the thread; outcomes are reported on it.
-    init(commit: @escaping Commit, report: @escaping @Sendable (Outcome) -> Void) throws(SystemError) {
-        self.commit = commit
-        worker = try Worker(name: "haven-disk", limit: 0) { Writer(commit: commit, report: report, loop: $0).receive }
+    init(
+        commit: @escaping Commit,
+        space: SpaceWatch? = nil,
+        report: @escaping @Sendable (Outcome) -> Void
+    ) throws(SystemError) {
+        (self.commit, self.space) = (commit, space)
+        worker = try Worker(name: "haven-disk", limit: 0) { loop in
+            space?.run(on: loop)
+            return Writer(commit: commit, report: report, loop: loop).receive
+        }
     }
 
     convenience init(
@@ -90,7 +98,7 @@ final class DiskWorker: Sendable {
         report: @escaping @Sendable (Outcome) -> Void
     ) throws(SystemError) {
         let commit: Commit = { batches in try store.write(batches.map { try DurableBatch($0.writes, seal) }) }
-        try self.init(commit: commit, report: report)
+        try self.init(commit: commit, space: SpaceWatch(store.reserve), report: report)
     }
 
     /// Queues a batch behind all before it.

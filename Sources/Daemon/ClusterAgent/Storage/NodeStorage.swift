@@ -23,6 +23,9 @@ final class NodeStorage {
         encoder = try JobWorker(name: "haven-snapshot")
     }
 
+    /// A warning while disk space is low.
+    var findings: [Finding] { disk.space?.findings ?? [] }
+
     /// Queues a write; its receipt arrives in the inbox.
     func write(_ batch: PersistBatch) { disk.write(batch) }
 
