@@ -46,7 +46,7 @@ set -e
 if [ -d /run/systemd/system ]; then
   systemctl stop havend.service
 elif [ -S /run/haven/agent.sock ]; then
-  haven cluster stop || echo "haven: warning: the agent could not be stopped; check for a running havend." >&2
+  haven cluster stop --force || echo "haven: warning: the agent could not be stopped; check for a running havend." >&2
 fi
 
 %postun

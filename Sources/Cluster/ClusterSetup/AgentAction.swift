@@ -37,15 +37,23 @@ public enum AgentAction: String, Sendable {
     /// - Parameters:
     ///   - nodes: The other nodes.
     ///   - shell: How to reach them.
+    ///   - force: Whether to pass `--force`.
     ///   - meanwhile: Runs on the calling thread while they work.
     /// - Returns: A line of the report or an error for each node, in the order of `nodes`.
-    public func run(on nodes: [Node], over shell: RemoteShell, meanwhile: () -> Void) -> [Result<String, SetupError>] {
+    public func run(
+        on nodes: [Node],
+        over shell: RemoteShell,
+        force: Bool = false,
+        meanwhile: () -> Void
+    ) -> [Result<String, SetupError>] {
         let results: Mutex<[Int: Result<String, SetupError>]> = Mutex([:])
         let group: DispatchGroup = DispatchGroup()
         for (index, node) in nodes.enumerated() {
             group.enter()
             Thread {
-                let result: Result<String, SetupError> = Result { () throws(SetupError) in try run(on: node, shell) }
+                let result: Result<String, SetupError> = Result { () throws(SetupError) in
+                    try run(on: node, shell, force: force)
+                }
                 results.withLock { $0[index] = result }
                 group.leave()
             }.start()
@@ -55,9 +63,11 @@ public enum AgentAction: String, Sendable {
         return results.withLock { $0.sorted { $0.key < $1.key }.map(\.value) }
     }
 
-    private func run(on node: Node, _ shell: RemoteShell) throws(SetupError) -> String {
-        let command: [String] = ["haven", "cluster", rawValue]
+    private func run(on node: Node, _ shell: RemoteShell, force: Bool) throws(SetupError) -> String {
+        let command: [String] = ["haven", "cluster", rawValue] + (force ? ["--force"] : [])
         let result: RunResult = try shell.call(command, on: node, step: rawValue, timeout: timeout)
+        // A release without the flag refuses nothing.
+        if force, result.exit == Self.usageExit { return try run(on: node, shell, force: false) }
         if result.isSuccess {
             // The first release prints nothing.
             let line: Substring? = result.output.text.split(separator: "\n").last { $0.hasPrefix("\(node.name): ") }

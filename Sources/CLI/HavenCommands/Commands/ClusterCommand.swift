@@ -148,6 +148,9 @@ struct ClusterCommand: ParsableCommand {
         @Flag(help: "With --all: leave resources and virtual IPs running. The load balancer stops.")
         var leaveRunning: Bool = false
 
+        @Flag(help: ArgumentHelp(ServiceLoss.forceHelp))
+        var force: Bool = false
+
         func run(_ session: Session) throws(CommandFailure) {
             guard nodes.all || !leaveRunning else {
                 throw CommandFailure(
@@ -156,7 +159,7 @@ struct ClusterCommand: ParsableCommand {
                 )
             }
             var control: AgentControl = try nodes.control(session)
-            (control.skipsDrain, control.leavesRunning) = (drain.now, leaveRunning)
+            (control.skipsDrain, control.leavesRunning, control.isForced) = (drain.now, leaveRunning, force)
             try control.run(.stop)
         }
     }

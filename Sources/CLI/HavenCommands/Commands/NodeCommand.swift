@@ -93,11 +93,14 @@ struct NodeCommand: ParsableCommand {
         @Flag(help: DeleteOptions.help)
         var ifExists: Bool = false
 
+        @Flag(help: ArgumentHelp(ServiceLoss.forceHelp))
+        var force: Bool = false
+
         func run(_ session: Session) throws(CommandFailure) {
             if ifExists, try session.configuration().0.node(named: node) == nil {
                 return session.reportMissing("there is no node \"\(node)\"")
             }
-            try NodeMembership(session: session, shell: ClusterMembership.shell(rsh)).remove(node)
+            try NodeMembership(session: session, shell: ClusterMembership.shell(rsh)).remove(node, force: force)
         }
     }
 

@@ -181,6 +181,9 @@ struct StonithCommand: ParsableCommand {
         @Flag(help: "Fence it only if it then stays off, as stonith-action or pcmk_reboot_action decide.")
         var off: Bool = false
 
+        @Flag(help: ArgumentHelp(ServiceLoss.forceHelp))
+        var force: Bool = false
+
         @OptionGroup var script: ActionOptions
 
         func run(_ session: Session) throws(CommandFailure) {
@@ -196,6 +199,7 @@ struct StonithCommand: ParsableCommand {
                     throw CommandFailure(.failed, "\(node) would be powered on again, so it was not fenced; \(remedy)")
                 }
             }
+            if !force { try ServiceLoss(action: .fence, nodes: [node], status: try session.status()).refuse() }
             try session.carryOut(.fence(node: node))
         }
     }

@@ -26,6 +26,8 @@ struct AgentControl {
     var skipsDrain: Bool = false
     /// Whether all nodes stop and leave their resources running.
     var leavesRunning: Bool = false
+    /// Whether nodes stop even if that ends service.
+    var isForced: Bool = false
 
     init(names: [NodeName], everyNode: Bool, remoteShell: [String], _ session: Session) throws(CommandFailure) {
         if everyNode, !names.isEmpty { throw CommandFailure(.usage, "specify node names or --all, not both") }
@@ -41,6 +43,10 @@ struct AgentControl {
             if let targets: Targets = try? findTargets(), !targets.isWholeCluster {
                 // For the servers, a stopped agent is like a standby: only the node's resources stop.
                 let nodes: [NodeName] = targets.others.map(\.name) + (targets.includesOwn ? [targets.own] : [])
+                // An agent that gives no status must still be stoppable.
+                if !isForced, let status: StatusView = try? session.status() {
+                    try ServiceLoss(action: .stop, nodes: nodes, status: status).refuse()
+                }
                 PoolWarnings.announce(Supposition(standby: nodes), session)
             }
             try stop()
@@ -69,7 +75,8 @@ struct AgentControl {
 
     private mutating func runOverShell(_ action: AgentAction, _ targets: Targets) {
         var own: [Result<String, SetupError>] = []
-        let others: [Result<String, SetupError>] = action.run(on: targets.others, over: shell) {
+        let force: Bool = action == .stop && (isForced || targets.isWholeCluster)
+        let others: [Result<String, SetupError>] = action.run(on: targets.others, over: shell, force: force) {
             guard targets.includesOwn else { return }
             do throws(SetupError) {
                 let state: String = try runHere(action)

@@ -89,7 +89,7 @@ struct NodeMembership {
     }
 
     /// Stops a node in order, takes it out of the configuration and has its machine forget the cluster.
-    func remove(_ name: NodeName) throws(CommandFailure) {
+    func remove(_ name: NodeName, force: Bool) throws(CommandFailure) {
         let view = try session.status()
         guard let node = view.nodes.first(where: { $0.name == name }) else {
             let names = view.nodes.map(\.name).joined(separator: ", ")
@@ -97,6 +97,7 @@ struct NodeMembership {
         }
         let isHeard = node.state == .online || node.state == .suspect
         if isHeard {
+            if !force { try ServiceLoss(action: .remove, nodes: [name], status: view).refuse() }
             session.print("\(name): stopping")
             _ = try session.perform(.stopNode(name))
             try waitForEnd(of: name)

@@ -103,12 +103,11 @@ enum PcsSpellings {
         ("stonith check", ["--strict", "--full", "--force"]),
         ("stonith level", ["--force"]),
         ("cluster setup", ["--force", "--overwrite", "--no-keys-sync", "--no-cluster-uuid"]),
-        ("cluster stop", ["--force"]),
         ("cluster destroy", ["--force", "--yes"]),
         ("cluster status", ["--full"]),
         ("cluster verify", ["--full", "-V"]),
         ("node add", ["--force", "--enable", "--no-watchdog-validation"]),
-        ("node remove", ["--force", "--skip-offline"]),
+        ("node remove", ["--skip-offline"]),
         ("node attribute", ["--force"]),
         // It then lists the nodes that must be verified off, which pcs does not ask for.
         ("quorum unblock", ["--force"]),

@@ -30,8 +30,8 @@ struct PcsCommandTreeTests {
             "cluster setup c link quorum=10.0.0.3 --rsh ssh --debug"
         ),
         ("cluster node add c addr=10.0.0.3 --start --enable", "node add c=10.0.0.3 --start"),
-        ("cluster node delete c --force", "node remove c"),
-        ("cluster stop a --force --request-timeout=60", "cluster stop a"),
+        ("cluster node delete c --force", "node remove c --force"),
+        ("cluster stop a --force --request-timeout=60", "cluster stop a --force"),
         ("cluster destroy --all --yes", "cluster destroy --all"),
         ("cluster standby --all", "node standby --all"),
         ("cluster report --from '2026-1-1 0:0:0' /tmp/r", "cluster report /tmp/r"),

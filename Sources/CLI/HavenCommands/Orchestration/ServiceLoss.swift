@@ -1,0 +1,71 @@
+import AdminAPI
+import ClusterModel
+import Primitives
+
+/// Refuses to take nodes away if that would cost the others their quorum, or leave resources without a node.
+struct ServiceLoss {
+    /// How the nodes go.
+    enum Action: String {
+        case stop = "stopping"
+        case remove = "removing"
+        case fence = "fencing"
+    }
+
+    static let forceHelp: String = "Continue even if quorum is lost, or no node is left for the resources."
+
+    let action: Action
+    let nodes: [NodeName]
+    let status: StatusView
+
+    func refuse() throws(CommandFailure) {
+        guard let reason: String = lostQuorum ?? strandedResources else { return }
+        let whole: String = action == .stop ? ", or --all to stop the cluster" : ""
+        let subject: String = "\(action.rawValue) \(nodes.joined(separator: ", "))"
+        throw CommandFailure(.failed, "\(subject) \(reason); use --force to override\(whole)")
+    }
+
+    private var remaining: [NodeView] {
+        status.nodes.filter { !nodes.contains($0.name) && ($0.state == .online || $0.state == .suspect) }
+    }
+
+    private func hasLeftCleanly(_ name: NodeName) -> Bool {
+        status.nodes.contains { $0.name == name && $0.isStopped == true }
+    }
+
+    private var lostQuorum: String? {
+        let voters: [QuorumView.Voter] = status.quorum.voters
+        let absent: [QuorumView.Voter] = voters.filter { !$0.isHeard || $0.isForgetful == true }
+        guard status.quorum.isQuorate, !remaining.isEmpty else { return nil }
+        // After clean stops alone, the remaining nodes keep what they run.
+        if action == .stop, absent.allSatisfy({ hasLeftCleanly($0.node) }) { return nil }
+        let halfSuffices: Bool = absent.allSatisfy { $0.isProvenDead == true }
+        var (listed, present): (Int, Int) = (voters.count, voters.count - absent.count)
+        for voter in voters where nodes.contains(voter.node) && !absent.contains(voter) {
+            present -= 1
+            guard present * 2 > listed || present * 2 == listed && halfSuffices else {
+                let missing: String = absent.map(\.node).joined(separator: ", ")
+                return "would cause a loss of quorum" + (absent.isEmpty ? "" : " (already down: \(missing))")
+            }
+            // Nodes leave one at a time, and an even set always shrinks.
+            if listed.isMultiple(of: 2) { listed -= 1 }
+        }
+        return nil
+    }
+
+    private var strandedResources: String? {
+        // Stopping the last node after all the others is a shutdown of the cluster.
+        if status.nodes.allSatisfy({ nodes.contains($0.name) || hasLeftCleanly($0.name) }) { return nil }
+        let hasSuccessor: Bool = remaining.contains { $0.role != .witness && !$0.standby }
+        guard status.quorum.isQuorate ? !hasSuccessor : status.quorum.holdsLease == true else { return nil }
+        let running: Set<NodeName?> = Set(
+            status.nodes.filter { nodes.contains($0.name) && $0.state == .online }.map(\.name)
+        )
+        let stranded: [ResourceView] = status.resources.filter {
+            // The instances of a clone on other nodes go on serving.
+            $0.state == .started && running.contains($0.node) && ($0.copy?.home == nil || !hasSuccessor)
+        }
+        guard let first: ResourceView = stranded.first else { return nil }
+        let more: String = stranded.count > 1 ? " and \(stranded.count - 1) more" : ""
+        return "would stop \(first.name)\(more), which no other node can take over now"
+    }
+}

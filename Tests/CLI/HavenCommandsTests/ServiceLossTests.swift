@@ -1,0 +1,74 @@
+import AdminAPI
+import ClusterModel
+import Primitives
+import Testing
+
+@testable import HavenCommands
+
+@Suite
+struct ServiceLossTests {
+    /// One letter for each node: online, witness, standby, down, fenced, or cleanly stopped; n1 runs a resource.
+    private func status(_ letters: String) -> StatusView {
+        var status: StatusView = exampleStatus()
+        status.nodes = letters.enumerated().map { index, letter in
+            var node: NodeView = status.nodes[0]
+            (node.name, node.standby, node.isStopped) = ("n\(index + 1)", letter == "s", letter == "c")
+            node.role = letter == "w" ? .witness : .member
+            node.state = letter == "f" ? .fenced : "dc".contains(letter) ? .lost : .online
+            return node
+        }
+        status.quorum.voters = zip(status.nodes, letters).map { node, letter in
+            var voter: QuorumView.Voter = QuorumView.Voter(
+                node: node.name,
+                incarnation: 1,
+                isHeard: node.state == .online,
+                lastHeard: nil
+            )
+            voter.isProvenDead = "fc".contains(letter)
+            return voter
+        }
+        (status.quorum.isQuorate, status.quorum.holdsLease) = (letters != "od", true)
+        status.localNode = "n1"
+        status.resources = [status.resources[0]]
+        status.resources[0].node = "n1"
+        status.resources[0].state = .started
+        return status
+    }
+
+    private static let cases: [(String, ServiceLoss.Action, [NodeName], String?)] = [
+        ("ood", .stop, ["n2"], "loss of quorum (already down: n3)"), ("oof", .stop, ["n2"], "loss of quorum"),
+        ("oood", .stop, ["n2"], "loss of quorum"), ("ooood", .stop, ["n2", "n3"], "loss of quorum"),
+        ("ooc", .fence, ["n2"], "loss of quorum"), ("ooc", .remove, ["n2"], "loss of quorum"),
+        ("os", .stop, ["n1"], "take over"), ("osw", .fence, ["n1"], "take over"), ("od", .stop, ["n1"], "take over"),
+        ("of", .stop, ["n1"], "take over"),
+        ("oo", .stop, ["n1"], nil), ("oo", .fence, ["n1"], nil), ("os", .stop, ["n2"], nil),
+        ("ooo", .stop, ["n2", "n3"], nil), ("ooc", .stop, ["n2"], nil), ("occ", .stop, ["n1"], nil),
+        ("ood", .fence, ["n3"], nil), ("ooood", .stop, ["n2"], nil), ("oooood", .stop, ["n2", "n3"], nil),
+    ]
+
+    @Test(arguments: cases)
+    func `Only what would end service is refused`(
+        nodes: String,
+        action: ServiceLoss.Action,
+        targets: [NodeName],
+        reason: String?
+    ) throws {
+        let loss: ServiceLoss = ServiceLoss(action: action, nodes: targets, status: status(nodes))
+        guard let reason else { return try loss.refuse() }
+        let failure: CommandFailure? = #expect(throws: CommandFailure.self) { try loss.refuse() }
+        #expect(failure?.message.contains(reason) == true)
+    }
+
+    @Test(arguments: [
+        ("stonith fence n2", AdminRequest.fence(node: "n2")), ("node remove n2", .stopNode("n2")),
+        ("cluster stop", .stop(everyNode: false)),
+    ])
+    func `A refused command does nothing until it is forced`(line: String, request: AdminRequest) {
+        let harness: CommandLineHarness = CommandLineHarness(nodes: ["n1", "n2", "n3"])
+        let failure: AdminResponse = .failed(AdminFailure(.refused, "enough"))
+        harness.answer = { $0 == .status ? .status(status("ood")) : $0 == request ? failure : nil }
+        #expect(harness.run(line).errors.contains("--force") && !harness.requests.contains(request))
+        harness.run(line + " --force")
+        #expect(harness.requests.contains(request))
+    }
+}
