@@ -32,9 +32,13 @@ public struct Identity: Codable, Sendable {
     public var formerIncarnation: Incarnation?
     /// Heartbeat addresses from `haven node address --local` that the configuration does not have yet; nil for none.
     public var pendingAddresses: [NodeName: [IPAddress]]?
+    /// The links of `heartbeat-fallback`, which a start may need before it can apply its log; nil for none.
+    public var fallbackLinks: [FallbackLink]?
+    /// From 2, the cluster began with `heartbeat-fallback`; an older version would begin with another configuration.
+    var format: Int?
 
     /// The newest format that this version reads; a file without the key `format` has format 1.
-    private static let newestFormat: Int = 1
+    static let newestFormat: Int = 2
 
     private struct Header: Decodable {
         let format: Int?
@@ -80,6 +84,7 @@ public struct Identity: Codable, Sendable {
         copy.formerIncarnation = nil
         copy.isNewcomer = nil
         copy.pendingAddresses = nil
+        copy.fallbackLinks = nil
         return copy
     }
 
@@ -105,7 +110,11 @@ public struct Identity: Codable, Sendable {
     }
 
     /// The configuration that every node starts from before the first log entry.
-    public var initialConfiguration: ClusterConfiguration { ClusterConfiguration(name: clusterName, nodes: nodes) }
+    public var initialConfiguration: ClusterConfiguration {
+        var configuration: ClusterConfiguration = ClusterConfiguration(name: clusterName, nodes: nodes)
+        if format ?? 1 >= 2 { configuration.properties.heartbeatFallback = true }
+        return configuration
+    }
 
     /// Its file's content, secret included.
     public func encoded() throws -> [UInt8] { Array(try WireJSON.encode(self)) }

@@ -86,13 +86,15 @@ public struct Setup: Sendable {
         }
         do {
             let secret = try SystemRandom.bytes(32)
-            return Identity(
+            var identity: Identity = Identity(
                 cluster: try SystemRandom.random128(),
                 clusterName: name,
                 secret: Secret(Hex.encode(secret)),
                 node: own.id,
                 nodes: nodes
             )
+            identity.format = Identity.newestFormat
+            return identity
         } catch { throw .failed("\(error)") }
     }
 

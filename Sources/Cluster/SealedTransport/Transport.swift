@@ -102,7 +102,9 @@ public struct Transport: ~Copyable, Sendable {
     public mutating func learn(clusterLevel: UInt8) { machine.learn(clusterLevel: clusterLevel) }
 
     /// Replaces the peers and their addresses, one a link.
-    public mutating func setPeers(_ links: [NodeID: [Endpoint]]) { machine.setPeers(links) }
+    public mutating func setPeers(_ links: [NodeID: [Endpoint]], fallbacksFrom: [NodeID: Int] = [:]) {
+        machine.setPeers(links, fallbacksFrom: fallbacksFrom)
+    }
 
     /// Silence after which a link counts as down.
     public var linkSilence: Duration {

@@ -10,6 +10,8 @@ struct LinkState: Sendable {
     var heard: Instant?
     /// Whether it was heard lately.
     var isUp = false
+    /// Whether it is chosen only while no other link is steadily up.
+    var isFallback: Bool = false
 
     init(_ endpoint: Endpoint) { self.endpoint = endpoint }
 
@@ -21,7 +23,7 @@ struct LinkState: Sendable {
 
     /// Lower is better: links that are up before others, then by loss, coarsely, then by time.
     func rank(now: Instant) -> (Int, Int, Int64) {
-        let state = !isUp ? 2 : damping.holds(now: now) ? 1 : 0
+        let state = !isUp ? 3 : damping.holds(now: now) ? 2 : isFallback ? 1 : 0
         let time = quality.roundTrip?.nanoseconds ?? Int64.max
         return (state, max(quality.lossIn, quality.lossOut) / 50, time)
     }
@@ -49,6 +51,8 @@ public struct LinkFacts: Hashable, Sendable {
     public var roundTrip: Duration?
     /// Bytes of the largest IP packet that is known to pass.
     public var mtu: Int
+    /// Whether it is a fallback link.
+    public var isFallback: Bool
 }
 
 extension TransportMachine {
@@ -67,7 +71,8 @@ extension TransportMachine {
                 lossIn: link.quality.lossIn,
                 lossOut: link.quality.lossOut,
                 roundTrip: link.quality.roundTrip,
-                mtu: PathProbe.sizes[link.path.confirmed] + overhead
+                mtu: PathProbe.sizes[link.path.confirmed] + overhead,
+                isFallback: link.isFallback
             )
         }
     }

@@ -73,7 +73,9 @@ public struct TransportMachine: ~Copyable, Sendable {
     }
 
     /// Replaces the peers and their addresses; one that stays keeps its session, one that goes is heard no more.
-    public mutating func setPeers(_ links: [NodeID: [Endpoint]]) {
+    ///
+    /// `fallbacksFrom` has the number of each peer's first fallback link.
+    public mutating func setPeers(_ links: [NodeID: [Endpoint]], fallbacksFrom: [NodeID: Int] = [:]) {
         var next: [NodeID: PeerState] = [:]
         for (node, endpoints) in links where node != local.own.node {
             var state = peers[node] ?? PeerState()
@@ -87,6 +89,7 @@ public struct TransportMachine: ~Copyable, Sendable {
                 moved.endpoint = endpoint
                 return moved
             }
+            for index in state.links.indices { state.links[index].isFallback = index >= fallbacksFrom[node] ?? .max }
             // A link that is gone must not swallow what is sent before the peer is heard on another.
             if let link = state.current?.link, link >= state.links.count { state.current?.link = 0 }
             next[node] = state

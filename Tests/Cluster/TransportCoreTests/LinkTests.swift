@@ -112,6 +112,18 @@ private final class Pair {
 @Suite
 struct LinkTests {
     @Test
+    func `A fallback link is chosen only while the configured one is down, even if it is faster`() {
+        let pair: Pair = Pair()
+        pair.one.setPeers(Pair.ends, fallbacksFrom: [NodeID(2): 1])
+        pair.delay = [0: .milliseconds(20), 1: .milliseconds(1)]
+        for cut: Set<Int> in [[], [0], []] {
+            pair.cut = cut
+            pair.run(.seconds(2))
+            #expect(pair.facts(1)?.isChosen == !cut.isEmpty)
+        }
+    }
+
+    @Test
     func `Loss and round-trip time are measured on each link by the heartbeats themselves`() throws {
         let pair = Pair()
         pair.delay = [0: .milliseconds(1), 1: .milliseconds(20)]

@@ -35,7 +35,8 @@ def configuration(lab: Lab) -> list[str]:
     return [
         "cluster setup --start endure " + " ".join(member(lab, host) for host in lab.hosts),
         *(create_device(lab, host) for host in lab.hosts),
-        "property set stonith-loop-limit=100",
+        # The faults that cut or thin out heartbeats act on the heartbeat network only.
+        "property set stonith-loop-limit=100 heartbeat-fallback=false",
         f"alert create id=file path={lab.directory}/alert meta user=root",
         *(f"resource create VIP{number} IPaddr2 ip={ip} cidr_netmask=24" for number, ip in enumerate(VIPS)),
         *(f"resource create {name} process command='{probe(lab, 'writer ' + name)}'" for name in WRITERS),

@@ -48,7 +48,22 @@ extension IntegrationTests {
             let own = try cluster.refused(1, "ctl1", "resource", "create", "Own", "IPaddr2", "ip=10.99.0.12")
             #expect(own.contains("is an address of node ctl2"))
             try whileRunning(cluster)
+            try overFallbackLinks(cluster)
             try whileStopped(cluster)
+        }
+
+        /// The cluster file has left `heartbeat-fallback` on, and a starting agent knows the links without its log.
+        private func overFallbackLinks(_ cluster: TestCluster) throws {
+            try cluster.haven("ctl3", "cluster", "stop")
+            try cluster.shell("ctl3", "ip link set eth1 down")
+            try cluster.haven("ctl3", "cluster", "start")
+            try cluster.waitUntil("it joins over the service network", on: "ctl3") { status in
+                status.quorum.isQuorate && status.links?.count(where: { $0.isFallback == true }) == 2
+            }
+            try cluster.shell("ctl3", "ip link set eth1 up")
+            try waitForLinks(cluster, of: "ctl3", from: 1)
+            try cluster.haven("ctl1", "property", "set", "heartbeat-fallback=false")
+            try cluster.wait("the links are gone") { try !cluster.haven("ctl3", "link", "status").contains("fallback") }
         }
 
         private func whileRunning(_ cluster: TestCluster) throws {

@@ -9,7 +9,8 @@ enum LinkText {
 
     /// One link: its ends, how it is, what it loses, how long it takes and what fits.
     static func line(_ link: LinkView) -> String {
-        let head = "\(link.node) link \(link.link) \(link.local) -> \(link.remote)"
+        let kind: String = link.isFallback == true ? "fallback link" : "link"
+        let head = "\(link.node) \(kind) \(link.link) \(link.local) -> \(link.remote)"
         guard link.state != .down else {
             let heard = link.lastHeard.map { "last heard \(TimeText.duration($0)) ago" } ?? "never heard"
             return "\(head): DOWN, \(heard)"

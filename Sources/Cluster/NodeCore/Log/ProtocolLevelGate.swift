@@ -63,6 +63,8 @@ struct ProtocolLevelGate: Sendable {
         if case .configure(_, var configuration) = change {
             let admitted: [String: Listener] = Dictionary(current.listeners.map { ($0.name, $0) }) { first, _ in first }
             configuration.listeners.removeAll { admitted[$0.name] == $0 }
+            // A new cluster has it from the start, and its identity keeps older versions out.
+            if current.properties.heartbeatFallback != nil { configuration.properties.heartbeatFallback = nil }
             needed = configuration.level
         } else {
             needed = change.level

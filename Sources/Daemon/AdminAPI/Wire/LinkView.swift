@@ -36,6 +36,8 @@ public struct LinkView: Hashable, Codable, Sendable {
     public var lastHeard: Milliseconds?
     /// For how long it is not chosen; nil where it is not held.
     public var heldFor: Milliseconds?
+    /// Whether it comes from `heartbeat-fallback`; nil for no.
+    public var isFallback: Bool?
 
     /// Names a link; the measurements are filled in afterwards.
     public init(node: NodeName, link: Int, local: IPAddress, remote: IPAddress, state: State) {

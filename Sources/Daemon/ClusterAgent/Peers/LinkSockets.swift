@@ -1,4 +1,5 @@
 import ClusterModel
+import ClusterSetup
 import LinuxIO
 import Logging
 import Primitives
@@ -36,6 +37,8 @@ final class LinkSockets {
     ///
     /// Link n of a pair joins the nth addresses of both.
     private(set) var links: [NodeID: [LinkPaths]] = [:]
+    /// How many links of each peer are configured; those of `heartbeat-fallback` follow them.
+    private(set) var configuredCounts: [NodeID: Int] = [:]
     /// By the poller's token, which is never used twice.
     private var sockets: [UInt64: Socket] = [:]
     /// The open sockets by peer and link number, so that sending needs no search.
@@ -59,7 +62,7 @@ final class LinkSockets {
     /// These are the nodes now.
     ///
     /// Links whose addresses changed keep their former paths as fallbacks.
-    func configure(_ nodes: [Node]) {
+    func configure(_ nodes: [Node], fallbackLinks: [FallbackLink] = []) {
         let before: [NodeID: [LinkPaths]] = links
         links = [:]
         for (peer, paths) in paths(by: nodes) {
@@ -68,6 +71,13 @@ final class LinkSockets {
                 link.configure(path)
                 return link
             }
+        }
+        configuredCounts = links.mapValues(\.count)
+        for link in fallbackLinks {
+            guard let known: [LinkPaths] = links[link.peer], known.count < TransportLimit.links,
+                !known.contains(where: { $0.configured.remote == link.remote })
+            else { continue }
+            links[link.peer]?.append(LinkPaths(LinkPath(local: link.local, remote: link.remote)))
         }
         nextDeadline = .zero
     }

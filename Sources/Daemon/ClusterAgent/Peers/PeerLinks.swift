@@ -42,6 +42,7 @@ final class PeerLinks {
     private var buffer = [UInt8](repeating: 0, count: DatagramSocket.largest)
     /// Everybody whom this node talks to, and itself.
     private(set) var nodes: [Node] = []
+    private var fallbackLinks: [FallbackLink]
     private var malformed: UInt64 = 0
 
     /// - Parameters:
@@ -64,6 +65,7 @@ final class PeerLinks {
             throw AgentFailure("the identity of this node contains no address")
         }
         own = identity.node
+        fallbackLinks = identity.fallbackLinks ?? []
         sockets = LinkSockets(own: identity.node, log: log)
         self.log = log
         let local = LocalIdentity(
@@ -103,10 +105,17 @@ final class PeerLinks {
         openMissing(in: &poller, now: Clock.monotonic())
     }
 
+    /// These are the links of `heartbeat-fallback` now.
+    func follow(_ links: [FallbackLink], in poller: inout Poller) {
+        guard exchange(&fallbackLinks, with: links) != links else { return }
+        connect(nodes)
+        openMissing(in: &poller, now: Clock.monotonic())
+    }
+
     private func connect(_ nodes: [Node]) {
         self.nodes = nodes
-        sockets.configure(nodes)
-        transport.setPeers(sockets.links.mapValues { $0.map(Self.endpoint) })
+        sockets.configure(nodes, fallbackLinks: fallbackLinks)
+        transport.setPeers(sockets.links.mapValues { $0.map(Self.endpoint) }, fallbacksFrom: sockets.configuredCounts)
     }
 
     /// The transport knows a link by its configured address, whichever path a datagram takes.

@@ -20,6 +20,8 @@ final class PeerMembership {
     private let log: Logger
     /// The keys that the transport has.
     private var keys: ClusterKeys?
+    /// What the fallback links were derived from.
+    private var fallbackSource: (version: ConfigurationVersion, addresses: [NodeID: [IPAddress]])?
 
     init(_ parts: AgentParts, sources: EventSources) throws(SystemError) {
         joinedName = parts.identity.own?.name
@@ -45,7 +47,10 @@ final class PeerMembership {
     func follow(_ core: NodeCore) {
         if let keys = core.state.keys { follow(keys) }
         // A node that is not in the applied configuration yet keeps the peers that it joined with.
-        if core.knowsItsPeers { follow(core.state.configuration.nodes, own: core.id) }
+        if core.knowsItsPeers {
+            follow(core.state.configuration.nodes, own: core.id)
+            followFallbackLinks(core)
+        }
         links.learn(clusterLevel: core.state.protocolLevel)
         joins.clusterLevel = core.state.protocolLevel
         links.setSilence(core.consensus.timing.suspectAfter)
@@ -76,6 +81,15 @@ final class PeerMembership {
             )
             return .token(token)
         } catch { return .failed(AdminFailure(.failed, error.description)) }
+    }
+
+    private func followFallbackLinks(_ core: NodeCore) {
+        let addresses: [NodeID: [IPAddress]] = core.state.addresses ?? [:]
+        if let fallbackSource, fallbackSource == (core.state.version, addresses) { return }
+        fallbackSource = (core.state.version, addresses)
+        let wanted: [FallbackLink] = FallbackLink.all(of: core.id, in: core.state.configuration, addresses: addresses)
+        links.follow(wanted, in: &sources.poller)
+        identityFile.keep(wanted)
     }
 
     private func follow(_ newest: ClusterKeys) {

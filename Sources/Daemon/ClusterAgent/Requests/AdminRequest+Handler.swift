@@ -18,7 +18,7 @@ extension AdminRequest {
         case .timing: .immediate { .timing($0.statusBuilder.timing()) }
         case .nodeProgress: .immediate { .nodeProgress(NodeProgress(core: $0.core, proxy: $0.proxy.progress)) }
         case .keyStatus: .immediate { .keys(KeyView($0.core)) }
-        case .linkStatus: .immediate { .links($0.links.views($0.core.state.configuration)) }
+        case .linkStatus: .immediate { .links($0.links.allViews($0.core.state.configuration)) }
         case .stickTable(let name, let last): .immediate { $0.sticks.table(of: name, last: last, core: $0.core) }
         case .storeSticks(let name, let entries): .immediate { $0.sticks.store(entries, in: name, core: $0.core) }
         case .clearSticks(let name, let client): .immediate { $0.sticks.clear(name, client: client, core: $0.core) }

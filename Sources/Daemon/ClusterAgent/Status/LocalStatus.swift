@@ -37,8 +37,13 @@ struct LocalStatus: Sendable {
 }
 
 extension PeerLinks {
-    /// Every link of this node, for `haven link status` and `haven status`.
+    /// The links for status, findings and metrics: a fallback link may be blocked, so it counts only while in use.
     func views(_ configuration: ClusterConfiguration) -> [LinkView] {
+        allViews(configuration).filter { $0.isFallback != true || $0.isChosen && $0.state != .down }
+    }
+
+    /// Every link of this node, for `haven link status`.
+    func allViews(_ configuration: ClusterConfiguration) -> [LinkView] {
         let now: Instant = Clock.monotonic()
         return facts(now: now).map { peer, path, facts in
             var view: LinkView = LinkView(
@@ -52,6 +57,7 @@ extension PeerLinks {
             view.lossInPerMille = facts.lossIn
             view.lossOutPerMille = facts.lossOut
             view.roundTripMicroseconds = facts.roundTrip.map { $0.nanoseconds / 1000 }
+            view.isFallback = facts.isFallback ? true : nil
             view.mtu = facts.mtu
             view.lastHeard = facts.heard.map { Milliseconds((now - $0).milliseconds) }
             view.heldFor = facts.heldUntil.map { Milliseconds(($0 - now).milliseconds) }

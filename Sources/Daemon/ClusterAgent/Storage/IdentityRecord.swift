@@ -35,6 +35,16 @@ final class IdentityRecord {
         guard nodes != identity.known || pending != identity.pendingAddresses else { return }
         identity.pendingAddresses = pending
         identity.members = nodes
+        write()
+    }
+
+    func keep(_ links: [FallbackLink]) {
+        guard links != identity.fallbackLinks ?? [] else { return }
+        identity.fallbackLinks = links.isEmpty ? nil : links
+        write()
+    }
+
+    private func write() {
         unwritten.identity.withLock { [identity] in $0 = identity }
         // If a job waits already, it writes this version.
         _ = writer.offer { [unwritten, path, log] in

@@ -53,6 +53,18 @@ private enum PropertyOptions {
                 """
         ),
         .optional(
+            "heartbeat-fallback",
+            \.heartbeatFallback,
+            .boolean,
+            default: .value(false),
+            level: 5,
+            help: """
+                Also send heartbeats between the nodes' own addresses in the networks of virtual IPs.
+                The cluster then survives a failure of its heartbeat network. New clusters start with `true`, and a
+                cluster file that does not name the property leaves it as it is.
+                """
+        ),
+        .optional(
             "no-quorum-policy",
             \.withoutQuorum,
             .choice(

@@ -114,7 +114,7 @@ final class StoredNodeTests {
         var batch = DurableBatch()
         switch file {
         case .identityFormat:
-            try editIdentity { _ in #"{"format":2,"member":{}}"# }
+            try editIdentity { _ in #"{"format":3,"member":{}}"# }
             return paths.identity
         case .identityBranch:
             try editIdentity { #"{"branch":"02ff","# + $0.dropFirst() }
