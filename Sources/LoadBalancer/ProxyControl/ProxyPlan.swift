@@ -41,6 +41,10 @@ public struct PlannedListener: Hashable, Codable, Sendable {
     /// When the silent nodes of servers are lost unless they are heard, by server name, in milliseconds of this machine's
     /// CLOCK_BOOTTIME; nil for none.
     public var lossesDue: [String: Int64]?
+    /// Servers whose node is lost but not fenced, with their condition while they pass a check; nil for none.
+    ///
+    /// `nodes` calls them lost, for an older proxy.
+    public var silent: [String: NodeCondition]?
     /// Whether another node holds its virtual IPs, so that `passiveCheckFactor` counts; nil: no.
     public var isPassive: Bool?
     /// What an earlier process knew of its servers, by their names; counts only for servers that the proxy does not know.
@@ -91,6 +95,7 @@ public struct PlannedListener: Hashable, Codable, Sendable {
     /// Takes a server out of rotation because its host name has no address.
     public mutating func markUnresolved(_ server: String) {
         nodes[server] = .lost
+        silent?[server] = nil
         unresolved = (unresolved ?? []).union([server])
     }
 

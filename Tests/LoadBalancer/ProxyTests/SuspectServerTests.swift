@@ -41,6 +41,12 @@ struct SuspectServerTests {
             try proxy.apply([planned])
         }
 
+        /// The node of `s1` is lost but not fenced, or is heard again.
+        mutating func setSilent(_ isSilent: Bool) throws {
+            planned.silent = isSilent ? ["s1": .available] : nil
+            try judge(isSilent ? .lost : .available)
+        }
+
         /// A request that cannot be sent twice, once the proxy has seen it.
         func post(on known: TestClient? = nil, _ fields: String = "") throws -> TestClient {
             let before = try proxy.listener(planned.listener.name).requests
@@ -145,6 +151,73 @@ struct SuspectServerTests {
         let update = StickUpdate(batches: news.batches, wantsAll: false)
         _ = try rig.proxy.client.exchangeSticks(update, deadline: TestProxy.soon)
         #expect(try rig.isOver || client.response()["x-server"] == "s2")
+    }
+
+    /// One writer and its backup, whose regular checks are too rare to matter.
+    private func database(isChecked: Bool) throws -> Rig {
+        var rig = try Rig(mode: .tcp) {
+            $0.servers[1].isBackup = true
+            guard isChecked else { return }
+            $0.httpCheck = HTTPCheck(uri: "/health")
+            $0.servers[0].check = ServerCheck()
+            $0.servers[0].check?.inter = 3_600_000
+        }
+        try rig.judge(.available)
+        #expect(try rig.proxy.eventually { !isChecked || $0.listeners[0].servers[0].lastCheck != nil })
+        return rig
+    }
+
+    @Test(arguments: [false, true])
+    func `A server that answers keeps its sessions and its role while its agent is silent`(isChecked: Bool) throws {
+        var rig = try database(isChecked: isChecked)
+        let session = try TestClient(rig.endpoint)
+        for isSilent in [false, true, false] {
+            try rig.setSilent(isSilent)
+            #expect(try TestClient(rig.endpoint).get("/")["x-server"] == "s1")
+            #expect(try session.get("/")["x-server"] == "s1")
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `One failed check of a silent node's server moves all sessions, and one pass moves them back`(
+        isHeard: Bool
+    ) throws {
+        var rig = try database(isChecked: true)
+        let first = try TestClient(rig.endpoint)
+        #expect(try first.get("/")["x-server"] == "s1")
+        rig.proxy.origins[0].setHealthy(false)
+        try rig.setSilent(true)
+        #expect(try rig.proxy.eventually { $0.listeners[0].servers[0].node == .lost })
+        try rig.proxy.comeRound()
+        let second = try TestClient(rig.endpoint)
+        #expect(try second.get("/")["x-server"] == "s2")
+        #expect(try rig.proxy.eventually { $0.listeners[0].servers.map(\.connections) == [0, 1] })
+        rig.proxy.origins[0].setHealthy(true)
+        if isHeard { try rig.setSilent(false) }
+        #expect(
+            try rig.proxy.eventually { $0.listeners[0].servers.allSatisfy { $0.status == .up && $0.connections == 0 } }
+        )
+        withExtendedLifetime((first, second)) {}
+    }
+
+    @Test
+    func `A silent node's server without checks is lost if it takes no connection`() throws {
+        var rig = try database(isChecked: false)
+        rig.proxy.origins[0].stop()
+        try rig.setSilent(true)
+        #expect(try rig.proxy.eventually { $0.listeners[0].servers[0].node == .lost })
+        try rig.setSilent(false)
+        #expect(try rig.proxy.status().listeners[0].servers[0].status == .up)
+    }
+
+    @Test
+    func `The verdict on a dead host is ready when its node is declared lost`() throws {
+        var watch = try #require(SilenceWatch(nil, lossDue: 1300, isNodeLost: false, now: 1000))
+        #expect(watch.connectTimeout == 250)
+        #expect(SilenceWatch(watch, lossDue: nil, isNodeLost: true, now: 1300)?.suspicion.holds(at: 1400) == true)
+        watch.receive(passed: false)
+        #expect(!watch.isServerLost)
+        #expect(SilenceWatch(watch, lossDue: nil, isNodeLost: true, now: 1300)?.isServerLost == true)
     }
 
     @Test

@@ -5,6 +5,7 @@ import ReplicatedState
 /// Where the resources are to run that are services of servers.
 struct ClusterServices {
     private let configuration: ClusterConfiguration
+    private let assignments: [ResourceName: Assignment]
     private let resources: [ResourceName: Resource]
     private var places: [ResourceName: Set<NodeID>] = [:]
     /// The newest epoch of each resource on each node, promoted roles left aside; 0 for one that was adopted.
@@ -12,6 +13,7 @@ struct ClusterServices {
 
     init(_ state: ClusterState) {
         configuration = state.configuration
+        assignments = state.assignments
         resources = Dictionary(configuration.resources.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
         for (unit, assignment) in state.assignments {
             let resource: ResourceName = UnitName.resource(ofCopy: unit) ?? unit
@@ -29,6 +31,21 @@ struct ClusterServices {
     func epoch(of resource: ResourceName, on node: NodeID?) -> Epoch? {
         if let node { return epochs[resource]?[node] }
         return configuration.clone(of: resource) == nil ? epochs[resource]?.values.first : nil
+    }
+
+    /// Whether another instance may have the clients of a silent node's, so that a passed check must not bring them back.
+    func mayBeReplaced(_ resource: ResourceName, on node: NodeID) -> Bool {
+        let unit: ResourceName = configuration.unit(of: resource, on: node)
+        if assignments[unit]?.drain != nil { return true }
+        guard let promoted: Int = configuration.clone(of: resource)?.promoted else { return false }
+        let roles: [ResourceName] = UnitName.promotions(of: resource, promoted)
+        if let own: Assignment = roles.compactMap({ assignments[$0] }).first(where: { $0.node == node }) {
+            return own.drain != nil
+        }
+        // A role that moves without a fence can leave a former primary that still passes its check.
+        return roles.compactMap { configuration.resource(named: $0) }.contains {
+            $0.requires ?? $0.kind.defaultRequirement != .fencing
+        }
     }
 
     /// Whether a resource is not assigned to a node, or to any.

@@ -28,17 +28,20 @@ struct ProxyView: Equatable, Sendable {
         let holders: AddressHolders = AddressHolders(core.state, seenFrom: core.id)
         var conditions: [NodeID: NodeCondition] = [:]
         var lossesDue: [NodeID: Int64] = [:]
+        var silentNodes: Set<NodeID> = []
         for node in configuration.nodes {
+            if case .lost? = core.consensus.peer(node.id)?.state { silentNodes.insert(node.id) }
             conditions[node.id] = Self.condition(of: node, core: core)
             lossesDue[node.id] = core.consensus.lossDue(of: node.id).map { $0.nanoseconds / 1_000_000 }
         }
         // While all nodes are well it is of interest of few servers to which of them they belong.
-        let areAllWell = lossesDue.isEmpty && conditions.values.allSatisfy { $0 == .available }
+        let areAllWell = lossesDue.isEmpty && silentNodes.isEmpty && conditions.values.allSatisfy { $0 == .available }
         let haveServices = configuration.listeners.contains { $0.servers.contains { $0.resource != nil } }
         let services = haveServices ? ClusterServices(core.state) : nil
         let ownName: NodeName = configuration.node(core.id)?.name ?? ""
         listeners = configuration.listeners.map { listener in
             var nodes: [String: NodeCondition] = [:]
+            var silent: [String: NodeCondition] = [:]
             var due: [String: Int64] = [:]
             var starts: [String: Epoch] = [:]
             for server in listener.servers where !areAllWell || server.resource != nil {
@@ -50,12 +53,18 @@ struct ProxyView: Equatable, Sendable {
                     if services?.isStopped(resource, on: place) == true { condition = .stopped }
                     starts[server.name] = services?.epoch(of: resource, on: place)
                 }
+                if let node, silentNodes.contains(node) {
+                    let isReplaced: Bool = server.resource.flatMap { services?.mayBeReplaced($0, on: node) } ?? false
+                    if !condition.isGone, !isReplaced { silent[server.name] = condition }
+                    condition = .lost
+                }
                 if condition != .available { nodes[server.name] = condition }
                 due[server.name] = node.flatMap { lossesDue[$0] }
             }
             let binds = virtual.isEmpty ? [] : Set(listener.binds.filter { virtual.contains($0.address) })
             var planned = PlannedListener(listener.logging(on: ownName), virtualBinds: binds, nodes: nodes)
             planned.lossesDue = due.isEmpty ? nil : due
+            planned.silent = silent.isEmpty ? nil : silent
             planned.starts = starts.isEmpty ? nil : starts
             if !binds.isEmpty {
                 let away = binds.filter { holders.elsewhere.contains($0.address) }
@@ -93,8 +102,7 @@ struct ProxyView: Equatable, Sendable {
 
     private static func condition(of node: Node, core: NodeCore) -> NodeCondition {
         if node.id != core.id, let peer = core.consensus.peer(node.id) {
-            if case .lost = peer.state { return .lost }
-            // A failed fence is not retried while its node is heard.
+            // A failed fence proves nothing about the servers.
             if case .failed? = core.state.fences[node.id]?.outcome { return node.standby ? .standby : .available }
             if isFenced(node.id, heardAs: peer.incarnation, core.state) { return .lost }
         }

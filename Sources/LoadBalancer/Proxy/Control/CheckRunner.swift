@@ -1,4 +1,5 @@
 import Balancing
+import CLinux
 import LinuxIO
 import LoadBalancerModel
 import Primitives
@@ -6,27 +7,28 @@ import ProxyControl
 
 /// Runs all health checks, each at its own interval; the control thread drives it.
 struct CheckRunner: ~Copyable {
-    /// Which check: a server has one of its own, and one of its agent.
+    /// One of the checks of a server.
     struct Key: Hashable, Comparable {
+        enum Kind: UInt64 {
+            case health, agent
+            /// See `SilenceWatch`.
+            case silence
+        }
+
         var server: Int32
-        var isAgent = false
+        var kind: Kind
 
         /// The poller's token of its probe.
-        var token: UInt64 { 1 << 32 | (isAgent ? 1 << 31 : 0) | UInt64(server) }
+        var token: UInt64 { 1 << 32 | UInt64(server) << 2 | kind.rawValue }
 
-        init(server: Int32, isAgent: Bool = false) {
-            self.server = server
-            self.isAgent = isAgent
-        }
+        init(server: Int32, kind: Kind = .health) { (self.server, self.kind) = (server, kind) }
 
         init(token: UInt64) {
-            server = Int32(truncatingIfNeeded: token & 0x7FFF_FFFF)
-            isAgent = token & 1 << 31 != 0
+            server = Int32(UInt32(truncatingIfNeeded: token) >> 2)
+            kind = Kind(rawValue: token & 3) ?? .health
         }
 
-        static func < (left: Key, right: Key) -> Bool {
-            (left.server, left.isAgent ? 1 : 0) < (right.server, right.isAgent ? 1 : 0)
-        }
+        static func < (left: Key, right: Key) -> Bool { left.token < right.token }
     }
 
     /// What to check, from the plan.
@@ -51,6 +53,8 @@ struct CheckRunner: ~Copyable {
         var limit: Milliseconds
         /// The epoch of the server's resource; a new one is checked at once.
         var start: Epoch?
+        /// Whether the server's node is lost; a check follows each change, so that a return does not wait for `inter`.
+        var isNodeLost: Bool = false
 
         func interval(_ pace: HealthMachine.Pace) -> Duration {
             switch pace {
@@ -103,7 +107,8 @@ struct CheckRunner: ~Copyable {
             closing[key] = nil
             let longest = Duration.milliseconds(ProxyLimits.checkSpread)
             let isRestarted: Bool = schedules[key].map { $0.target.start != target.start } ?? false
-            let spread = isRestarted ? .zero : min(target.inter.duration, longest) * position / max(1, fresh.count)
+            let isUrgent: Bool = isRestarted || key.kind == .silence
+            let spread = isUrgent ? .zero : min(target.inter.duration, longest) * position / max(1, fresh.count)
             var schedule = Schedule(target: target, next: now + spread, begun: now + spread)
             schedule.pace = schedules[key]?.pace ?? .steady
             schedules[key] = schedule
@@ -150,11 +155,16 @@ struct CheckRunner: ~Copyable {
         while let (at, key) = agenda.take(now: now) {
             guard due(key) == at, let target = schedules[key]?.target else { continue }
             if let probe = probes[key] {
+                // A burst of checks can outlast their short timeout, and a late loop is no fault of the server.
+                if key.kind == .silence, haven_poll_one(probe.descriptor, Int16(POLLOUT), 0) > 0 {
+                    serve(token: key.token, now: now, poller: &poller, into: &results)
+                    if probes[key]?.deadline != at { continue }
+                }
                 finish(key, probe.expired(now: now), nil, into: &results)
             } else if closing[key] != nil {
                 endClosing(key)
             } else {
-                start(key, target, now: now, poller: &poller, into: &results)
+                start(key, target, now: key.kind == .silence ? Clock.monotonic() : now, poller: &poller, into: &results)
             }
         }
         forgetFormerTimes()

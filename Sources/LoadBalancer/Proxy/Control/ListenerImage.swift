@@ -75,7 +75,7 @@ struct ListenerImage {
             own.isUsable = isUsable || isForced
             // A server that is marked down for good reason will answer as little as one whose node is gone.
             own.isLost = server.node == .lost || endsSessions
-            own.suspicion = Suspicion(lossDue: live.planned.lossesDue?[server.configuration.name])
+            if let silence: SilenceWatch = server.silence { own.suspicion = silence.suspicion }
             servers.append((server.id, own))
         }
         pool.isLimited = live.isLimited

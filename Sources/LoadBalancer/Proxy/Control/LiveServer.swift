@@ -8,7 +8,10 @@ import ProxyControl
 struct LiveServer {
     let id: Int32
     var configuration: Server
-    var node: NodeCondition
+    /// What the cluster reports, apart from the silence of the node's agent.
+    private(set) var plannedNode: NodeCondition
+    /// Nil while its node is heard.
+    var silence: SilenceWatch?
     var health: HealthMachine
     /// Whether it takes new clients despite its node's standby, because no other server of its pool can.
     var isLastResort: Bool = false
@@ -53,6 +56,8 @@ struct LiveServer {
     private(set) var failedChecks: Int64 = 0
     private(set) var history: AvailabilityHistory = AvailabilityHistory()
 
+    var node: NodeCondition { silence?.isServerLost == true ? .lost : plannedNode }
+
     var condition: ServerCondition {
         var admin = agent.admin(with: configuration.state)
         var isHealthy = agent.isUp && (configuration.check == nil || health.isUp)
@@ -66,7 +71,7 @@ struct LiveServer {
             admin: admin,
             isHealthy: isHealthy,
             isStopping: isStopping || tracked == .stopping,
-            node: isLastResort ? .available : node,
+            node: isLastResort && node == .standby ? .available : node,
             weight: agent.weight(of: configuration.weight)
         )
     }
@@ -145,12 +150,12 @@ struct LiveServer {
         self = known
         if node != .standby { isLastResort = false }
         // A node that was lost comes back as a machine that has just booted, and a service that was stopped has yet to start.
-        if known.node.isGone, !node.isGone { health.distrust() }
+        if known.plannedNode.isGone, !node.isGone { health.distrust() }
         if known.node == .draining, node != .draining { health.requirePass() }
         let isOut: Bool = node.isGone || node == .draining
-        isStarting = !isOut && (isStarting || known.node.isGone || known.node == .draining)
+        isStarting = !isOut && (isStarting || known.plannedNode.isGone || known.node == .draining)
         configuration = server
-        self.node = node
+        plannedNode = node
         health.configure(rise: check.rise, fall: check.fall)
         forgetWhatNobodySays(fresh)
         if server.slowStart == nil { growAtOnce() }
@@ -166,9 +171,24 @@ struct LiveServer {
         self.id = id
         self.created = created
         self.configuration = configuration
-        self.node = node
+        plannedNode = node
         self.health = health
         since = Clock.wallMilliseconds()
+    }
+
+    /// Begins, continues or ends the check that the silence of its node's agent triggers.
+    mutating func followSilence(in planned: PlannedListener) {
+        let wasLost: Bool = silence?.isServerLost == true
+        silence = SilenceWatch(
+            silence,
+            lossDue: planned.lossesDue?[configuration.name],
+            isNodeLost: planned.silent?[configuration.name] != nil,
+            now: Clock.monotonic().nanoseconds / 1_000_000
+        )
+        guard wasLost, !node.isGone, configuration.activeCheck != nil, configuration.state != .maint else { return }
+        // The agent may be back before the service.
+        health.requirePass()
+        isStarting = true
     }
 
     /// Its resource is started again: it takes no new clients until a check passes, and one failed check takes it down.
@@ -248,6 +268,7 @@ struct LiveServer {
 
     /// Why it is what it is, for the log.
     var reason: String {
+        if silence?.isServerLost == true { return "node lost" }
         if let track = configuration.track { return "tracks \(track.listener)/\(track.server)" }
         if !agent.isUp || agent.admin != .ready { return "agent: \(agentText ?? "")" }
         guard let lastCheck else { return "not checked" }

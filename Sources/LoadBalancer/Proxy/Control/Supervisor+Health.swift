@@ -11,9 +11,9 @@ extension Supervisor {
     func takeCheckTargets() -> [Int32: [CheckRunner.Key: CheckRunner.Target]] {
         var targets: [Int32: [CheckRunner.Key: CheckRunner.Target]] = [:]
         for listener in unchecked { targets[listener] = [:] }
-        // The process that took over finds it out for both.
-        for live in isLeaving ? [] : listeners where unchecked.contains(live.id) {
-            targets[live.id] = Self.targets(live)
+        for live in listeners where unchecked.contains(live.id) {
+            // A draining process gets the other results from its successor.
+            targets[live.id] = Self.targets(live).filter { !isLeaving || $0.key.kind == .silence }
         }
         unchecked = []
         return targets
@@ -27,9 +27,14 @@ extension Supervisor {
         func pace(_ time: Milliseconds) -> Milliseconds {
             Milliseconds(max(ProxyLimits.leastCheckInterval, time.count) * factor)
         }
-        for server in live.servers where server.configuration.state != .maint && !server.node.isGone {
+        for server in live.servers where !server.plannedNode.isGone {
+            // Also in maintenance, where sessions may remain.
+            defer {
+                targets[CheckRunner.Key(server: server.id, kind: .silence)] =
+                    server.silenceTarget(like: targets[CheckRunner.Key(server: server.id)])
+            }
             // The checks resume, at once, when the drain ends.
-            if server.node == .draining { continue }
+            if server.node == .draining || server.configuration.state == .maint { continue }
             let own = server.configuration.endpoint
             if let check = server.configuration.activeCheck {
                 targets[CheckRunner.Key(server: server.id)] = CheckRunner.Target(
@@ -45,11 +50,12 @@ extension Supervisor {
                     connectTimeout: listener.timeouts.connect,
                     answerTimeout: listener.timeouts.check,
                     limit: max(check.inter, ProxyLimits.leastCheckTime),
-                    start: live.planned.starts?[server.configuration.name]
+                    start: live.planned.starts?[server.configuration.name],
+                    isNodeLost: live.planned.silent?[server.configuration.name] != nil
                 )
             }
             if let agent = server.configuration.activeAgent {
-                targets[CheckRunner.Key(server: server.id, isAgent: true)] = CheckRunner.Target(
+                targets[CheckRunner.Key(server: server.id, kind: .agent)] = CheckRunner.Target(
                     place: .network(Endpoint(address: own.address, port: agent.port)),
                     recipe: .agent,
                     inter: pace(agent.inter),
@@ -68,15 +74,8 @@ extension Supervisor {
     func receive(_ results: [CheckRunner.Result]) {
         var changed = false
         for result in results {
-            let change = update(result.key.server) { live in
-                if !result.key.isAgent {
-                    live.receive(result.report)
-                } else if let reply = result.agent {
-                    live.receive(reply)
-                }
-                // An agent that cannot be asked says nothing about its server: that is what checks are for.
-            }
-            if !result.key.isAgent, result.report.result.isPass { errors.clear(result.key.server) }
+            let change = update(result.key.server) { $0.receive(result) }
+            if result.key.kind == .health, result.report.result.isPass { errors.clear(result.key.server) }
             if change { changed = true }
         }
         if changed { announce() }
@@ -98,17 +97,17 @@ extension Supervisor {
 
     /// How soon the next check of a server is wanted.
     func pace(of key: CheckRunner.Key) -> HealthMachine.Pace {
-        guard !key.isAgent, let place = places[key.server] else { return .steady }
-        return self[place].health.pace
+        guard key.kind != .agent, let place = places[key.server] else { return .steady }
+        return key.kind == .silence ? self[place].silence?.pace ?? .steady : self[place].health.pace
     }
 
     /// Changes a server; whether that changed who gets clients.
     private func update(_ server: Int32, _ change: (inout LiveServer) -> Void) -> Bool {
         guard let place = places[server] else { return false }
         let image = listeners[place.listener].image
-        let before = listeners[place.listener].servers[place.server].condition
+        let before: (ServerCondition, Suspicion?) = (self[place].condition, self[place].silence?.suspicion)
         change(&listeners[place.listener].servers[place.server])
-        if listeners[place.listener].servers[place.server].condition != before { return true }
+        if (self[place].condition, self[place].silence?.suspicion) != before { return true }
         // The loops know no more of its health than that.
         listeners[place.listener].image = image
         return false
@@ -176,5 +175,36 @@ extension Supervisor {
                 }
             }
         }
+    }
+}
+
+extension LiveServer {
+    fileprivate mutating func receive(_ result: CheckRunner.Result) {
+        switch result.key.kind {
+        case .health: receive(result.report)
+        case .silence: silence?.receive(passed: result.report.result.isPass)
+        // An agent that cannot be asked says nothing about its server: that is what checks are for.
+        case .agent: if let reply: AgentReply = result.agent { receive(reply) }
+        }
+    }
+
+    /// The check while its node is silent: its health check, or else a connection that the server never has to accept.
+    fileprivate func silenceTarget(like health: CheckRunner.Target?) -> CheckRunner.Target? {
+        guard let silence else { return nil }
+        let interval: Milliseconds = max(SilenceWatch.interval, silence.connectTimeout)
+        return CheckRunner.Target(
+            place: health?.place ?? configuration.place,
+            recipe: health?.recipe ?? .connect,
+            encryption: health?.encryption,
+            header: health?.header,
+            httpProtocol: health?.httpProtocol,
+            lingers: health?.lingers ?? false,
+            inter: max(interval, configuration.activeCheck?.inter ?? interval),
+            fastInter: interval,
+            downInter: interval,
+            connectTimeout: silence.connectTimeout,
+            answerTimeout: health?.answerTimeout,
+            limit: health?.limit ?? interval
+        )
     }
 }

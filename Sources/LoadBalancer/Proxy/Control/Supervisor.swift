@@ -272,10 +272,11 @@ final class Supervisor {
         var servers: [LiveServer] = []
         for server in planned.listener.servers {
             guard let number = serverBook.number(for: ServerKey(listener: id, name: server.name)) else { return nil }
-            let node = planned.node(of: server.name)
+            let node: NodeCondition = planned.silent?[server.name] ?? planned.node(of: server.name)
             let before = known?.servers.first { $0.id == number }
             if before == nil { errors.clear(number) }
             var live = LiveServer(before, server, node, id: number, memory: planned.memories?[server.name])
+            live.followSilence(in: planned)
             if let start = known?.planned.starts?[server.name], planned.starts?[server.name] ?? 0 > start {
                 live.noteStart()
             }

@@ -248,7 +248,8 @@ enum ServerCheckOptions {
             level: 3,
             help: """
                 The cluster node that the server runs on.
-                The server is down as soon as that node is lost. In standby, it is used only if no other is up.
+                The server is down as soon as that node is fenced, or is lost and the server fails an immediate check.
+                In standby, it is used only if no other is up.
                 `haven status` warns about a server without a node if others of its listener have one. Not available for
                 a server on a Unix socket.
                 """
