@@ -145,6 +145,8 @@ public enum NodeEffect: Sendable {
     indirect case run(Operation)
     /// End an operation.
     case cancel(operation: UInt64)
+    /// Drop a stop that still waits for its drain, which then ends as `cancelled`; any other stop continues.
+    case abortStop(operation: UInt64)
     /// Power a node off and verify it.
     indirect case fence(node: NodeID, incarnation: Incarnation, FencingPlan)
     /// Read whether all devices of one of a node's fencing levels report it off, and answer by `powerRead`.

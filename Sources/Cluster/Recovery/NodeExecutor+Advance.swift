@@ -54,16 +54,9 @@ extension NodeExecutor {
         _ pass: inout Pass,
         into effects: inout [ExecutorEffect]
     ) {
-        if let operation = cell.operation {
-            // Everything else ends by itself or was cut short with the lease.
-            let skipsDrain = operation.drains && drainTimeout(of: cell) == nil
-            let delaysStart: Bool =
-                operation.kind == .probe && cell.isDown && cell.isWanted && !operation.isRequestedProbe
-            let delaysStop: Bool = operation.kind.yieldsToStop && !cell.isWanted && isStopDue(cell)
-            if !operation.isCancelled, skipsDrain || delaysStart || delaysStop {
-                cell.operation?.isCancelled = true
-                effects.append(.cancel(operation: operation.id))
-            }
+        if cell.operation != nil {
+            let (mayDrain, isDue): (Bool, Bool) = (drainTimeout(of: cell) != nil, !cell.isWanted && isStopDue(cell))
+            if let effect = cell.interruptOperation(mayDrain: mayDrain, isStopDue: isDue) { effects.append(effect) }
             return
         }
         if abandonIfDue(&cell, pass.now, into: &effects) || delegatesStop(&cell, &pass) { return }

@@ -36,6 +36,9 @@ extension NodeExecutor {
             } else if !demotes(&cell, outcome, now: now) {
                 endMonitor(&cell, outcome, now: now)
             }
+        case (.stopping(let after), .stop) where running.isAborted && outcome == .cancelled:
+            // Otherwise the stop runs again.
+            if after == .rest, cell.isWanted, !running.isCancelled { (cell.phase, cell.isCheckDue) = (.running, true) }
         case (.stopping, .stop) where isAbandoned(cell): cell.finishStop(.rest, now: now)
         case (.stopping(let after), .stop): cell.endStop(outcome, after, now: now)
         case (.killing(let after), cell.escalatedOperation): cell.escalate(outcome, after, faults, now: now)

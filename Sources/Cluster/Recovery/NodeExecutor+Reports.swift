@@ -77,6 +77,7 @@ extension NodeExecutor {
         if cell.wasFound { report.found = true }
         report.response = cell.response
         if cell.needsRestart { report.needsRestart = true }
+        if cell.isDraining, circumstances.clusterLevel >= Withdrawals.revocationLevel { report.isDraining = true }
         report.copy = LocalInstance(cell, self)?.report
         return report
     }

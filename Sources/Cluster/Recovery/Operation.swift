@@ -133,6 +133,8 @@ public enum ExecutorEffect: Hashable, Sendable {
     indirect case run(Operation)
     /// End that operation now; answered by its `operationEnded`.
     case cancel(operation: UInt64)
+    /// Drop a stop that still waits for its drain, which then ends as `cancelled`; any other stop continues.
+    case abortStop(operation: UInt64)
     /// Send the leader this report, if there is one.
     indirect case report(NodeReport)
 }

@@ -10,7 +10,6 @@ extension RecoveryCore {
     /// Release and assignment of a recovery are proposed together, which saves a round trip.
     mutating func decideAssignments(_ round: inout Round) {
         guard let graph, let plan else { return }
-        withdrawals.forgetEnded(round.state)
         failureTimers.forgetEndedPauses(round.state)
         round.restarts = dueRestarts(plan, round.state)
         round.undecided = awaitingAdoptions(graph, round)
@@ -47,6 +46,7 @@ extension RecoveryCore {
             let isPaused = round.standing?.paused.contains(resource) == true || round.restarts.contains(resource)
             let mustStop = mustStop(resource, assignment, round.state)
             guard mustStop || isPaused || !isAtHome(assignment, target) else {
+                if withdrawals.revocable.contains(resource) { held[resource] = nil }  // A new epoch calls the move off.
                 noteProbeWaits(of: resource, assignment, reason, &round)
                 continue
             }
@@ -160,8 +160,7 @@ extension RecoveryCore {
     }
 
     private mutating func withdraw(_ resource: ResourceName, _ assignment: Assignment, target: NodeID?) {
-        let isForGood =
-            target != assignment.node && present(assignment.node)?.incarnation == assignment.incarnation
+        let isForGood = target != assignment.node && present(assignment.node)?.incarnation == assignment.incarnation
         let isUrgent: Bool = plan?.leavingUnready.contains(resource) == true
         withdrawals.insert(resource, assignment, isForGood: isForGood, isUrgent: isUrgent)
     }

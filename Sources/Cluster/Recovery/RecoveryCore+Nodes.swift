@@ -94,6 +94,7 @@ extension RecoveryCore {
         var available = [NodeID: NodeAvailability](minimumCapacity: round.state.configuration.nodes.count)
         for node in round.state.configuration.nodes { available[node.id] = availability(of: node, &round) }
         noteLeftBehind(round.state)
+        withdrawals.review(nodes, round.state)
         var input = PlacementInput(
             of: round.state,
             nodes: available,
@@ -136,9 +137,8 @@ extension RecoveryCore {
 
     /// What nodes report that they cannot run at present; nil for nothing.
     private func obstacles(_ state: ClusterState) -> [ResourceName: [NodeID: String]]? {
-        guard state.protocolLevel >= 3 else { return nil }
         var result: [ResourceName: [NodeID: String]] = [:]
-        for index in nodes.indices where nodes.values[index].present != nil {
+        for index in nodes.indices where state.protocolLevel >= 3 && nodes.values[index].present != nil {
             for (resource, reason) in nodes.values[index].report?.obstacles ?? [:] {
                 result[resource, default: [:]][nodes.keys[index]] = reason
             }
@@ -162,7 +162,7 @@ extension RecoveryCore {
         var places = [ResourceName: CurrentPlace](minimumCapacity: state.assignments.count)
         for (resource, assignment) in state.assignments {
             // What leaves must not be drawn back by where it was: the reason why it leaves may be what left with it.
-            if withdrawals.isForGood(resource, assignment) { continue }
+            if withdrawals.hasLeft(resource, assignment) { continue }
             if leftBehind[resource] == assignment.epoch, !isHandsOff(resource, assignment.node, state) { continue }
             guard let present = present(assignment.node), present.incarnation >= assignment.incarnation else {
                 continue

@@ -127,6 +127,8 @@ struct ResourceCell: Sendable {
         var stopBegan: Instant?
         /// Whether it is a stop that begins with a drain.
         var drains: Bool = false
+        /// Whether `abortStop` was sent for it.
+        var isAborted: Bool = false
         /// Whether it is a probe that starts wait for, unlike the monitor of the stopped role.
         var isRequestedProbe: Bool = false
     }

@@ -4,7 +4,7 @@ import ReplicatedState
 
 /// The assignments that were taken out of their nodes' sheets.
 ///
-/// A withdrawal cannot be undone: it ends only with its epoch.
+/// A withdrawal cannot be undone: it ends only with its epoch. A move is called off by a new epoch on the same node.
 struct Withdrawals: Sendable {
     private struct Entry {
         let epoch: Epoch
@@ -14,8 +14,15 @@ struct Withdrawals: Sendable {
         var isForGood: Bool
         /// The first sheet of this term without it; nil until it was made.
         var sheet: UInt64?
+        /// Whether a service has begun to stop along with it. The cause of the move may have ended only for that reason.
+        var isFinal: Bool = false
     }
 
+    /// The protocol level from which nodes report drains and abort their stops.
+    static let revocationLevel: UInt8 = 5
+
+    /// The units whose move can still be called off, because it waits for the drain of a virtual IP.
+    private(set) var revocable: Set<ResourceName> = []
     private var entries: [ResourceName: Entry] = [:]
     private var deferred: Set<Epoch> = []
 
@@ -34,6 +41,39 @@ struct Withdrawals: Sendable {
     /// Whether it was withdrawn to run on another node or nowhere.
     func isForGood(_ unit: ResourceName, _ assignment: Assignment) -> Bool {
         entry(unit, assignment)?.isForGood == true
+    }
+
+    /// Whether placement must disregard where it runs.
+    func hasLeft(_ unit: ResourceName, _ assignment: Assignment) -> Bool {
+        isForGood(unit, assignment) && !revocable.contains(unit)
+    }
+
+    /// Drops the withdrawals of assignments that are over, and updates `revocable` from the nodes' reports.
+    mutating func review(_ nodes: NodeMap<NodeView>, _ state: ClusterState) {
+        if !entries.isEmpty { entries = entries.filter { state.assignments[$0.key]?.epoch == $0.value.epoch } }
+        revocable = []
+        var intact: [ResourceName: NodeID] = [:]
+        var (draining, stopping): (Set<NodeID>, Set<NodeID>) = ([], [])
+        for (unit, entry) in entries {
+            guard let given: Assignment = state.assignments[unit] else { continue }
+            let known: ResourceReport? = nodes[given.node]?.report(of: unit)
+            if let known, known.epoch == entry.epoch, known.state == .running || known.isDraining == true,
+                entry.isForGood, UnitName.resource(ofCopy: unit) == nil, nodes[given.node]?.holdsLease == true
+            {
+                intact[unit] = given.node
+                if known.isDraining == true { draining.insert(given.node) }
+                if entry.isFinal { stopping.insert(given.node) }
+            } else if !stopping.contains(given.node), state.configuration.resource(named: unit)?.isAddress != true {
+                stopping.insert(given.node)
+            }
+        }
+        for (unit, node) in intact {
+            if stopping.contains(node) {
+                entries[unit]?.isFinal = true
+            } else if draining.contains(node) {
+                revocable.insert(unit)
+            }
+        }
     }
 
     /// The number of the first sheet without it; nil until that was made.
@@ -77,11 +117,6 @@ struct Withdrawals: Sendable {
             // Withdrawn before it was ever sent: no answer will come that tells what is known already.
             if sent.answered { round.wake(at: round.now + .nanoseconds(1)) }
         }
-    }
-
-    /// Drops the withdrawals of assignments that are over.
-    mutating func forgetEnded(_ state: ClusterState) {
-        if !entries.isEmpty { entries = entries.filter { state.assignments[$0.key]?.epoch == $0.value.epoch } }
     }
 
     private func entry(_ unit: ResourceName, _ assignment: Assignment) -> Entry? {

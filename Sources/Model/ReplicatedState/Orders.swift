@@ -162,6 +162,8 @@ public struct ResourceReport: Hashable, Codable, Sendable {
     public var copy: CopyReport?
     /// Whether it runs with outdated parameters and waits for the leader to restart it; nil for no.
     public var needsRestart: Bool?
+    /// Whether its stop began with a drain, so that a new epoch may still abort it; nil for no, and below level 5.
+    public var isDraining: Bool?
 
     /// Builds a report.
     public init(resource: ResourceName, epoch: Epoch, state: ResourceRunState, failures: Int = 0, reason: String = "") {

@@ -66,7 +66,7 @@ struct ReplayHost {
                 if let stage { begun.append((operation, stage)) }
             case .report(let new): report = new
             // Every operation ends soon, and a virtual IP that is dropped is also stopped.
-            case .cancel, .dropAllVirtualIPs, .suspendVirtualIPs: break
+            case .cancel, .abortStop, .dropAllVirtualIPs, .suspendVirtualIPs: break
             }
         }
     }

@@ -33,7 +33,7 @@ struct ExecutorScript {
                 open["\(operation.kind.rawValue) \(operation.resource.name)"] = operation
             case .report(let report): self.report = report
             case .dropAllVirtualIPs: dropped += 1
-            case .cancel, .suspendVirtualIPs: break
+            case .cancel, .abortStop, .suspendVirtualIPs: break
             }
         }
     }

@@ -17,6 +17,7 @@ extension NodeCore {
             case .suspendVirtualIPs: effects.append(.suspendVirtualIPs)
             case .run(let operation): effects.append(.run(operation))
             case .cancel(let operation): effects.append(.cancel(operation: operation))
+            case .abortStop(let operation): effects.append(.abortStop(operation: operation))
             case .report(let report): publish(report, now: now, into: &effects)
             }
         }
@@ -51,10 +52,8 @@ extension NodeCore {
         if report.probed || faults.leaseBeforeProbe, !hadProbed { step(.leaseEligible(true), now: now, into: &effects) }
         // A node that cannot write follows no new leader, but that leader must learn what has stopped here.
         let reportsToAnyLeader: Bool = disk.fault != nil && !faults.reportOnlyToOwnLeader
-        if let leader: NodeID = consensus.leader ?? (reportsToAnyLeader ? consensus.announcedLeader : nil), leader != id
-        {
-            effects.append(.send(.report(report), to: leader))
-        }
+        let leader: NodeID? = consensus.leader ?? (reportsToAnyLeader ? consensus.announcedLeader : nil)
+        if let leader, leader != id { effects.append(.send(.report(report), to: leader)) }
     }
 
     mutating func updateCircumstances(

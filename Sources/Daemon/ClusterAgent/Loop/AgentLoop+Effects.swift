@@ -30,6 +30,7 @@ extension AgentLoop {
             case .deferKills(let deadline): resources.deferKills(until: deadline)
             case .keepAnnouncing(let keeps): addresses.keepAnnouncing(keeps)
             case .run(let operation): resources.run(operation, state: core.state)
+            case .abortStop(let operation): resources.abortStop(operation)
             case .cancel(let operation): resources.cancel(operation)
             case .fence(let node, let incarnation, let plan):
                 fencing.fence(node, incarnation, plan: plan, configuration: core.state.configuration)

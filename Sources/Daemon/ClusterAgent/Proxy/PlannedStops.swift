@@ -62,6 +62,14 @@ struct PlannedStops {
         return due
     }
 
+    /// Ends the drain of a stop that has not run yet, and returns its resource; nil if it is too late.
+    mutating func abort(_ operation: UInt64) -> ResourceName? {
+        guard let stop: Stop = stops[operation], !stop.isRunning else { return nil }
+        coordinator.skip(stop.address)
+        end(operation)
+        return stop.operation.resource.name
+    }
+
     /// An operation has ended.
     mutating func end(_ operation: UInt64) {
         if let stop = stops.removeValue(forKey: operation) { coordinator.end(stop.address) }

@@ -149,6 +149,14 @@ final class ResourceExecutor {
         runPlannedStops { $0 == operation }
     }
 
+    /// Drops a planned stop unless its drain is over.
+    func abortStop(_ operation: UInt64) {
+        guard let name: ResourceName = plannedStops.abort(operation) else { return }
+        log.notice("\(name): the stop is called off")
+        proxy.wake()
+        inbox.put(.operationEnded(name, operation: operation, .cancelled))
+    }
+
     func operationEnded(_ operation: UInt64) {
         plannedStops.end(operation)
         operations.unclaimed.operationEnded(operation)

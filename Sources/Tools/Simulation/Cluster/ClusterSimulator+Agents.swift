@@ -173,6 +173,7 @@ extension ClusterSimulator {
             case .dropAllVirtualIPs: dropAddresses(index)
             case .suspendVirtualIPs: suspendAddresses(index)
             case .run(let operation): begin(operation, index)
+            case .abortStop(let id): endOperation(index, hosts[index].disk.incarnation, id, .cancelled)
             case .cancel(let operation): cancel(operation, index)
             case .fence(let node, let incarnation, _): fence(index, node, incarnation)
             case .powerOn(let node, _): powerOnByController(index, node)

@@ -76,8 +76,7 @@ extension ClusterSimulator {
         if outcome != (operation.kind == .probe ? .notRunning : .succeeded) {
             note(index, "\(operation.kind.rawValue) \(operation.resource.name): \(outcome)")
         }
-        let input = NodeInput.operationEnded(operation.resource.name, operation: id, outcome)
-        queue.insert(.tell(index, incarnation, input), at: now)
+        queue.insert(.tell(index, incarnation, .operationEnded(runner.name, operation: id, outcome)), at: now)
     }
 
     mutating func dropAddresses(_ index: Int) {

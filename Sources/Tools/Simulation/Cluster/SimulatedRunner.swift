@@ -10,7 +10,7 @@ struct SimulatedRunner {
     let operation: Operation
     let now: TrueTime
 
-    private var name: ResourceName { operation.resource.name }
+    var name: ResourceName { operation.resource.name }
     private var isRunning: Bool { !host.activeNames(of: operation.resource).isEmpty }
     private var isAddress: Bool { if case .virtualIP = operation.resource.kind { true } else { false } }
 

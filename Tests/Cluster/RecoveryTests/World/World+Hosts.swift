@@ -160,7 +160,7 @@ extension World {
             note("node \(node.rawValue)", "drops all addresses")
             for resource in host.active where isAddress(resource) { host.active.remove(resource) }
         case .run(let operation): begin(operation, on: host)
-        case .cancel(let id):
+        case .cancel(let id), .abortStop(let id):
             guard let operation = host.operations.removeValue(forKey: id) else { return }
             let incarnation = host.incarnation
             after(2) { world in
