@@ -27,6 +27,8 @@ public struct ReadinessRanking {
     private static let mostAttempts: Int = 16
     /// A veto outweighs any number of listeners.
     private static let vetoWorth: Int = 1 << 24
+    /// A node that clients cannot reach serves nothing, whatever its checks report.
+    private static let networkWorth: Int = 1 << 40
 
     private let input: PlacementInput
     private let nodes: [NodeID: NodeReadiness]
@@ -59,6 +61,7 @@ public struct ReadinessRanking {
         let checks: Faults = readiness.checks.only(input.configuration.nodeChecks(of: UnitName.configured(unit)))
         let listeners: Faults = readiness.listeners[unit] ?? Faults()
         var parts: [String] = []
+        if readiness.network(of: unit).failed.contains(unit) { parts.append("is cut off from the address's network") }
         if !checks.failed.isEmpty { parts.append("node check \(checks.failed.sorted().listed()) fails") }
         if !listeners.failed.isEmpty {
             parts.append(
@@ -66,6 +69,7 @@ public struct ReadinessRanking {
             )
         }
         if !parts.isEmpty { return parts.joined(separator: "; ") }
+        if readiness.networks?.recovering.contains(unit) == true { return "was cut off from the network recently" }
         let recent: Set<String> = checks.recovering.union(listeners.recovering)
         return recent.isEmpty ? nil : "\(recent.sorted().listed()) failed there recently"
     }
@@ -118,7 +122,7 @@ public struct ReadinessRanking {
             let isMovable: Bool = UnitName.resource(ofCopy: unit) == nil || UnitName.isPromotion(unit)
             return isMovable
                 && (addresses.contains(unit) || nodes.values.contains { $0.listeners[unit] != nil }
-                    || !vetoes(of: unit).isEmpty)
+                    || !vetoes(of: unit).isEmpty || nodes.values.contains { $0.network(of: unit) != Faults() })
         }
         var plan: PlacementPlan = first
         var batches: [[ResourceName]] = [units]
@@ -200,6 +204,10 @@ public struct ReadinessRanking {
             return old.failed.subtracting(risks).count + doubts.subtracting(new.all).count
                 - risks.subtracting(old.all).count
         }
+        let byNetwork: Int = gain(source.network(of: unit), target.network(of: unit))
+        // Mere doubt about a network must not keep an address on a node that fails otherwise.
+        let isCutOff: Bool = [source, target].contains { $0.networks?.failed.contains(unit) == true }
+        if isCutOff, byNetwork != 0 { return byNetwork * Self.networkWorth }
         let checks: [NodeCheck] = vetoes(of: unit)
         let (old, new): (Faults, Faults) = (source.checks.only(checks), target.checks.only(checks))
         // A node gets nothing before its checks have passed, unless the alternative is a new node that is no better.
@@ -212,10 +220,15 @@ public struct ReadinessRanking {
         // A node that has not tried the holder's configuration yet may be about to fail in the same way.
         let isKnown: Bool = to == holder || target.version.map { from != holder || $0 >= source.version ?? 0 } == true
         let byListeners: Int = gain(source.listeners[unit] ?? Faults(), target.listeners[unit] ?? Faults())
-        return byChecks + (isKnown ? byListeners : min(0, byListeners))
+        let total: Int = byChecks + (isKnown ? byListeners : min(0, byListeners))
+        return total == 0 ? byNetwork : total
     }
 }
 
 extension NodeReadiness.Faults {
     fileprivate func only(_ checks: [NodeCheck]) -> Self { limited(to: checks.map(\.name)) }
+}
+
+extension NodeReadiness {
+    fileprivate func network(of unit: ResourceName) -> Faults { networks?.limited(to: [unit]) ?? Faults() }
 }

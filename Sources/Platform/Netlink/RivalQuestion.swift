@@ -30,7 +30,7 @@ public struct RivalQuestion: ~Copyable, Sendable {
         // Protocol 0 until it is bound: nothing of other links is delivered in between.
         let number = Int32(try SystemError.check("socket", "packet") { haven_socket(AF_PACKET, type, 0) })
         let descriptor = Descriptor(owning: number)
-        if family == .v6 { try admitOnlyAdvertisements(number) }
+        try admitOnlyAnswers(number, family)
         var target = target(link, family)
         try SystemError.check("bind", "packet socket on \(link.name)") {
             haven_bind(number, &target, socklen_t(MemoryLayout<sockaddr_ll>.size))
@@ -38,12 +38,15 @@ public struct RivalQuestion: ~Copyable, Sendable {
         return descriptor
     }
 
-    /// Keeps the link's other IPv6 traffic out of the socket's buffer, with a classic BPF program.
-    private static func admitOnlyAdvertisements(_ number: Int32) throws(SystemError) {
-        // Load the next header; unless ICMPv6, reject. Load the type; unless 136, reject. Accept 128 bytes. Reject.
-        let steps: [(code: UInt16, otherwise: UInt8, operand: UInt32)] = [
-            (0x30, 0, 20), (0x15, 3, 58), (0x30, 0, 54), (0x15, 1, 136), (0x06, 0, 128), (0x06, 0, 0),
-        ]
+    /// Keeps the link's other traffic out of the socket's buffer, with a classic BPF program.
+    private static func admitOnlyAnswers(_ number: Int32, _ family: IPAddress.Family) throws(SystemError) {
+        typealias Step = (code: UInt16, otherwise: UInt8, operand: UInt32)
+        // Load the ARP operation; unless a reply, reject.
+        let reply: [Step] = [(0x30, 0, 21), (0x15, 1, 2)]
+        // Load the next header; unless ICMPv6, reject. Load the type; unless 136, reject.
+        let advertisement: [Step] = [(0x30, 0, 20), (0x15, 3, 58), (0x30, 0, 54), (0x15, 1, 136)]
+        // Accept 128 bytes. Reject.
+        let steps: [Step] = (family == .v4 ? reply : advertisement) + [(0x06, 0, 128), (0x06, 0, 0)]
         let program: [UInt8] = steps.flatMap { $0.code.nativeBytes + [0, $0.otherwise] + $0.operand.nativeBytes }
         try SystemError.check("setsockopt", "packet filter") {
             program.withUnsafeBytes { code in
@@ -64,9 +67,11 @@ public struct RivalQuestion: ~Copyable, Sendable {
     }
 
     /// Asks who has an address; a question that is lost is asked again by the next call.
-    public func ask(_ address: IPAddress) {
+    ///
+    /// Without a `source`, a host that is just testing the address for duplicates takes the question for a conflict.
+    public func ask(_ address: IPAddress, from source: IPAddress? = nil) {
         guard link.isEthernet, address.family == family else { return }
-        let frame = Announcement.question(about: address, hardwareAddress: link.hardwareAddress)
+        let frame = Announcement.question(about: address, from: source, hardwareAddress: link.hardwareAddress)
         var target = Self.target(link, family)
         _ = frame.bytes.withUnsafeBytes {
             haven_sendto(

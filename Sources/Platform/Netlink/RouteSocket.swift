@@ -34,6 +34,18 @@ public struct RouteSocket: ~Copyable, Sendable {
         }
     }
 
+    /// The resolved entries of the ARP and NDP tables.
+    public mutating func neighbours() throws(SystemError) -> [Neighbour] { try neighbours(family: AF_UNSPEC) }
+
+    /// The entries of all bridges' forwarding databases.
+    public mutating func bridgeEntries() throws(SystemError) -> [Neighbour] { try neighbours(family: AF_BRIDGE) }
+
+    private mutating func neighbours(family: Int32) throws(SystemError) -> [Neighbour] {
+        try list(Neighbour.listing(family: family, sequence: socket.nextSequence()), type: UInt16(RTM_NEWNEIGH)) {
+            Neighbour(parsing: $0)
+        }
+    }
+
     /// Adds an address; one that is there already is a success.
     @discardableResult
     public mutating func add(

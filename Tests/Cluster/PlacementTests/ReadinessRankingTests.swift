@@ -61,6 +61,24 @@ struct ReadinessRankingTests {
         #expect(PlacementPlan(for: input).leavingUnready == (expected == 1 ? [] : ["a"]))
     }
 
+    @Test(arguments: [
+        ("a||", "|x y|x y z", 2), ("a|?a|", "||", 3), ("a|a|?a", "||", 1), ("|a|a", "x y||", 1), ("|?a|a", "x||", 2),
+    ])
+    mutating func `Being cut off from the network outweighs all listeners`(
+        networks: String,
+        pools: String,
+        expected: Int
+    ) {
+        report(networks, for: nil)
+        for id in ids {
+            let faults = input.readiness?[id]?.checks
+            input.readiness?[id]?.networks = faults
+        }
+        report("||", for: nil)
+        report(pools, for: "a")
+        #expect(node() == expected && node("b") == 1)
+    }
+
     @Test
     mutating func `Nodes that have not tried the new configuration are no better`() {
         report("x||", for: "a")

@@ -132,6 +132,27 @@ extension IntegrationTests {
         }
 
         @Test
+        func `The addresses leave a node whose switch port has carrier but forwards nothing`() throws {
+            let (holder, _) = try moveToFollower()
+            func setPort(_ state: String) throws {
+                let words = ["-n", "hvlab-itvip.switch", "link", "set", "s-\(holder)", "type", "bridge_slave", "state"]
+                let call = Invocation(try #require(Invocation.find("ip")), words + [state])
+                try #require(try ChildProcess.run(call, timeout: TestCluster.patience).isSuccess)
+            }
+            try setPort("1")
+            defer { try? setPort("3") }
+            try cluster.waitUntil("both addresses have moved", on: holder) { status in
+                ["VIP", "VIP6"].allSatisfy { ![nil, holder].contains(status.place(of: $0)) }
+            }
+            try awaitEcho()
+            #expect(try cluster.haven(holder, "why", "VIP").contains("cut off"))
+            try setPort("3")
+            try cluster.wait("the node is ready again") {
+                try ["VIP", "VIP6"].allSatisfy { try !cluster.haven(holder, "why", $0).contains("cut off") }
+            }
+        }
+
+        @Test
         func `A planned move resets waiting clients, also on the holder`() throws {
             let (holder, leader) = try moveToFollower()
             let clients = try [cluster.lab.client, cluster.lab.host(holder)].map {

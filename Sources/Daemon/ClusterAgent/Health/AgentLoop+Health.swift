@@ -39,6 +39,7 @@ extension AgentLoop {
         if isIsolated { health.tracker.noteIsolation(now: now) }
         // The first report after a return must already show it.
         if exchange(&health.isIsolated, with: isIsolated) != isIsolated { health.nextReport = now }
+        if addresses.reachability.advance(core, now: now) { health.nextReport = now }
         guard now >= health.nextReport || condition != health.proxy || checks != health.checks else { return }
         (health.proxy, health.checks, health.nextReport) = (condition, checks, now + HealthSampler.interval)
         var report: HealthReport = HealthReport()
@@ -51,6 +52,7 @@ extension AgentLoop {
             resources: core.state.configuration.resources,
             now: now
         )
+        report.readiness.networks = addresses.reachability.faults(now: now)
         report.readiness.localPools =
             health.localPools.report(condition, planned: proxy.planned, state: core.state, on: core.id, now: now)
         if exchange(&health.report, with: report) != report { feed(.health(report)) }
@@ -65,7 +67,7 @@ extension AgentLoop {
             own.append(Finding(.nodeCheckFailing, subject: check, "node check \(check) fails", cause: reason))
         }
         // A witness need not have the certificates, or reach the servers.
-        if !isWitness { own += proxy.findings }
+        if !isWitness { own += addresses.reachability.findings + proxy.findings }
         own += links.views(configuration).compactMap(\.finding)
         own += alerts.statistics.warnings.map { Finding(.alertFailing, $0) }
         own += statsSocket.warnings.map { Finding(.statsSocketFailing, $0) }

@@ -90,7 +90,7 @@ final class AgentLoop {
         barriers = ChangeBarriers(links: links, proxy: proxy)
         arbiter = ArbiterClient(sources: sources, log: log)
         resources = try ResourceExecutor(parts)
-        addresses = VirtualIPMonitor(operations: parts.operations, links: links, log: log)
+        addresses = try VirtualIPMonitor(operations: parts.operations, links: links, log: log)
         fencing = FenceCoordinator(parts)
         statsSocket = try StatsSocketServer(paths: parts.paths, inbox: inbox, log: log)
         sticks = StickReplicator(tables: parts.sticks, links: links, proxy: proxy)

@@ -2,12 +2,14 @@ import Bytes
 import Primitives
 import ResourceRunner
 
-/// What the holder of a virtual IP sends to its peers.
+/// What nodes tell each other about virtual IPs.
 enum NetworkMessage: Hashable {
     /// A part of the sender's list of long-lived connections.
     case connections(ConnectionBucket)
     /// Another host answers for an address of the sender.
     case conflict(AddressConflict)
+    /// Only from `ProbeReport.protocolLevel` on.
+    case probe(ProbeReport)
 
     /// The lowest protocol level of a session in which it can be sent.
     static let level: UInt8 = 3
@@ -36,6 +38,15 @@ enum NetworkMessage: Hashable {
         case 2:
             let address: IPAddress = try Self.address(Int(try reader.readUInt8()), &reader)
             self = .conflict(AddressConflict(address: address, hardwareAddress: try reader.readBytes(6)))
+        case 3:
+            let length: Int = Int(try reader.readUInt8())
+            let address: IPAddress = try Self.address(length, &reader)
+            guard let result = ProbeReport.Result(rawValue: try reader.readUInt8()) else { throw .invalid("result") }
+            var report: ProbeReport = ProbeReport(address: address, result: result)
+            let count: Int = Int(try reader.readUInt8())
+            guard count <= ProbeReport.mostHosts else { throw .invalid("host count") }
+            for _ in 0..<count { report.hosts.append(try Self.address(length, &reader)) }
+            self = .probe(report)
         default: throw .invalid("network message kind")
         }
     }
@@ -52,6 +63,9 @@ enum NetworkMessage: Hashable {
                     writer.write(end.port)
                 }
             }
+        case .probe(let report):
+            writer.write([3, UInt8(report.address.bytes.count)] + report.address.bytes)
+            writer.write([report.result.rawValue, UInt8(report.hosts.count)] + report.hosts.flatMap(\.bytes))
         case .conflict(let conflict):
             writer.write([2, UInt8(conflict.address.bytes.count)] + conflict.address.bytes + conflict.hardwareAddress)
         }

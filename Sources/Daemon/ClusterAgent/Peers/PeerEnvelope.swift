@@ -76,6 +76,7 @@ enum PeerEnvelope {
         case .core(let message): message.level
         case .sticks, .sticksTaken: StickReplicator.protocolLevel
         case .summary: SummaryMessage.level
+        case .network(.probe): ProbeReport.protocolLevel
         case .network: NetworkMessage.level
         case .timeline: TimelineRecorder.protocolLevel
         case .alerts: AlertMessage.level

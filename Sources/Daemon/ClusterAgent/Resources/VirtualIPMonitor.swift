@@ -9,6 +9,7 @@ import ResourceRunner
 
 /// Shares the connections and address conflicts of virtual IPs with the peers, and repeats announcements.
 final class VirtualIPMonitor {
+    let reachability: ReachabilityService
     private let operations: OperationDesk
     private let links: PeerLinks
     private let log: Logger
@@ -16,7 +17,8 @@ final class VirtualIPMonitor {
     /// The peers that were lost and have not been reachable since.
     private var lostPeers: Set<NodeID> = []
 
-    init(operations: OperationDesk, links: PeerLinks, log: Logger) {
+    init(operations: OperationDesk, links: PeerLinks, log: Logger) throws(SystemError) {
+        reachability = try ReachabilityService(links: links, log: log)
         self.operations = operations
         self.links = links
         self.log = log
@@ -39,6 +41,7 @@ final class VirtualIPMonitor {
 
     func handle(_ message: NetworkMessage, from peer: NodeID) {
         switch message {
+        case .probe(let report): reachability.receive(report, from: peer, now: Clock.monotonic())
         case .connections(let bucket): operations.runner.learn(bucket, from: peer)
         case .conflict(let conflict): _ = conflicts.note(conflict, now: Clock.monotonic())
         }

@@ -84,6 +84,8 @@ extension Finding.Code {
     public static let leaseUnenforced: Self = Self(rawValue: "lease-unenforced")
     /// Another host answers for a virtual IP.
     public static let addressConflict: Self = Self(rawValue: "address-conflict")
+    /// A node's probes of a virtual IP, or those of the other nodes, get no answer.
+    public static let addressUnreachable: Self = Self(rawValue: "address-unreachable")
     /// No arbiter answers a node.
     public static let arbiterSilent: Self = Self(rawValue: "arbiter-silent")
     /// Alerts cannot be delivered.
@@ -138,6 +140,7 @@ extension Finding.Code {
         .nameUnresolved: (.agent, "check getent hosts NAME"),
         .logFailing: (.agent, "check the log target"),
         .leaseUnenforced: (.agent, "see journalctl -u havend"),
+        .addressUnreachable: (.link, "check the uplink, VLAN and switch port of the address's interface"),
         .addressConflict: (.agent, "remove the address from that host"),
         .arbiterSilent: (.agent, "see haven quorum status"),
         .alertFailing: (.agent, "see haven alert test"),

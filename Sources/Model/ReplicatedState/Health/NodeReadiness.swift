@@ -53,9 +53,11 @@ public struct NodeReadiness: Hashable, Codable, Sendable {
     public var checks: Faults = Faults()
     /// Nil for none, and below protocol level 5.
     public var localPools: LocalPools?
+    /// The virtual IPs whose network would not reach the node; nil for none, and below protocol level 5.
+    public var networks: Faults?
 
     /// Whether anything can count against the node.
-    public var isImpaired: Bool { !listeners.isEmpty || checks != Faults() }
+    public var isImpaired: Bool { !listeners.isEmpty || checks != Faults() || networks != nil }
 
     /// Nothing is known yet.
     public init() {}
