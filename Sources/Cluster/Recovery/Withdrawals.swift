@@ -14,7 +14,7 @@ struct Withdrawals: Sendable {
         var isForGood: Bool
         /// The first sheet of this term without it; nil until it was made.
         var sheet: UInt64?
-        /// Whether a service has begun to stop along with it. The cause of the move may have ended only for that reason.
+        /// Whether a service has begun to stop along with it, which alone may have ended the cause of the move.
         var isFinal: Bool = false
     }
 

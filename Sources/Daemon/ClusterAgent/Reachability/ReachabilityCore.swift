@@ -53,7 +53,7 @@ struct ReachabilityCore {
         var misses: Int = 0
         /// Rounds in a row in which the address failed although the network worked.
         var strikes: Int = 0
-        /// The address alone failed here. That lasts until it answers somewhere, or it would circle among the nodes.
+        /// Set if the address alone failed here, until it answers somewhere, or it would circle among the nodes.
         var isFiltered: Bool = false
     }
 
