@@ -228,7 +228,7 @@ class Round:
             return not failed
 
         with self._window(Effect.LEFT, hosts) as window:
-            self._operate(fault, fault.target, "cluster stop --all" if len(hosts) > 1 else "cluster stop")
+            self._operate(fault, fault.target, "cluster stop --all" if len(hosts) > 1 else "cluster stop --force")
             self._restore(start)
 
     def _remove(self, fault: Fault) -> None:

@@ -80,7 +80,10 @@ struct OrdinaryEventTests {
 
     @Test(arguments: [2, 3, 5], 1...2 as ClosedRange<UInt64>)
     func `The death of an idle leader stops nothing`(nodes: Int, seed: UInt64) throws {
-        var simulator = try started(options(nodes: nodes), seed: seed)
+        var options: ClusterOptions = options(nodes: nodes)
+        // In a pair, the leader is otherwise idle only until leadership has followed the resources.
+        options.prefersServingNodes = false
+        var simulator = try started(options, seed: seed)
         let holder = try gather(&simulator, onLeader: false)
         let before = (stops(simulator), simulator.state.assignments["vip"])
         simulator.powerOff(try #require(simulator.leader))
