@@ -87,15 +87,20 @@ final class OutageProbe: Sendable {
         var greeting: Set<Int> = []
         var events: [Poller.Event] = []
         var next: Instant = Clock.monotonic()
+        var nextExpiry: Instant = next
         while !state.withLock({ $0.isEnded }) {
             var now: Instant = Clock.monotonic()
             if now >= next {
                 next = max(next + nextInterval(now: now), now)
                 connectToAll(context, poller, &open, now)
+            }
+            // A slow pace must not prolong the hold of silent connections.
+            if now >= nextExpiry {
+                nextExpiry = now + ProbePacer.shortestInterval
                 expire(&open, greeting: greeting, now)
             }
             events.removeAll(keepingCapacity: true)
-            try poller.wait(until: next, now: now, into: &events)
+            try poller.wait(until: min(next, nextExpiry), now: now, into: &events)
             for event in events {
                 now = Clock.monotonic()
                 guard let connection = open[event.token], let outcome = connection.advance(now: now) else { continue }
