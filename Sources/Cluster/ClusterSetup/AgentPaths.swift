@@ -43,6 +43,8 @@ public struct AgentPaths: Sendable, Hashable {
     public var leaving: String { run + "/leaving" }
     /// Tells this start of the machine from earlier ones.
     public var life: String { run + "/life" }
+    /// The recent crashes of the agent.
+    public var crashes: String { run + "/crashes" }
     /// The programs that resource agents call and that Pacemaker has elsewhere.
     public var tools: String { run + "/tools" }
     /// What supervised processes leave for a restarted agent.

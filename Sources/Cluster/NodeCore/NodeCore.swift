@@ -26,6 +26,8 @@ public struct NodeCore: Sendable {
     public private(set) var nextDeadline: Instant?
     /// By how many seconds local time is ahead of Greenwich's, as the shell says before it hands anything in.
     public var utcOffset: Int64 = 0
+    /// Whether this node plans nothing as the leader; set it before `start`, and clear it before a `tick`.
+    public var isInSafeMode: Bool = false { didSet { recovery?.isInSafeMode = isInSafeMode } }
     /// The wall clock at the current input, in milliseconds since 1970.
     private(set) var wallClock: Int64 = 0
     let codec: CommandCodec

@@ -60,7 +60,7 @@ public struct ReadinessRanking {
         guard let readiness: NodeReadiness = nodes[node] else { return nil }
         let checks: Faults = readiness.checks.only(input.configuration.nodeChecks(of: UnitName.configured(unit)))
         let listeners: Faults = readiness.listeners[unit] ?? Faults()
-        var parts: [String] = []
+        var parts: [String] = readiness.isStalled == true ? ["a thread of its agent is blocked"] : []
         if readiness.network(of: unit).failed.contains(unit) { parts.append("is cut off from the address's network") }
         if !checks.failed.isEmpty { parts.append("node check \(checks.failed.sorted().listed()) fails") }
         if !listeners.failed.isEmpty {
@@ -121,7 +121,8 @@ public struct ReadinessRanking {
         let units: [ResourceName] = first.decisions.map(\.resource).filter { unit in
             let isMovable: Bool = UnitName.resource(ofCopy: unit) == nil || UnitName.isPromotion(unit)
             return isMovable
-                && (addresses.contains(unit) || nodes.values.contains { $0.listeners[unit] != nil }
+                && (addresses.contains(unit)
+                    || nodes.values.contains { $0.listeners[unit] != nil || $0.isStalled == true }
                     || !vetoes(of: unit).isEmpty || nodes.values.contains { $0.network(of: unit) != Faults() })
         }
         var plan: PlacementPlan = first
@@ -190,8 +191,19 @@ public struct ReadinessRanking {
         input.configuration.nodeChecks(of: UnitName.configured(unit)).filter { $0.weight == nil }
     }
 
-    /// How much more is served on one node than on another; doubt favours the node that has the unit.
+    /// Among nodes that serve the same, a stalled one gets nothing new.
+    ///
+    /// It keeps what it has, because it might not be able to complete the stops of a move.
     private func gain(of unit: ResourceName, from: NodeID, to: NodeID) -> Int {
+        func stall(_ node: NodeID) -> Int {
+            nodes[node]?.isStalled == true && input.current[unit]?.node != node ? 1 : 0
+        }
+        let served: Int = serviceGain(of: unit, from: from, to: to)
+        return served != 0 ? served : stall(from) - stall(to)
+    }
+
+    /// How much more is served on one node than on another; doubt favours the node that has the unit.
+    private func serviceGain(of unit: ResourceName, from: NodeID, to: NodeID) -> Int {
         let holder: NodeID? = input.current[unit]?.node
         guard from != to, let source: NodeReadiness = nodes[from],
             let target: NodeReadiness = nodes[to] ?? (to == holder ? NodeReadiness() : nil)

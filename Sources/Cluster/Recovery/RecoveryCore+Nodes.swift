@@ -104,7 +104,7 @@ extension RecoveryCore {
         )
         input.moves = round.state.moves
         input.failures = banRetries.heeded(of: input.failures)
-        input.obstacles = obstacles(round.state)
+        input.obstacles = round.state.protocolLevel >= 3 ? nodes.obstacles : nil
         input.readiness = readiness(round.state)
         if let change = round.state.configuration.nextDateChange(after: wallTime) {
             round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), RecoveryLimits.dateInterval))
@@ -114,6 +114,7 @@ extension RecoveryCore {
         for node in round.state.moves.values { flaps.trust(node) }
         if flaps.refresh(&round) || situation != input {
             situation = input
+            SafeModeRound.springPlantedTrap(in: input)
             let next: PlacementPlan = flaps.damp(
                 PlacementPlan(waivingObstaclesFor: input, graph, sequence),
                 graph,
@@ -133,17 +134,6 @@ extension RecoveryCore {
         } else if let report: NodeReport = view.report {
             flaps.observe(node, faults: report.obstacles?.count ?? 0, now: now)
         }
-    }
-
-    /// What nodes report that they cannot run at present; nil for nothing.
-    private func obstacles(_ state: ClusterState) -> [ResourceName: [NodeID: String]]? {
-        var result: [ResourceName: [NodeID: String]] = [:]
-        for index in nodes.indices where state.protocolLevel >= 3 && nodes.values[index].present != nil {
-            for (resource, reason) in nodes.values[index].report?.obstacles ?? [:] {
-                result[resource, default: [:]][nodes.keys[index]] = reason
-            }
-        }
-        return result.isEmpty ? nil : result
     }
 
     private func readiness(_ state: ClusterState) -> [NodeID: NodeReadiness]? {
@@ -259,5 +249,16 @@ extension ClusterState {
     /// Whether anything is assigned to that incarnation of a node.
     fileprivate func hasAssignments(_ node: NodeID, _ incarnation: Incarnation) -> Bool {
         assignments.values.contains { $0.node == node && $0.incarnation == incarnation }
+    }
+}
+
+extension NodeMap<NodeView> {
+    /// What nodes report that they cannot run at present; nil for nothing.
+    fileprivate var obstacles: [ResourceName: [NodeID: String]]? {
+        var result: [ResourceName: [NodeID: String]] = [:]
+        for (node, view) in zip(keys, values) where view.present != nil {
+            for (resource, reason) in view.report?.obstacles ?? [:] { result[resource, default: [:]][node] = reason }
+        }
+        return result.isEmpty ? nil : result
     }
 }

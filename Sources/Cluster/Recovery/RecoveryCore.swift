@@ -32,6 +32,8 @@ public struct RecoveryCore: Sendable {
     public var absences: Absences = Absences()
     /// Tells a late proposal from a lost one; the shell keeps it current.
     public var log: LogProgress = LogProgress()
+    /// Whether planning is suspended; set it before the first round, and clear it before a `tick`.
+    public var isInSafeMode: Bool = false { didSet { if oldValue { nextDeadline = startedAt } } }
     /// When the next `tick` is due.
     public internal(set) var nextDeadline: Instant?
 
@@ -169,7 +171,9 @@ public struct RecoveryCore: Sendable {
         surveyProbes(&round)
         round.adoptable = adoptionCandidates(&round)
         proposeAdoptions(&round)
-        if isSettled(now: now, &round), !awaitsAbsentNodes(&round) {
+        if isInSafeMode {
+            SafeModeRound.decide(&self, &round)
+        } else if isSettled(now: now, &round), !awaitsAbsentNodes(&round) {
             judgeFindings(&round)
             replan(&round)
             plannedVersion = state.version

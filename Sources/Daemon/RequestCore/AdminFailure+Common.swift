@@ -7,6 +7,10 @@ import ReplicatedState
 
 /// Failures that several handlers share.
 extension AdminFailure {
+    /// For a request that needs the scheduler.
+    public static let safeMode: AdminFailure =
+        AdminFailure(.refused, "the leader is in safe mode, so no placement is computed", remedy: "see haven status")
+
     /// The kernel gave no random bytes.
     public static let noRandomness: AdminFailure = AdminFailure(.failed, "cannot get random numbers from the kernel")
     /// A queue is full.

@@ -63,7 +63,8 @@ class Inspection:
             yield self._lab.crashed_commands.pop()
         for host in self._lab.hosts:
             lines = self._lab.fetch_log(host)
-            yield from (f"{host}: {line}" for line in lines if re.search("Fatal error|Program crashed|MISUSE", line))
+            signs: str = "Fatal error|Program crashed|the agent crashed|MISUSE"
+            yield from (f"{host}: {line}" for line in lines if re.search(signs, line))
             if host in broken_proxies:
                 lines = [line for line in lines if "haven-proxy: it did not start" not in line]
             for program, pattern in EXITS.items():

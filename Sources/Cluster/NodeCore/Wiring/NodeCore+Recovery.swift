@@ -23,6 +23,7 @@ extension NodeCore {
         )
         recovery?.faults = faults.recovery
         recovery?.absences = absences
+        recovery?.isInSafeMode = isInSafeMode
         recover(.quorate(false), now: now, into: &effects)
         leadership.reportedQuorum(false)
         for fact in consensus.deathFacts.list where fact.proof == .poweredOff {

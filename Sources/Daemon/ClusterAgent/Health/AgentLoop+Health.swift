@@ -1,6 +1,7 @@
 import AdminAPI
 import ClusterModel
 import Consensus
+import LinuxIO
 import LoadBalancerModel
 import NodeCore
 import Primitives
@@ -16,6 +17,7 @@ struct HealthSampler {
 
     fileprivate var tracker: ReadinessTracker = ReadinessTracker()
     fileprivate var localPools: LocalPoolWatch = LocalPoolWatch()
+    fileprivate var conditions: LocalConditions = LocalConditions()
     fileprivate var proxy: ProxyCondition = .unknown
     fileprivate var checks: [String: NodeCheckState] = [:]
     fileprivate var isIsolated: Bool = false
@@ -30,9 +32,8 @@ extension AgentLoop {
     func sampleHealth(now: Instant) {
         guard now >= health.nextPoll, !shutdown.hasLeft else { return }
         health.nextPoll = now + HealthSampler.shortestInterval
-        let (condition, checks): (ProxyCondition, [String: NodeCheckState]) = (
-            proxy.condition(now: now), nodeChecks.states
-        )
+        let (condition, checks): (ProxyCondition, [String: NodeCheckState]) =
+            health.conditions.read(proxy, nodeChecks, core: core, now: now)
         let nodes: [Node] = core.state.configuration.nodes
         let isIsolated: Bool =
             !core.consensus.isQuorate && nodes.count(where: { core.isHeard($0.id) }) * 2 <= nodes.count
@@ -52,7 +53,9 @@ extension AgentLoop {
             resources: core.state.configuration.resources,
             now: now
         )
-        report.readiness.networks = addresses.reachability.faults(now: now)
+        report.readiness.networks =
+            addresses.reachability.faults(isFirewallReloading: health.conditions.reload.isInGrace(now: now), now: now)
+        report.readiness.isStalled = health.conditions.isStalled
         report.readiness.localPools =
             health.localPools.report(condition, planned: proxy.planned, state: core.state, on: core.id, now: now)
         if exchange(&health.report, with: report) != report { feed(.health(report)) }
@@ -61,7 +64,8 @@ extension AgentLoop {
     /// The current faults that only this node can see, the worst first.
     var localFindings: [Finding] {
         let (configuration, name): (ClusterConfiguration, NodeName) = (core.state.configuration, core.nodeName(core.id))
-        var own: [Finding] = directOutages + resources.warnings.map { Finding(.leaseUnenforced, $0) }
+        var own: [Finding] = safeMode.policy.findings(isLeading: core.isLeading, now: Clock.monotonic()) + directOutages
+        own += health.conditions.workers.findings + resources.warnings.map { Finding(.leaseUnenforced, $0) }
         for case (let check, .failed(let reason)) in health.checks.sorted(by: { $0.key < $1.key })
         where configuration.node(core.id)?.standby != true && !isWitness {
             own.append(Finding(.nodeCheckFailing, subject: check, "node check \(check) fails", cause: reason))

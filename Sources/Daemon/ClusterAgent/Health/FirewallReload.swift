@@ -8,6 +8,8 @@ import Primitives
 struct FirewallReload {
     /// A reload that takes longer has hung.
     private static let longestReload: Duration = .seconds(60)
+    /// How long the probes of a virtual IP need to pass again.
+    private static let probeTime: Duration = .seconds(3)
 
     private var began: Instant?
     private var graceEnd: Instant = .zero
@@ -20,7 +22,10 @@ struct FirewallReload {
         let checks: [Duration] = (configuration.checks ?? []).map {
             $0.effectiveTimeout.duration + $0.effectiveInterval.duration * (($0.rise ?? NodeCheck.defaultRuns) + 1)
         }
-        return min(longestReload, (checks + configuration.listeners.map(ListenerWatch.checkRound)).max() ?? .zero)
+        return min(
+            longestReload,
+            (checks + configuration.listeners.map(ListenerWatch.checkRound)).reduce(probeTime, max)
+        )
     }
 
     mutating func observe(isReloading: Bool, recoveryTime: Duration, now: Instant) {
@@ -31,9 +36,11 @@ struct FirewallReload {
         if now < start + Self.longestReload { graceEnd = now + recoveryTime }
     }
 
+    func isInGrace(now: Instant) -> Bool { now < graceEnd }
+
     /// Turns the failures that the reload may have caused into uncertain results.
     mutating func excuse(_ proxy: inout ProxyCondition, _ checks: inout [String: NodeCheckState], now: Instant) {
-        guard now < graceEnd else {
+        guard isInGrace(now: now) else {
             checksBefore = checks
             if case .running(let faults, _) = proxy { faultsBefore = faults }
             return

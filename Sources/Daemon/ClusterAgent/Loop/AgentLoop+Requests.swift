@@ -79,7 +79,7 @@ extension AgentLoop {
     }
 
     func answerCertificates(reply: @escaping AdminReply) {
-        statusPreview.answer(from: core, reply: reply) { .certificates(CertificateView.all(in: $0.state, on: $0.id)) }
+        statusPreview.answer(from: core, reply: reply) { CertificateView.response($0.state, on: $0.id) }
     }
 
     func debugStart(_ resource: ResourceName, uid: UInt32, reply: @escaping AdminReply) {

@@ -50,6 +50,7 @@ final class AgentLoop {
     let shutdown: ShutdownSequence
     let alerts: AlertService
     let reports: ReportCollector
+    let safeMode: SafeMode
     let nodeChecks: NodeCheckService
     var pendingEffects: EffectQueue<NodeEffect> = EffectQueue()
     var leaderRequests: RequestDesk
@@ -76,6 +77,7 @@ final class AgentLoop {
         let node: NodeID = parts.identity.node
         core = parts.core
         core.retainsAddresses = parts.operations.canRetainAddresses
+        (safeMode, core.isInSafeMode) = (parts.safeMode, parts.safeMode.policy.isOn)
         log = parts.log
         inbox = parts.inbox
         links = parts.links
@@ -343,6 +345,7 @@ final class AgentLoop {
         if let linksDue, linksDue <= now { for event in links.tick(now: now) { handle(event) } }
         membership.tick(now: now)
         advanceKeyRotation(now: now)
+        if safeMode.advance(&core, now: now) { feed(.tick) }
         if let deadline = core.nextDeadline, deadline <= now { feed(.tick) }
         if let deadline = fencing.nextDeadline, deadline <= now { fencing.tick(now: now, feed: feed) }
         arbiter.tick(now: now, feed: feed)

@@ -34,6 +34,7 @@ struct AgentParts {
     let proxy: ProxySupervisor
     let sticks: StickDesk
     let core: NodeCore
+    let safeMode: SafeMode
     /// The program that emulates Pacemaker's tools; nil if it is not installed.
     let toolProgram: String?
     /// What an operator should know of this machine.
@@ -47,6 +48,7 @@ struct AgentParts {
         toolProgram = options.toolProgram
         self.log = log
         try Self.takeLock(paths)
+        safeMode = SafeMode(paths: paths, log: log)
         var identity = try Self.identity(of: paths)
         try Self.finishRejoin(paths, log: log)
         identity = try Self.identity(of: paths)

@@ -70,9 +70,13 @@ final class ReachabilityService {
         return true
     }
 
-    /// The value of `NodeReadiness.networks`.
-    func faults(now: Instant) -> NodeReadiness.Faults? {
+    /// The value of `NodeReadiness.networks`; a firewall reload drops NDP, but not ARP.
+    func faults(isFirewallReloading: Bool, now: Instant) -> NodeReadiness.Faults? {
         var faults: NodeReadiness.Faults = NodeReadiness.Faults()
+        var verdicts: [IPAddress: ReachabilityCore.Verdict] = verdicts
+        for address in verdicts.keys where isFirewallReloading && address.family == .v6 {
+            verdicts[address] = .uncertain
+        }
         faults.failed = Set(verdicts.filter { $1 == .cutOff || $1 == .unreachable }.keys.compactMap { names[$0] })
         faults.uncertain = Set(verdicts.filter { $1 == .uncertain }.keys.compactMap { names[$0] })
         recent.update(&faults, now: now)

@@ -5,6 +5,7 @@ import Placement
 import Primitives
 import Recovery
 import ReplicatedState
+import RequestCore
 
 /// Why a resource runs where it does, or nowhere.
 struct PlacementAnswer {
@@ -26,6 +27,7 @@ struct PlacementAnswer {
 
     func answer(unit resource: ResourceName) -> AdminResponse {
         let configuration = core.state.configuration
+        if core.isInSafeMode, core.isLeading { return .failed(.safeMode) }
         guard let plan = core.plan else {
             return .failed(AdminFailure(.noQuorum, "the cluster has no leader, so no placement is computed"))
         }

@@ -11,6 +11,7 @@ import ReplicatedState
 extension ChangePlanner {
     func move(_ name: ResourceName, to nodeName: NodeName?, for end: OrderEnd?) throws(Refusal) -> Plan {
         try check(end)
+        if core.isInSafeMode { throw Refusal(AdminFailure.safeMode.message, remedy: "see haven status") }
         let resource: ResourceName = state.configuration.movable(name)
         guard state.configuration.resource(named: resource) != nil else {
             let names: String = state.configuration.resources.map(\.name).joined(separator: ", ")
@@ -58,7 +59,7 @@ extension ChangePlanner {
             case nil: "until you run: haven resource clear \(name)"
             }
         var notes: [String] = ["\(name) is banned from \(core.nodeName(target)) \(term)"]
-        if current == target {
+        if current == target, !core.isInSafeMode {
             let new: StandingOrder = StandingOrder(resource: resource, node: target, kind: .ban, begun: 0)
             let plan: PlacementPlan = ForecastAnswer(core: core)
                 .plan(state.configuration, without: [], orders: (state.standingOrders ?? []) + [new])

@@ -16,6 +16,7 @@ public struct FailoverCheck {
 
     /// The answer for a node to empty; nil takes the one with most resources.
     public func answer(_ name: NodeName?) -> AdminResponse {
+        if core.isInSafeMode { return .failed(.safeMode) }
         let configuration = core.state.configuration
         if let name, configuration.node(named: name) == nil { return .failed(.noNode(name, core)) }
         guard let node = name.flatMap(configuration.node(named:)) ?? busiest(configuration) else {

@@ -46,6 +46,8 @@ public struct ForecastAnswer {
         } catch {
             throw Refusal("\(error)")
         }
+        // Not a refusal, because the rollback that ends safe mode asks for a forecast first.
+        if core.isInSafeMode { return Forecast(moves: [], notes: [AdminFailure.safeMode.message]) }
         let rounds: [PlacementPlan] = settle(supposed, without: lost, obstacles: supposition.obstacles ?? [:])
         let reloadable: Set<ResourceName> = Set(supposition.reloadable ?? [])
         let transition: Transition = Transition(

@@ -98,6 +98,12 @@ extension Finding.Code {
     public static let divergedLog: Self = Self(rawValue: "diverged-log")
     /// Pacemaker or keepalived manages resources of this cluster.
     public static let otherManager: Self = Self(rawValue: "other-manager")
+    /// A node's agent crashed within 10 minutes.
+    public static let agentCrashed: Self = Self(rawValue: "agent-crashed")
+    /// The leader does not plan, because it has crashed repeatedly.
+    public static let safeMode: Self = Self(rawValue: "safe-mode")
+    /// A thread of a node's agent is blocked.
+    public static let workerStalled: Self = Self(rawValue: "worker-stalled")
     /// A node does not answer, or an older agent reports a fault without a code.
     public static let agentFault: Self = Self(rawValue: "agent-fault")
 
@@ -148,6 +154,9 @@ extension Finding.Code {
         .versionMismatch: (.agent, "install the same version on both"),
         .divergedLog: (.agent, "see haven quorum status"),
         .otherManager: (.agent, "see haven takeover --check"),
+        .agentCrashed: (.agent, "see journalctl -u havend, and keep a haven report"),
+        .safeMode: (.agent, "undo the last edit or attribute change; see haven config log"),
+        .workerStalled: (.agent, "look for a hung mount, name service or log reader"),
         .agentFault: (.agent, "see journalctl -u havend"),
     ]
 }

@@ -49,6 +49,8 @@ public struct NodeReadiness: Hashable, Codable, Sendable {
     public var version: ConfigurationVersion?
     /// By virtual IP; one without faults is left out.
     public var listeners: [ResourceName: Faults] = [:]
+    /// True while a vital thread of the agent is blocked; otherwise nil, as below protocol level 5.
+    public var isStalled: Bool?
     /// The node checks.
     public var checks: Faults = Faults()
     /// Nil for none, and below protocol level 5.
@@ -57,7 +59,7 @@ public struct NodeReadiness: Hashable, Codable, Sendable {
     public var networks: Faults?
 
     /// Whether anything can count against the node.
-    public var isImpaired: Bool { !listeners.isEmpty || checks != Faults() || networks != nil }
+    public var isImpaired: Bool { isStalled == true || !listeners.isEmpty || checks != Faults() || networks != nil }
 
     /// Nothing is known yet.
     public init() {}

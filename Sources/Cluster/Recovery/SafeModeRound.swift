@@ -1,0 +1,30 @@
+import FaultInjection
+import Placement
+import Primitives
+import ReplicatedState
+
+/// What a leader decides about assignments while it must not plan.
+enum SafeModeRound {
+    /// Lets nodes stop their resources and leave, so that they can be rebooted or upgraded; all else stays as it is.
+    static func decide(_ core: inout RecoveryCore, _ round: inout Round) {
+        core.withdrawals.review(core.nodes, round.state)
+        for (unit, assignment) in round.state.assignments.sorted(by: { $0.key < $1.key })
+        where core.report(of: assignment.node)?.leaving == true && core.isHeard(assignment.node, round.state) {
+            core.withdrawals.insert(unit, assignment, isForGood: true, isUrgent: false)
+            guard core.activity(of: unit, assignment, &round) == nil else { continue }
+            core.want(.release(unit, assignment.epoch), .release(resource: unit, epoch: assignment.epoch), &round)
+        }
+        for (unit, nodes) in core.survey.found.sorted(by: { $0.key < $1.key }) {
+            for node in nodes where core.report(of: node)?.leaving == true {
+                round.unwanted[node, default: []].append(unit)
+            }
+        }
+        core.endLeaves(&round)
+    }
+
+    /// Crashes a build with planted bugs if a rule reads the node attribute `planted-trap=armed`.
+    static func springPlantedTrap(in input: PlacementInput) {
+        guard Planted.isCompiledIn else { return }
+        precondition(!input.attributes.values.contains { $0["planted-trap"] == "armed" }, "planted trap")
+    }
+}
