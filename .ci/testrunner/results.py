@@ -38,6 +38,8 @@ def read_events(job: Job, lines: Iterable[str], abnormal_end: str | None) -> Res
             ended.add(test)
         elif event["kind"] == "issueRecorded" and not event["issue"]["isKnown"]:
             place: dict = event["issue"].get("sourceLocation", {})
+            # A comment explains more than the values of the expression, and the summary cuts long lines.
+            texts = texts[1:] + texts[:1]
             result.failed.setdefault(test, f"{place.get('fileID', '?')}:{place.get('line', '?')}: " + " ".join(texts))
         elif event["kind"] in ("testSkipped", "testCancelled", "testCaseCancelled") and test in job.tests:
             result.skipped[test] = reason(" ".join(texts))

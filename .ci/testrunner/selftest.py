@@ -38,6 +38,12 @@ class RunnerTests(unittest.TestCase):
         lines = [issue, event("testEnded", FIRST), event("testEnded", SECOND)]
         self.assertEqual(closing(lines), ("1 passed, 1 failed, 0 skipped", False))
 
+    def test_a_long_expression_does_not_hide_the_comment(self):
+        messages = [{"text": "47, " * 1000}, {"text": "the cause"}]
+        issue = event("issueRecorded", FIRST, issue={"isKnown": False}, messages=messages)
+        report, _ = summarize([read_events(JOB, [issue], None)], True, False)
+        self.assertIn("the cause", "".join(report))
+
     def test_a_crash_fails_the_unfinished_tests(self):
         lines = [event("testEnded", FIRST), '{"kind":"ev']
         self.assertEqual(closing(lines, "ended by SIGILL"), ("1 passed, 1 failed, 0 skipped", False))

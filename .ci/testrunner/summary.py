@@ -21,7 +21,7 @@ VALID_FOR_ROOT: re.Pattern[str] = re.compile(
 )
 
 MOST_FAILURES_SHOWN: int = 40
-LONGEST_LINE: int = 400
+LONGEST_LINE: int = 900
 
 
 def summarize(results: list[Result], is_root: bool, requires_data: bool) -> tuple[list[str], bool]:

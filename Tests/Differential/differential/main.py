@@ -57,8 +57,9 @@ def main() -> int:
     parser.add_argument("--inside", metavar="FILE", help=argparse.SUPPRESS)
     arguments: argparse.Namespace = parser.parse_args()
     if arguments.inside:
-        print(json.dumps(asdict(run_inside(arguments))))
-        return 0
+        print(json.dumps(asdict(run_inside(arguments))), flush=True)
+        # Server threads may still be in OpenSSL, which a normal exit would unload under them.
+        os._exit(0)
     if os.geteuid() != 0:
         parser.error("needs root to create namespaces")
     total: Outcome = Outcome()

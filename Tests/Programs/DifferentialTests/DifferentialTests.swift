@@ -15,27 +15,27 @@ struct DifferentialTests {
     func `Every criterion, action and option works as in HAProxy`() throws {
         let chosen = Invocation.currentEnvironment()["HAVEN_HAPROXY_CFG"].map { [$0] } ?? []
         let result = try Self.compare(Self.files(in: Self.harness + "/files") + chosen)
-        #expect(result.isSuccess, "\(result.output.text)\(result.errors.text)")
+        #expect(result.isSuccess, Self.problems(in: result))
     }
 
     @Test
     func `The sites of the corpus work as in HAProxy`() throws {
         let result = try Self.compare(Self.files(in: Checkout.root + "/Tests/Corpus/haproxy"))
-        #expect(result.isSuccess, "\(result.output.text)\(result.errors.text)")
+        #expect(result.isSuccess, Self.problems(in: result))
         #expect(result.output.text.contains("total: 15 proxies compared;"))
     }
 
     @Test(.enabled(if: FileManager.default.fileExists(atPath: realFiles), "needs ../shared/data/haproxy/real-configs"))
     func `All 158 proxies of real files work as in HAProxy`() throws {
         let result = try Self.compare(Self.files(in: Self.realFiles))
-        #expect(result.isSuccess, "\(result.output.text)\(result.errors.text)")
+        #expect(result.isSuccess, Self.problems(in: result))
         #expect(result.output.text.contains("total: 158 proxies compared;"))
     }
 
     @Test(.enabled(if: FileManager.default.fileExists(atPath: siteFiles), "needs ../shared/data/haproxy/more-configs"))
     func `Stock files of deployment tools work as in HAProxy`() throws {
         let result = try Self.compare(Self.files(in: Self.siteFiles))
-        #expect(result.isSuccess, "\(result.output.text)\(result.errors.text)")
+        #expect(result.isSuccess, Self.problems(in: result))
     }
 
     @Test
@@ -46,6 +46,11 @@ struct DifferentialTests {
         #expect(result.output.text.contains("result: HAProxy 'closed', Haven '200'"))
         #expect(result.output.text.contains("pool: HAProxy ['green'], Haven ['blue']"))
         #expect(result.output.text.contains("check received: HAProxy True, Haven False"))
+    }
+
+    private static func problems(in result: RunResult) -> Comment {
+        let lines = result.output.text.split(separator: "\n").filter { !$0.hasSuffix(" 0 problems") }
+        return "\(lines.joined(separator: "\n"))\(result.errors.text)"
     }
 
     private static func files(in directory: String) throws -> [String] {
