@@ -137,7 +137,12 @@ public struct RequestDesk {
     /// Continues every pending request as far as possible.
     public mutating func advance(core: NodeCore, now: Instant) -> [Action] {
         for (id, var request) in coordinator.pending {
-            switch coordinator.step(id, leader: core.consensus.leader, isLeading: core.isLeading, now: now) {
+            // A new cluster is about to raise its protocol level, and would refuse most changes until then.
+            let isNew: Bool =
+                core.state.protocolLevel == ProtocolLevel.first && core.level > ProtocolLevel.first
+                && core.levelHolds.isEmpty
+            let leader: NodeID? = isNew ? nil : core.consensus.leader
+            switch coordinator.step(id, leader: leader, isLeading: core.isLeading && !isNew, now: now) {
             case .wait: continue
             case .noLeader: respond(request, .failed(.noLeader))
             case .timedOut: respond(request, .failed(.timedOut))

@@ -17,6 +17,8 @@ struct LoneLeader {
     var outcomes: [OperationOutcome] = []
     /// Why it had to end, if it had to.
     private(set) var stops: [String] = []
+    /// Its core just after it began to lead, before its next write.
+    private(set) var justElected: NodeCore?
     /// What it has written.
     private(set) var disk: DurableState
 
@@ -62,6 +64,7 @@ struct LoneLeader {
     mutating func feed(_ input: NodeInput) {
         var effects: [NodeEffect] = []
         core.receive(input, now: now, wallClock: 0, into: &effects)
+        if justElected == nil, core.isLeading { justElected = core }
         carryOut(effects)
     }
 

@@ -65,6 +65,17 @@ struct RequestDeskTests {
     }
 
     @Test
+    func `A change waits until a new cluster has raised its protocol level`() throws {
+        let leader = try #require(LoneLeader())
+        let early = try #require(leader.justElected)
+        try #require(early.state.protocolLevel == ProtocolLevel.first)
+        var desk = RequestDesk(id: NodeID(1), newSecret: Secret.random)
+        let edit = AdminRequest.edit(Self.edit, expected: nil)
+        #expect(desk.take(edit, id: Self.request, uid: 0, origin: .here, core: early, now: leader.now).isEmpty)
+        #expect(proposals(desk.advance(core: leader.core, now: leader.now + RequestLimits.retryInterval)).count == 1)
+    }
+
+    @Test
     func `Every request has a handler for the route that it declares`() throws {
         let requests = try Sampler.samples(of: AdminRequest.self)
         try #require(Set(requests.map { "\($0)".prefix { $0 != "(" } }).count == Sampler.caseCount(AdminRequest.self))
