@@ -6,7 +6,9 @@ import Primitives
 extension NodeExecutor {
     /// Whether all that a resource must run with or after runs, as far as it is to run here.
     func hasWhatItNeeds(_ name: ResourceName, _ graph: ColocationGraph) -> Bool {
-        func runs(_ other: ResourceName) -> Bool { cells[other]?.isRunning == true }
+        func runs(_ other: ResourceName) -> Bool {
+            cells[other].map { $0.isRunning && (!$0.awaitsReview || isHandsOff(other, $0)) } ?? false
+        }
         let primaries: [ResourceName] = graph.mandatoryPrimaries(of: name, on: node, isThere: runs)
         guard primaries.allSatisfy({ runs($0) || mayPrecede(name, primary: $0, graph) }) else { return false }
         guard let sequence else { return true }
@@ -14,7 +16,7 @@ extension NodeExecutor {
             // Whether one of several runs anywhere only the leader knows.
             guard order.kind == .mandatory, let first = order.single.flatMap({ cells[$0] }), first.wanted != nil
             else { return true }
-            return first.isRunning
+            return runs(first.resource.name)
         }
     }
 

@@ -148,6 +148,9 @@ struct ResourceCell: Sendable {
     /// Whether its dependents may start.
     var isRunning: Bool { phase == .running && !hasFailedStart && !isSuspended }
 
+    /// Whether a monitor has yet to show that it runs, as after the cleanup of a failure with `on-fail=block`.
+    var awaitsReview: Bool { isReviewed || response == .blocked && wanted ?? 0 > epoch }
+
     /// Whether it was neither started nor found running here.
     var isOnlyProbed: Bool { epoch == 0 && !wasFound }
 

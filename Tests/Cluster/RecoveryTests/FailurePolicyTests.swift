@@ -70,6 +70,22 @@ struct FailurePolicyTests {
         #expect(script.states == ["app@6 running 1"])
     }
 
+    @Test(arguments: ["aaa", "web"])
+    func `After a cleanup, a dependent waits for the monitor of what was blocked`(dependent: String) {
+        var configuration = Self.configuration(.block).with(Clusters.process(dependent))
+        configuration.orders = [OrderConstraint(id: "after", first: "app", then: dependent)]
+        var script = ExecutorScript(configuration)
+        script.lease(for: 100_000_000)
+        script.order(["app": 5], 1)
+        script.end("start app")
+        script.wait(10_000)
+        script.end("monitor app", .notRunning)
+        script.order(["app": 6, dependent: 7], 2)
+        #expect(script.pending == ["monitor app"])
+        script.end("monitor app")
+        #expect(script.pending == ["start \(dependent)"])
+    }
+
     @Test
     func `What is blocked stops with the order and with the lease`() {
         var script = Self.failed(.block)
