@@ -36,6 +36,8 @@ public struct Identity: Codable, Sendable {
     public var fallbackLinks: [FallbackLink]?
     /// From 2, the cluster began with `heartbeat-fallback`; an older version would begin with another configuration.
     var format: Int?
+    /// Whether the cluster began with `last-node-serves`; nil for no.
+    var lastNodeServes: Bool?
 
     /// The newest format that this version reads; a file without the key `format` has format 1.
     static let newestFormat: Int = 2
@@ -113,6 +115,7 @@ public struct Identity: Codable, Sendable {
     public var initialConfiguration: ClusterConfiguration {
         var configuration: ClusterConfiguration = ClusterConfiguration(name: clusterName, nodes: nodes)
         if format ?? 1 >= 2 { configuration.properties.heartbeatFallback = true }
+        configuration.properties.lastNodeServes = lastNodeServes
         return configuration
     }
 

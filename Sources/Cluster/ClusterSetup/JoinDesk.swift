@@ -103,6 +103,9 @@ public final class JoinDesk {
         identity.generation = generation
     }
 
+    /// Sets the branch on which joining nodes begin.
+    public func hand(outBranch branch: String) { identity.branch = branch }
+
     /// Ends tokens that are too old.
     public func tick(now: Instant) {
         issuer.tick(now: now)

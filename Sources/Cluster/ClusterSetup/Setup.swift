@@ -15,6 +15,8 @@ public struct Setup: Sendable {
     public var shell: RemoteShell
     /// Whether the agents are started.
     public var starts: Bool
+    /// Whether the cluster begins with `last-node-serves=true`.
+    public var lastNodeServes: Bool = false
     /// Where this machine's agent keeps its files; the other nodes use the standard places.
     public var paths: AgentPaths
     /// Told a line for every step.
@@ -94,6 +96,7 @@ public struct Setup: Sendable {
                 nodes: nodes
             )
             identity.format = Identity.newestFormat
+            identity.lastNodeServes = lastNodeServes ? true : nil
             return identity
         } catch { throw .failed("\(error)") }
     }

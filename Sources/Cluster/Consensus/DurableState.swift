@@ -23,6 +23,8 @@ public struct DurableState: Hashable, Sendable {
     public var isNewcomer: Bool
     /// The history that the log belongs to; nil for the one that the cluster began with.
     public var branch: DurableBranch?
+    /// The incarnations that got a standing pledge when this node left (RULE 4.3-e).
+    public var pledges: [Voter]
 
     /// States everything; without arguments, the state of a node that never ran.
     public init(
@@ -33,7 +35,8 @@ public struct DurableState: Hashable, Sendable {
         committedVoters: LogIndex = 0,
         deaths: DeathFacts = DeathFacts(),
         isNewcomer: Bool = false,
-        branch: DurableBranch? = nil
+        branch: DurableBranch? = nil,
+        pledges: [Voter] = []
     ) {
         self.term = term
         self.votedFor = votedFor
@@ -43,6 +46,7 @@ public struct DurableState: Hashable, Sendable {
         self.deaths = deaths
         self.isNewcomer = isNewcomer
         self.branch = branch
+        self.pledges = pledges
     }
 
     /// What is wrong with it, so that a shell refuses to start on a damaged store; nil when it is sound.
@@ -82,6 +86,7 @@ public struct DurableState: Hashable, Sendable {
         if let deaths = writes.deaths { self.deaths = deaths }
         if writes.endsNewcomer { isNewcomer = false }
         if let branch = writes.branch { self.branch = branch }
+        if let pledges = writes.pledges { self.pledges = pledges }
     }
 }
 
@@ -105,11 +110,14 @@ public struct DurableWrites: Hashable, Sendable {
     public internal(set) var endsNewcomer = false
     /// Replaces the branch.
     public internal(set) var branch: DurableBranch?
+    /// Replaces the standing pledges.
+    public internal(set) var pledges: [Voter]?
 
     var isEmpty: Bool {
         if case .some = snapshot { return false }
         if case .some = deaths { return false }
         if case .some = branch { return false }
+        if case .some = pledges { return false }
         return vote == nil && replaceLogFrom == nil && dropLogThrough == nil && committedVoters == nil && !endsNewcomer
     }
 

@@ -68,6 +68,14 @@ public struct QuorumSettings: Hashable, Sendable {
     public var arbiters: [IPAddress] = []
     /// Whether half of the voters renews leases (RULE 4.3-a).
     public var holdsByHalf: Bool
+    /// Whether the cluster's protocol level has pledges (RULE 4.3-e).
+    public var usesPledges: Bool = false
+    /// Whether this node extends its own lease with them; one that leaves does not.
+    public var extendsLease: Bool = false
+    /// Whether it gives standing pledges when it leaves.
+    public var pledgesOnLeave: Bool = false
+    /// Whether `actsAlone` applies even though the two nodes have not met since this one started.
+    public var startsAlone: Bool = false
     /// Whether this node cannot serve clients, so that it continues alone later, on a branch that loses a tie.
     public var yields: Bool = false
 

@@ -43,3 +43,24 @@ public enum Role: Hashable, Sendable {
     /// Leads.
     case leader
 }
+
+extension PeerView {
+    init(_ record: PeerRecord, counts: Bool) {
+        self.init(
+            id: record.id,
+            incarnation: record.incarnation,
+            state: record.state,
+            lastHeard: record.detector.lastHeard,
+            roundTrip: record.roundTrip,
+            hears: record.said?.hears ?? NodeSet(),
+            reaches: record.said?.reaches ?? NodeSet(),
+            term: record.said?.term ?? 0,
+            leader: record.said?.leader,
+            lastIndex: record.said?.lastIndex ?? 0,
+            commitIndex: record.said?.commitIndex ?? 0,
+            configurationDigest: record.said?.configurationDigest ?? 0,
+            lostAfter: record.said?.lostAfter ?? .zero,
+            counts: counts
+        )
+    }
+}

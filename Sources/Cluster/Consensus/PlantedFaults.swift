@@ -51,6 +51,8 @@ package struct PlantedFaults: Hashable, Sendable {
     /// A leader appends a configuration entry before the one before is committed, and before anything of its own term
     /// is (4.2-a).
     @Planted package var changeVotersEarly: Bool
+    /// A leader takes a lease for ended when its own grant has, whatever voters have pledged (4.3-e).
+    @Planted package var ignorePledges: Bool
 
     /// None.
     package init() {}

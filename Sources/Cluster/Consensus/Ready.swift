@@ -51,6 +51,8 @@ public enum Event: Hashable, Sendable {
     case leaderChanged(NodeID?, Term)
     /// Until when this node may run resources; nil: not any more. The agent must stop by itself at that instant.
     case leaseChanged(Instant?)
+    /// Leader: `provenLeaseEnd(of:)` has become known for this node.
+    case leaseLapsed(NodeID)
     /// A peer's state changed.
     case peer(NodeID, PeerState)
     /// A peer runs as a new incarnation.
@@ -83,6 +85,8 @@ public enum Event: Hashable, Sendable {
     case votersChanged(ListedVoters, isCommitted: Bool)
     /// This node's branch is on the disk: the agent has to start anew.
     case beginsAnew
+    /// This node's branch is on the disk, and it continues on it without a restart.
+    case branchBegan
     /// This node met another branch and gives its own up: it stops everything, keeps its log for reading, and starts anew
     /// with an empty store in that branch.
     case branchLost(to: BranchMark)

@@ -65,7 +65,9 @@ extension NodeCore {
     /// Whether the applied configuration is known to name all members; until then it may be older than the disk's.
     public var knowsItsPeers: Bool { contacts.nodes.isEmpty }
     /// Whether the applied state is at least as new as that of every earlier incarnation of this node.
-    public var hasReplayedLog: Bool { knowsItsPeers || isPastStoredLog }
+    public var hasReplayedLog: Bool { knowsItsPeers || isPastStoredLog || claims.usesStoredState }
+    /// The virtual IPs that this node serves without an instruction of a leader.
+    public var claimedAddresses: Set<ResourceName> { claims.published.addresses }
 
     /// Whether the leader still plans as if a disturbed node kept its resources.
     public func isSpared(_ node: NodeID) -> Bool { recovery?.sparedNodes.contains(node) ?? false }

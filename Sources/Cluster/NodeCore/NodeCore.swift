@@ -65,6 +65,7 @@ public struct NodeCore: Sendable {
     var disk: DiskWatch = DiskWatch()
     var circumstances: CircumstanceTracker = CircumstanceTracker()
     var retention: VirtualIPRetention = VirtualIPRetention()
+    var claims: AddressClaims = AddressClaims()
     var departure: Departure = Departure()
 
     /// Whether the kernel silences virtual IPs without a lease, so that they may stay configured; set before `start`.
@@ -165,7 +166,13 @@ public struct NodeCore: Sendable {
     ) {
         guard !levelGate.isTooOld else { return }
         self.wallClock = wallClock
+        if !claims.intercept(input, now: now, into: &effects) { route(input, now: now, into: &effects) }
+        finishInput(now: now, into: &effects)
+    }
+
+    private mutating func route(_ input: NodeInput, now: Instant, into effects: inout [NodeEffect]) {
         switch input {
+        case .addressesProbed: break
         case .tick: tick(now: now, into: &effects)
         case .message(let message, let from): receive(message, from: from, now: now, into: &effects)
         case .peerSession(let peer, let incarnation, let session, let level):
@@ -223,7 +230,6 @@ public struct NodeCore: Sendable {
             step(.actAlone(voters, branchID: branchID), now: now, into: &effects)
         case .leave: beginLeaving(now: now, into: &effects)
         }
-        finishInput(now: now, into: &effects)
     }
 
     /// What any input may have made due.
@@ -231,6 +237,7 @@ public struct NodeCore: Sendable {
         updateHeardElsewhere(now: now, into: &effects)
         proposeHousekeeping(now: now, into: &effects)
         pollFences(now: now, into: &effects)
+        reviewClaims(now: now, into: &effects)
         leaveIfDone(now: now, into: &effects)
         if !executor.needsFormerDefinition, snapshots.takeOutdated() { consensus.isSnapshotDue = true }
         updateDeadline()
@@ -239,6 +246,7 @@ public struct NodeCore: Sendable {
     private mutating func updateDeadline() {
         let others: Instant? = .earliest(quorumFencing.deadline, fences.deadline, timers.deadline, disk.deadline)
         nextDeadline = .earliest(consensus.nextDeadline, recovery?.nextDeadline, executor.nextDeadline, others)
+        nextDeadline = .earlier(nextDeadline, claims.deadline)
     }
 
     private mutating func tick(now: Instant, into effects: inout [NodeEffect]) {

@@ -27,6 +27,8 @@ package struct NodeFaults: Hashable, Sendable {
     @Planted package var forgetKnownAnswers: Bool
     /// Leadership, fence races and merges disregard which node serves; in every build, because old seeds need it.
     package var ignoreWhoServes: Bool = false
+    /// There are no pledges and no claims; in every build, because old seeds need it.
+    package var needsLeaderToKeep: Bool = false
 
     /// All off.
     package init() {}

@@ -28,6 +28,8 @@ public enum NodeInput: Sendable {
     case health(HealthReport)
     /// Something happened to a resource that its monitor should see now.
     case check(ResourceName)
+    /// Whether another host answers for each virtual IP of `probeAddresses` that could be probed.
+    case addressesProbed([ResourceName: Bool])
     /// This node's own addresses.
     case addresses([IPAddress])
     /// The resources that another cluster manager on this node manages, with its name.
@@ -136,6 +138,10 @@ public enum NodeEffect: Sendable {
     case suspendVirtualIPs
     /// Until then virtual IPs stay configured and their connections open, even if the lease is over.
     case retain(until: Instant)
+    /// There is no lease, but until then the virtual IPs answer that were started since it ended.
+    case serveClaims(until: Instant)
+    /// Probe the networks of these virtual IPs for other owners, and answer by `addressesProbed`.
+    case probeAddresses([Resource])
     /// Until then the guard kills no leased process, even if the lease is over.
     case deferKills(until: Instant)
     /// Repeat the announcements of addresses that are here, or do not any more: a node that is being powered off may
@@ -230,6 +236,12 @@ public enum NodeEvent: Hashable, Sendable {
     case stopsWithAll
     /// Another history of the cluster goes on; this node gives its own up.
     case branchLost(to: BranchMark)
+    /// This node continues alone on a new branch, without a restart.
+    case branchBegan
+    /// It serves a virtual IP without a quorum, because the other nodes are off or no other host answers for it.
+    case claimed(ResourceName, byPower: Bool)
+    /// It has removed such an address; `isYielded` if another host answers for it.
+    case claimEnded(ResourceName, isYielded: Bool)
     /// Why the node cannot write its log and steps aside; nil when it takes part again.
     case storage(fault: String?)
     /// The lease ended without being renewed.

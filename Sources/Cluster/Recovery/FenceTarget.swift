@@ -90,7 +90,9 @@ struct FenceTarget {
     private var leaseOverAt: Instant? {
         if case .lost(let end, _)? = view.liveness { return end }
         guard !view.holdsLease, let deniedSince: Instant = view.deniedSince else { return nil }
-        return deniedSince + RecoveryLimits.longestLease
+        // Pledges may have extended the lease of an earlier incarnation after the denial.
+        let pledged: Instant? = view.provenLeaseEnd ?? view.presentSince.map { $0 + RecoveryLimits.longestLease }
+        return max(deniedSince + RecoveryLimits.longestLease, pledged ?? deniedSince)
     }
 }
 

@@ -332,17 +332,7 @@ extension NodeExecutor {
         assert(kind != .start || lease.isHeld, "a resource starts without a lease")
         assert(kind != .start || sheet != nil || faults.resumeWithoutSheet, "a resource starts without a sheet")
         let resource = kind == .monitor ? monitored(cell) : cell.resource
-        let settings = resource.operations
-        let timeout =
-            switch kind {
-            case .start, .reload: settings.startTimeout.duration
-            case .notify: (settings.notifyTimeout ?? settings.startTimeout).duration
-            case .stop: settings.stopTimeout.duration
-            case .probe where cell.isDown && !cell.isProbeDue:
-                (settings.stoppedMonitor?.timeout ?? settings.monitorTimeout).duration
-            case .probe, .monitor: settings.monitorTimeout.duration
-            case .kill: ExecutorLimits.killTimeout
-            }
+        let timeout: Duration = cell.timeout(of: kind, resource.operations)
         var operation = Operation(id: nextOperation, kind: kind, resource: resource, timeout: timeout)
         operation.isRequested = isRequested
         operation.leavesRunning = kind == .stop && isAbandoned(cell)
@@ -367,6 +357,18 @@ extension NodeExecutor {
 }
 
 extension ResourceCell {
+    fileprivate func timeout(of kind: OperationKind, _ settings: OperationSettings) -> Duration {
+        switch kind {
+        case .start, .reload: settings.startTimeout.duration
+        case .notify: (settings.notifyTimeout ?? settings.startTimeout).duration
+        case .stop: settings.stopTimeout.duration
+        case .probe where isDown && !isProbeDue:
+            (settings.stoppedMonitor?.timeout ?? settings.monitorTimeout).duration
+        case .probe, .monitor: settings.monitorTimeout.duration
+        case .kill: ExecutorLimits.killTimeout
+        }
+    }
+
     /// Whether it runs, or is about to, under an epoch that was stopped here.
     fileprivate var runsClosedEpoch: Bool {
         switch phase {

@@ -41,6 +41,12 @@ extension NodeExecutor {
         voidUnlessKept(into: &effects)
     }
 
+    mutating func take(_ new: Claims, into effects: inout [ExecutorEffect]) -> Bool {
+        claims = new
+        if lease.endedAt != nil || lease.isQuorumTimeoutOver { voidUnlessKept(into: &effects) }
+        return true
+    }
+
     /// Stops what ran on without a lease.
     mutating func endPatience(into effects: inout [ExecutorEffect]) {
         if lease.isRetaining { endRetention(into: &effects) }
@@ -67,7 +73,7 @@ extension NodeExecutor {
         cell.wanted = nil
         cell.isVoid = !cell.isDown && cell.phase != .unprobed
         if case .pausing = cell.phase { cell.close(.stopped) }
-        if let operation = cell.operation, !operation.isCancelled, Self.isCutShort(operation.kind) {
+        if let operation = cell.operation, !operation.isCancelled, operation.kind.isCutShort {
             cell.operation?.isCancelled = true
             effects.append(.cancel(operation: operation.id))
         }
@@ -103,9 +109,10 @@ extension NodeExecutor {
         return kept
     }
 
-    /// Whether a resource is unmanaged and therefore exempt from `no-quorum-policy`: nothing would start it again.
+    /// Whether a resource is exempt from `no-quorum-policy`: it is claimed, or nothing would start it again.
     func isFrozen(_ name: ResourceName) -> Bool {
-        (isInMaintenance || unmanaged.contains(name) || isManagedElsewhere(name)) && !leaving
+        (isInMaintenance || unmanaged.contains(name) || isManagedElsewhere(name) || claims.addresses.contains(name))
+            && !leaving
             && circumstances.clusterLevel >= GraceTimes.protocolLevel
     }
 
@@ -125,10 +132,12 @@ extension NodeExecutor {
         if case .virtualIP = cell.resource.kind { return true }
         return configuration.requirement(of: name, in: graph) != .nothing
     }
+}
 
+extension OperationKind {
     /// Whether an operation is not worth waiting for when the resource has to stop at once.
-    private static func isCutShort(_ kind: OperationKind) -> Bool {
-        switch kind {
+    fileprivate var isCutShort: Bool {
+        switch self {
         case .start, .monitor, .notify, .reload: true
         case .probe, .stop, .kill: false
         }

@@ -8,6 +8,7 @@ extension NodeExecutor {
     /// The state of a resource for notify scripts; nil while it is unknown, changing or unmanaged.
     public func notifyState(of name: ResourceName, now: Instant) -> NotifyState? {
         guard let cell: ResourceCell = cells[name], !isHandsOff(name, cell) else { return nil }
+        if claims.addresses.contains(name) { return .master }
         switch cell.phase {
         case .running where cell.isSuspended:
             return lease.endedAt.flatMap { now >= $0 + Self.toleratedSuspension ? .fault : nil }

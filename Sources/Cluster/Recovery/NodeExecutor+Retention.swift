@@ -38,7 +38,7 @@ extension NodeExecutor {
     mutating func endRetention(into effects: inout [ExecutorEffect]) {
         lease.endRetention()
         if isReturning, !leaving { return }
-        if !lease.isHeld { effects.append(.dropAllVirtualIPs) }
+        if !lease.isHeld, claims.addresses.isEmpty { effects.append(.dropAllVirtualIPs) }
         let suspended: [ResourceName] = names.filter { cells[$0]?.isSuspended == true && !isFrozen($0) }
         let ended: Set<ResourceName> = Precedence.reached(from: suspended) {
             graph?.mandatoryFollowers(of: $0, on: node) ?? []
@@ -72,6 +72,7 @@ extension NodeExecutor {
     /// Whether a resource that was found running waits for the leader's decision.
     func awaitsDecision(on cell: inout ResourceCell, _ pass: inout Pass) -> Bool {
         if sheet != nil { return isTolerated(cell.resource.name) }
+        if claims.addresses.contains(cell.resource.name) { return cell.adoptableUntil != nil }
         if isReturning || cell.resource.multipleActive == .block && !cell.isSuspended { return true }
         let needsQuorum: Bool = needsLease(cell.resource.name) || configuration?.properties.withoutQuorum == .stop
         if probesDecide, !needsQuorum { return cell.adoptableUntil != nil }

@@ -48,6 +48,7 @@ public struct NodeExecutor: Sendable {
     var names: [ResourceName] = []
     var lease: NodeLease = NodeLease()
     @Indirect var circumstances: NodeCircumstances = NodeCircumstances()
+    var claims: Claims = Claims()
     var sheets: SheetGate
     var permitWaits: PermitWaits = PermitWaits()
     /// Whether the former agent left its resources running, and no leader has taken charge since.
@@ -88,24 +89,7 @@ public struct NodeExecutor: Sendable {
     ///   - now: The present moment; never earlier than in the call before.
     ///   - effects: What to do, appended in order.
     public mutating func receive(_ input: ExecutorInput, now: Instant, into effects: inout [ExecutorEffect]) {
-        var changed = false
-        // Whatever comes in, it comes in after the lease ended: the order in which the shell noticed must not matter.
-        if lease.hasLapsed(at: now) {
-            endLease(now: now, into: &effects)
-            changed = true
-        }
-        if lease.isRetentionDue(at: now) {
-            endRetention(into: &effects)
-            changed = true
-        }
-        while lease.advanceStopStage(now: now) {
-            voidUnlessKept(into: &effects)
-            changed = true
-        }
-        if lease.isQuorumTimeoutDue(at: now), !freezesWithoutQuorum {
-            endPatience(into: &effects)
-            changed = true
-        }
+        var changed: Bool = expireTimers(now: now, into: &effects)
         switch input {
         case .sheet(let sheet, _): changed = take(sheet) || changed
         case .lease(let until, let term): changed = takeLease(until, term: term, now: now, into: &effects) || changed
@@ -113,7 +97,7 @@ public struct NodeExecutor: Sendable {
             changed = take(configuration, version, now: now) || changed
             if !lease.isHeld {
                 // Unless the kernel silences what an earlier agent left, it must be gone before a lease lets it be reached.
-                if !lease.isRetaining, !isReturning { effects.append(.dropAllVirtualIPs) }
+                if !lease.isRetaining, !isReturning, claims.addresses.isEmpty { effects.append(.dropAllVirtualIPs) }
                 voidUnlessKept(into: &effects)
             }
         case .probeRequests(let requests):
@@ -125,6 +109,7 @@ public struct NodeExecutor: Sendable {
         case .processExited(let resource, let start, let reason):
             changed = takeExit(of: resource, startedBy: start, reason: reason, now: now, into: &effects) || changed
         case .touched(let resource): changed = lookAgain(at: resource) || changed
+        case .claims(let new): changed = take(new, into: &effects)
         case .applied(let index):
             changed = changed || index > applied
             applied = max(applied, index)
@@ -150,13 +135,35 @@ public struct NodeExecutor: Sendable {
         nextDeadline = .earlier(lease.deadline(freezes: freezesWithoutQuorum), .earlier(cellDeadline, outbox.deadline))
     }
 
+    /// Runs before every input, so that the order in which the shell noticed them does not matter.
+    private mutating func expireTimers(now: Instant, into effects: inout [ExecutorEffect]) -> Bool {
+        var changed = false
+        if lease.hasLapsed(at: now) {
+            endLease(now: now, into: &effects)
+            changed = true
+        }
+        if lease.isRetentionDue(at: now) {
+            endRetention(into: &effects)
+            changed = true
+        }
+        while lease.advanceStopStage(now: now) {
+            voidUnlessKept(into: &effects)
+            changed = true
+        }
+        if lease.isQuorumTimeoutDue(at: now), !freezesWithoutQuorum {
+            endPatience(into: &effects)
+            changed = true
+        }
+        return changed
+    }
+
     /// The sheet that is followed; nil since the last lease ended.
     var sheet: OrderSheet? { sheets.current }
 
     /// Whether something may still run under a definition that the configuration has replaced.
     public var needsFormerDefinition: Bool { redefined.contains { cells[$0.name]?.mayRun(unlike: $0) == true } }
 
-    private var freezesWithoutQuorum: Bool { configuration?.properties.withoutQuorum == .freeze }
+    private var freezesWithoutQuorum: Bool { configuration?.properties.withoutQuorum == .freeze || claims.sparesAll }
 
     /// Whether the node has probed all that its first lease would revive; below protocol level 4, everything.
     ///

@@ -21,6 +21,8 @@ struct NodeView {
     private(set) var presentSince: Instant?
     /// Since when it is lost; nil while it is not.
     private(set) var lostSince: Instant?
+    /// By when its last lease had ended, if that was proven while it was lost.
+    private(set) var provenLeaseEnd: Instant?
     /// The newest report of the newest session.
     @Indirect private(set) var report: NodeReport?
     private var reported: [ResourceName: ResourceReport] = [:]
@@ -62,6 +64,7 @@ struct NodeView {
         defer { wasPresent = wasPresent || present != nil }
         let before = present
         liveness = new
+        if case .lost(let end, _) = new { provenLeaseEnd = end } else if holdsLease { provenLeaseEnd = nil }
         lostSince = isLost ? lostSince ?? now : nil
         if before?.session != present?.session { presentSince = present == nil ? nil : now }
         guard case .alive(let incarnation, let session, let holdsLease) = new else { return }
@@ -89,6 +92,15 @@ struct NodeView {
         reported = Dictionary(new.resources.map { ($0.resource, $0) }, uniquingKeysWith: { _, last in last })
         if let sent { self.sent?.answered = new.answers(sent.sheet) }
         return true
+    }
+
+    /// What a resource waits for while the end of this lost node's lease is not proven.
+    func unprovenLease(of node: NodeID, _ round: inout Round) -> BlockReason {
+        // Timed pledges are over by then.
+        let overdue: Instant = (lostSince ?? round.now) + RecoveryLimits.longestLease * 2
+        guard round.now < overdue else { return .mayBeKept(node) }
+        round.wake(at: overdue)
+        return .waitsForLease(node)
     }
 
     /// Whether the newest report is from before the node was lost.

@@ -107,6 +107,8 @@ public enum ExecutorInput: Sendable {
     case processExited(ResourceName, startedBy: UInt64, reason: String)
     /// Somebody else may have started a resource that was down here: it is looked at again.
     case touched(ResourceName)
+    /// What the node serves without a quorum has changed.
+    case claims(Claims)
     /// The log has been applied up to there; told when `NodeExecutor.awaitedEntry` is reached.
     case applied(LogIndex)
     /// The node shall leave: its resources go to others.

@@ -17,7 +17,7 @@ extension RecoveryCore {
         if let report = nodes.values[index].report {
             let sheet: UInt64? = withdrawals.firstSheet(without: resource, assignment)
             let isStopped = isStopped(resource, known, assignment, accordingTo: report, withdrawnBy: sheet, round.state)
-            if isStopped, !wasFoundAsCopy(resource, assignment, report) { return nil }
+            if isStopped, !report.foundAsInstance(resource, assignment) { return nil }
         }
         switch liveness {
         case .alive(let incarnation, _, _):
@@ -58,17 +58,10 @@ extension RecoveryCore {
         return report.sheetTerm == term && report.sheetSequence >= sheet
     }
 
-    /// Whether a later start of the agent found a resource under the name of its copy there, since it has been cloned, or was
-    /// when that agent last knew: it was started to run alone, and still does.
-    private func wasFoundAsCopy(_ resource: ResourceName, _ assignment: Assignment, _ report: NodeReport) -> Bool {
-        guard report.incarnation > assignment.incarnation else { return false }
-        return report.resources.contains { !$0.state.isDown && UnitName.resource(ofCopy: $0.resource) == resource }
-    }
-
     private func activityOnLostNode(
         _ resource: ResourceName,
         _ assignment: Assignment,
-        leaseOverAt: Instant,
+        leaseOverAt: Instant?,
         _ round: inout Round
     ) -> BlockReason? {
         let node = assignment.node
@@ -85,6 +78,7 @@ extension RecoveryCore {
         case .lease where round.state.mayBeFrozen(assignment) && !isAddress(resource, configuration):
             return untilProvenOff(node, assignment.incarnation, &round)
         case .lease:
+            guard let leaseOverAt else { return nodes[node]?.unprovenLease(of: node, &round) ?? .waitsForLease(node) }
             var over = max(leaseOverAt + (faults.forgetGrace ? .zero : grace), recoverByLeaseAt)
             // Where a watchdog is the last to end it, it has its time from the end of the lease on.
             if !graph.groups.isIndependentAddress(resource) {
@@ -114,5 +108,13 @@ extension RecoveryCore {
     func isAddress(_ resource: ResourceName, _ configuration: ClusterConfiguration) -> Bool {
         if case .virtualIP = configuration.resource(named: resource)?.kind { return true }
         return false
+    }
+}
+
+extension NodeReport {
+    /// Whether a later incarnation found a resource as a clone instance, although it was started before it was cloned.
+    fileprivate func foundAsInstance(_ resource: ResourceName, _ assignment: Assignment) -> Bool {
+        incarnation > assignment.incarnation
+            && resources.contains { !$0.state.isDown && UnitName.resource(ofCopy: $0.resource) == resource }
     }
 }

@@ -14,6 +14,7 @@ extension RecoveryCore {
     mutating func surveyProbes(_ round: inout Round) {
         let state: ClusterState = round.state
         guard state.probesDecide else { return }
+        round.claimant = absences.possibleClaimant(besides: leader, electedAt: recoverByLeaseAt, &round)
         let online: [(node: Node, view: NodeView)] = state.configuration.nodes.compactMap { node in
             isHeard(node.id, state) && !isBeingFenced(node.id, state) ? nodes[node.id].map { (node, $0) } : nil
         }
@@ -88,6 +89,9 @@ extension RecoveryCore {
                 // `adoptionCandidates` has refused what an earlier incarnation started, or placement has withdrawn it.
                 if !isAtHome(given, node) || withdrawals.contains(unit, given) { return .stop }
             } else if activity(of: unit, given, &round) != nil {
+                // A claimed address serves clients until its former node is known to.
+                let isServed: Bool = isHeard(given.node, state) && report(of: unit, on: given.node)?.state == .running
+                if resource.isAddress, state.configuration.properties.lastNodeServes == true, !isServed { return .wait }
                 // An address that was removed by hand is still stopped on its former node.
                 let isReleasing: Bool = resource.isAddress && report(of: unit, on: given.node)?.state == .stopping
                 return isHeard(given.node, state) && (isReleasing || isProbing(unit, on: given.node, state))
@@ -183,6 +187,7 @@ extension RecoveryCore {
 
     /// Why a unit must not be assigned yet.
     func probeObstacle(to unit: ResourceName, _ round: Round) -> BlockReason? {
+        if let node = round.claimant, isAddress(unit, round.state.configuration) { return .waitsForLease(node) }
         if survey.isQuiet { return nil }
         if let reason: BlockReason = survey.obstacle(to: unit), !faults.startBeforeProbes { return reason }
         // Any instance of a clone counts, because it may use up `clone-max` or `promoted-max`.

@@ -250,6 +250,8 @@ struct Round {
     var standing: Standing?
     /// What a restarted agent may still adopt: it counts as running, and is left where it is.
     var adoptable: Set<ResourceName> = []
+    /// A node that may serve virtual IPs without an assignment.
+    var claimant: NodeID?
     /// What each node found running and must stop.
     var unwanted: [NodeID: [ResourceName]] = [:]
     /// What runs and is left where it is, until it is known where its prerequisites run.

@@ -66,7 +66,7 @@ extension RecoveryNotice {
             .waitsForAdoption:
             return false
         case .multipleActive, .waitsForFence, .needsFenceDevice, .needsConfirmation, .waitsForLease, .stopFailed,
-            .probeFailed, .strays, .pausesAfterFailure, .leftAfterFailure, .leftRunning, .managedElsewhere:
+            .probeFailed, .strays, .pausesAfterFailure, .leftAfterFailure, .leftRunning, .managedElsewhere, .mayBeKept:
             return true
         }
     }
@@ -82,6 +82,8 @@ public enum BlockReason: Hashable, Sendable {
     case needsConfirmation(NodeID)
     /// It may be active on a lost node until that node's lease and grace are over.
     case waitsForLease(NodeID)
+    /// A lost node may keep its lease with pledges, such as those of voters that left; only its death ends the wait.
+    case mayBeKept(NodeID)
     /// It is being stopped there first.
     case waitsForStop(NodeID)
     /// Its stop there waits for requests in flight.

@@ -41,5 +41,5 @@ public enum NodeLiveness: Hashable, Sendable {
     ///   - leaseOverAt: When the last lease that it can hold is over on every clock, rate errors included and without
     ///     grace.
     ///   - heard: The incarnation that is heard all the same; nil for silence.
-    case lost(leaseOverAt: Instant, heard: Incarnation? = nil)
+    case lost(leaseOverAt: Instant?, heard: Incarnation? = nil)
 }

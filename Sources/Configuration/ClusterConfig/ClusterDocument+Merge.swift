@@ -21,9 +21,12 @@ extension ClusterDocument {
         // A file for another cluster is refused as such, not for its secrets.
         if file.name.isEmpty || file.name == current.name { result = try fillingStoredSecrets(file, from: current) }
         if merges { result = merging(result, into: current) }
-        // Setup sets it, so files that were written before the cluster do not name it.
+        // Setup sets these, so files that were written before the cluster do not name them.
         if !propertySettings.contains(where: { $0.name == "heartbeat-fallback" }) {
             result.properties.heartbeatFallback = current.properties.heartbeatFallback
+        }
+        if !propertySettings.contains(where: { $0.name == "last-node-serves" }) {
+            result.properties.lastNodeServes = current.properties.lastNodeServes
         }
         if format > 1 { result = OperatorState.keeping(of: current, in: result, except: namedState) }
         return OperatorState.continuingDrains(of: current, in: result)

@@ -64,13 +64,6 @@ public struct ImportedVirtualIPs: Sendable {
             guard let target: ResourceName = builder.add(group, election, &report) else { continue }
             attached.add(tracked, of: group, to: target, &report)
         }
-        if nodeCount == 2, existing.fenceDevices.isEmpty,
-            let origin: Origin = addressGroups.first?.members[0].instance.origin
-        {
-            let reason: String = "one of two nodes continues alone only after it has fenced the other"
-            let remedy: String = "add fence devices or a witness, or set stonith-enabled=false (docs/guide/quorum.md)"
-            report.add(.warning, origin, "two nodes", reason, remedy)
-        }
         resources = builder.resources
         groups = builder.groups
         locations = builder.locations

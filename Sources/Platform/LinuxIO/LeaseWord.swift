@@ -37,7 +37,7 @@ public final class LeaseWord: Sendable {
         guard let address = haven_map_shared(number, size, writable ? 1 : 0) else {
             throw SystemError(call: "mmap", subject: path, code: haven_errno())
         }
-        return LeaseWord(page: address.bindMemory(to: Atomic<Int64>.self, capacity: 4))
+        return LeaseWord(page: address.bindMemory(to: Atomic<Int64>.self, capacity: 5))
     }
 
     /// The end of the lease, or nil for none; only a process that mapped for writing may set it.
@@ -74,6 +74,14 @@ public final class LeaseWord: Sendable {
     public var killDeadline: Instant {
         get { Instant(nanoseconds: page[3].load(ordering: .acquiring)) }
         set { page[3].store(newValue.nanoseconds, ordering: .releasing) }
+    }
+
+    /// Until when claimed virtual IPs answer without a lease.
+    ///
+    /// Only a process that mapped for writing may set it.
+    public var claimsEnd: Instant {
+        get { Instant(nanoseconds: page[4].load(ordering: .acquiring)) }
+        set { page[4].store(newValue.nanoseconds, ordering: .releasing) }
     }
 
     /// When connections to virtual IPs must end: the later of `end` and `retention`.

@@ -158,14 +158,14 @@ public struct NodeGuard: ~Copyable {
     }
 
     private mutating func removeAddresses(_ addresses: Set<IPAddress>, now: Instant) -> Bool {
-        guard !addresses.isEmpty else { return false }
+        guard !addresses.isEmpty, word.claimsEnd + Self.delay <= now else { return false }
         do throws(SystemError) {
             let held = try route.addresses().filter { addresses.contains($0.address) }
             let retained: Set<IPAddress> = held.isEmpty ? [] : retainedAddresses(now: now)
             // A routing daemon would keep announcing a silenced address on `lo`.
             for address in held where address.isOnLoopback || !retained.contains(address.address) {
                 // The agent may have a lease again since the list was made.
-                guard leaseEnd(after: Clock.monotonic()) == nil else { return true }
+                guard leaseEnd(after: Clock.monotonic()) == nil, word.claimsEnd <= now else { return true }
                 if try route.remove(address) == .made { say(.warning, "removed \(address) from this node") }
             }
             return !held.isEmpty

@@ -53,12 +53,12 @@ final class AddressNetwork {
     }
 
     /// Asks a link who else has an address.
-    func askForRivals(of address: IPAddress, on link: Link) throws(SystemError) {
+    func askForRivals(of address: IPAddress, from source: IPAddress? = nil, on link: Link) throws(SystemError) {
         let channel: Channel = Channel(link: link, family: address.family)
         if questions[channel] == nil {
             questions[channel] = Question(rivals: try RivalQuestion(on: link, family: address.family))
         }
-        questions[channel]?.rivals.ask(address)
+        questions[channel]?.rivals.ask(address, from: source)
     }
 
     /// Who else has answered since the last call.

@@ -11,6 +11,7 @@ final class AddressWorker {
         case follow([ResourceName: VirtualIP], floating: Set<IPAddress>)
         case findConflicts(VirtualIP, @Sendable ([AddressConflict]) -> Void)
         case findObstacle(VirtualIP, @Sendable (String?) -> Void)
+        case probeOwners([Resource])
         case announceAgain
         case keepAnnouncing(Bool)
         case shutDown
@@ -18,9 +19,11 @@ final class AddressWorker {
 
     private let addresses: AddressOperations
     private let running: RunningOperations
+    private let owners: OwnerProbes
 
     init(_ addresses: AddressOperations) {
         self.addresses = addresses
+        owners = OwnerProbes(addresses)
         running = RunningOperations(sink: addresses.sink)
     }
 
@@ -32,6 +35,7 @@ final class AddressWorker {
         case .follow(let configured, let floating): addresses.follow(configured, floating: floating)
         case .findConflicts(let virtual, let completion): addresses.findConflicts(with: virtual, completion: completion)
         case .findObstacle(let virtual, let completion): completion(addresses.obstacle(toStartOf: virtual))
+        case .probeOwners(let resources): owners.probe(resources)
         case .announceAgain: addresses.announceAgain()
         case .keepAnnouncing(let keeps): addresses.keepAnnouncing(keeps)
         case .shutDown: addresses.loop.stop()

@@ -12,6 +12,8 @@ public enum NetworkEvent: Hashable, Sendable {
     case conflict(AddressConflict)
     /// Parts of this node's list of long-lived connections, for all peers.
     case connections([ConnectionBucket])
+    /// Whether another host answers for each virtual IP of `probeOwners` that could be probed.
+    case probed([ResourceName: Bool])
     /// A line for the log.
     case warning(String)
 }

@@ -91,6 +91,9 @@ public final class ResourceRunner: Sendable {
         if !addresses.post(.findConflicts(virtual, completion)) { completion([]) }
     }
 
+    /// Probes the networks of virtual IPs for other owners; `NetworkEvent.probed` follows, unless the thread is busy.
+    public func probeOwners(of virtual: [Resource]) { _ = addresses.post(.probeOwners(virtual)) }
+
     /// Finds out why a start of a virtual IP would fail on this node; nil if nothing is in its way.
     public func findObstacle(to virtual: VirtualIP, completion: @escaping @Sendable (String?) -> Void) {
         if !addresses.post(.findObstacle(virtual, completion)) { completion(nil) }

@@ -34,7 +34,8 @@ enum EventText {
             "\(isCommitted ? "commits" : "takes") voters \(voters.index): "
                 + voters.set.voters.map { "n\($0.node.rawValue)#\($0.incarnation)" }.joined(separator: " ")
         case .mustStop(let reason): "must stop: \(reason)"
-        case .beginsAnew: "begins a branch"
+        case .beginsAnew, .branchBegan: "begins a branch"
+        case .leaseLapsed: nil
         case .branchLost(let mark): "gives its branch up for \(mark.id)"
         case .branchGaveWay(let mark): "hears that branch \(mark.id) gave way"
         case .left: "has left"

@@ -23,6 +23,7 @@ enum MessageText {
         case .appendAnswer(let body): "append t\(body.term): \(body.agreed) \(body.index)"
         case .snapshotPart(let body): "snapshot \(body.lastIndex) part \(body.offset)+\(body.data.count)/\(body.total)"
         case .snapshotAnswer(let body): "snapshot \(body.lastIndex) has \(body.received)"
+        case .pledge: "pledge"
         case .standNow(let body): "stand now t\(body.term)"
         }
     }

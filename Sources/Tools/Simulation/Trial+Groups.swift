@@ -4,7 +4,7 @@ import Primitives
 extension Trial {
     /// Seeds below it have no virtual IP that waits for its dependent.
     static let firstAddressGroupSeed: UInt64 = 7_100_000_000
-    /// Below this seed, leadership and splits disregard which node serves.
+    /// Below this seed, leadership and splits disregard which node serves, and nothing is kept without a leader.
     static let firstServingSeed: UInt64 = 8_000_000_000
     /// Seeds from here on draw from every feature.
     public static let firstCompleteSeed: UInt64 = firstServingSeed

@@ -27,6 +27,7 @@ extension Trial {
         simulator.upgrade(all: true, without: [])
         try waitUntilAllRuns(without: [], "L3", &simulator)
         if seed >= Self.firstManualSeed { try checkManualActions(&simulator) }
+        try KeepingCheck(simulator)?.run(&simulator)
     }
 
     private static func isFlapping(_ notice: RecoveryNotice) -> Bool {

@@ -114,7 +114,7 @@ public struct Trial: Sendable {
         options.drawRequests(seed: seed, isMixed: isMixed)
         options.drawAgents(seed: seed, isMixed: isMixed)
         options.drawBMCOutage(seed: seed)
-        options.prefersServingNodes = seed >= Self.firstServingSeed
+        options.drawKeeping(seed: seed, isMixed: isMixed)
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/internals/safety.md,
         // docs/guide/quorum.md), and nothing that rests on one history would mean anything. So controllers lie only

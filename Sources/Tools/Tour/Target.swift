@@ -38,7 +38,7 @@ public enum Target: String, CaseIterable, Sendable {
         case (.carrierLoss, .outage): 300
         case (.proxyLoss, .outage): 2000
         case (.switchReboot, .answerAfterCarrier), (.powerOff, .resetAfterTakeover): 1000
-        case (.idleLeaderLoss, .pause) where profile != .wan: 400
+        case (.idleLeaderLoss, .pause): 50
         case (.blip, .fences), (.blip, .restarts): 0
         case (.powerOff, .outage), (.linkDown, .outage), (.hang, .outage), (.blip, .outage): profile == .wan ? nil : 800
         // A node that is off is fenced at once; one that is on gets the fence grace first.

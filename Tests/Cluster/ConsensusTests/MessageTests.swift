@@ -59,7 +59,7 @@ struct MessageTests {
             ),
             (
                 .heartbeatAck(HeartbeatAck(term: 2, echo: 9, remaining: 480_000_000)),
-                "0d 0000000000000002 0000000000000009 000000001c9c3800 00"
+                "0d 0000000000000002 0000000000000009 000000001c9c3800 00 00 00 ffff"
             ),
             (
                 .preVote(VoteRequest(term: 3, last: last, isTransfer: false)),
@@ -97,6 +97,10 @@ struct MessageTests {
                 "0a 0000000000000003 0000000000000001 0000000000000007 00000004"
             ),
             (.standNow(StandNow(term: 3)), "0b 0000000000000003"),
+            (
+                .pledge(Pledge(echo: 9, length: .milliseconds(480), voters: ListedVoters(index: 6, set: set))),
+                "0f 0000000000000009 01e0 0000000000000006 0000000000000006\(zeros)"
+            ),
         ]
     }()
 
@@ -131,6 +135,15 @@ struct MessageTests {
         }
     }
 
+    @Test
+    func `An acknowledgement reports pledges from level 5`() throws {
+        var ack = HeartbeatAck(term: 2, echo: 9, remaining: 0)
+        (ack.pledges.recent, ack.pledges.standing, ack.pledges.uptime) = ([NodeID(1), NodeID(3)], [NodeID(2)], 258)
+        let older = bytes(of: .heartbeatAck(ack), level: 4)
+        #expect(older.count == 26 && bytes(of: .heartbeatAck(ack)) == older + [2, 1, 3, 1, 2, 1, 2])
+        #expect(try parse(bytes(of: .heartbeatAck(ack))) == .heartbeatAck(ack))
+    }
+
     @Test(arguments: 1..<11)
     func `All other messages are the same at both levels`(position: Int) throws {
         let message = Self.golden[position].0
@@ -138,7 +151,7 @@ struct MessageTests {
         #expect(try parse(bytes(of: message, level: 1), level: 1) == message)
     }
 
-    @Test(arguments: 0..<11)
+    @Test(arguments: 0..<12)
     func `Each kind of message has exactly these bytes`(position: Int) throws {
         let (message, text) = Self.golden[position]
         let hex = text.filter { $0 != " " }
@@ -146,7 +159,7 @@ struct MessageTests {
         #expect(try parse(try #require(Hex.decode(hex))) == message)
     }
 
-    @Test(arguments: 0..<11)
+    @Test(arguments: 0..<12)
     func `Every shorter message is truncated and every longer one has bytes left over`(position: Int) {
         let whole = bytes(of: Self.golden[position].0)
         for count in 0..<whole.count {
@@ -155,7 +168,7 @@ struct MessageTests {
         #expect(throws: WireError.trailing) { try parse(whole + [0]) }
     }
 
-    @Test(arguments: 0..<11)
+    @Test(arguments: 0..<12)
     func `Changed bytes are refused or understood, and what is understood has those bytes`(position: Int) {
         let whole = bytes(of: Self.golden[position].0)
         var random = SeededGenerator(seed: UInt64(position))
@@ -216,7 +229,7 @@ struct MessageTests {
     }
 
     /// Eight bytes at every place set to the highest number: terms and indexes that arithmetic would run over.
-    @Test(arguments: 0..<11)
+    @Test(arguments: 0..<12)
     func `The highest numbers neither parse as terms nor make a core trap`(position: Int) {
         let whole = bytes(of: Self.golden[position].0)
         for start in 1..<whole.count {

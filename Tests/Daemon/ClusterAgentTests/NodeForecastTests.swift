@@ -99,10 +99,10 @@ struct NodeForecastTests {
     @Test
     func `Half of the voters needs proof that the others are dead`() {
         var configuration = state.configuration
-        func half(_ unproven: [NodeID], keepsLeader: Bool = false) -> QuorumOutlook {
-            QuorumOutlook(configuration, voters: 2, gone: 1, unproven: unproven, keepsLeader: keepsLeader)
+        func half(_ unproven: [NodeID], keepsLeases: Bool = false) -> QuorumOutlook {
+            QuorumOutlook(configuration, voters: 2, gone: 1, unproven: unproven, keepsLeases: keepsLeader)
         }
-        #expect([half([]), half([a]), half([a], keepsLeader: true)] == [.kept, .lost, .frozen])
+        #expect([half([]), half([a]), half([a], keepsLeases: true)] == [.kept, .lost, .frozen])
         configuration.nodes.removeLast()
         #expect(half([a]) == .alone)
         configuration.properties.stonithEnabled = true

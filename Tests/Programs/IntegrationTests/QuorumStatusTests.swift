@@ -24,7 +24,7 @@ extension IntegrationTests {
             try cleanLeaves(cluster)
         }
 
-        /// The survivor keeps its address if it leads; otherwise its lease ends with the leader.
+        /// The survivor keeps what it has, and takes nothing.
         private func noDevice(_ cluster: TestCluster, losesLeader: Bool) throws {
             let (leader, follower): (String, String) = losesLeader ? ("ctl1", "ctl2") : ("ctl2", "ctl1")
             let (lost, survivor) = losesLeader ? (leader, follower) : (follower, leader)
@@ -33,9 +33,8 @@ extension IntegrationTests {
                 $0.place(of: "VirtualIP") == leader && $0.quorum.leader == leader && $0.quorum.isQuorate
             }
             try cluster.lab.power(.off, lost)
-            let half = losesLeader ? TestCluster.halfWithoutLease : TestCluster.half
             try cluster.waitUntilSaid(
-                ["Quorate: NO", half, "They cannot be powered off: no fence device for \(lost)"],
+                ["Quorate: NO", TestCluster.half, "They cannot be powered off: no fence device for \(lost)"],
                 by: survivor
             )
             try cluster.wait("only a survivor that leads has the address") {
@@ -68,15 +67,14 @@ extension IntegrationTests {
         /// The way to the power outlets is cut: requests vanish, and the fence waits until the way is there again.
         private func silentDevice(_ cluster: TestCluster) throws {
             try cluster.createOutlets(for: ["ctl1", "ctl2"], "login_timeout=3")
-            let half = cluster.status("ctl1")?.quorum.leader == "ctl1" ? TestCluster.half : TestCluster.halfWithoutLease
             // A fenced machine is switched on again; here its agent does not start by itself.
             try cluster.shell("ctl2", "chmod a-x /etc/haven/boot.d/havend")
             let rule = "chain output { type filter hook output priority 0; tcp dport 8470 drop; }"
             try cluster.shell("ctl1", "nft -f -", input: "table inet outage { \(rule); }")
             try cluster.lab.power(.off, "ctl2")
-            try cluster.waitUntilSaid(["Quorate: NO", half, "ctl2: being fenced"], by: "ctl1")
+            try cluster.waitUntilSaid(["Quorate: NO", TestCluster.half, "ctl2: being fenced"], by: "ctl1")
             let failure = "They cannot be powered off: the fence devices of ctl2 do not respond: outlets: "
-            try cluster.waitUntilSaid(["Quorate: NO", half, failure], by: "ctl1")
+            try cluster.waitUntilSaid(["Quorate: NO", TestCluster.half, failure], by: "ctl1")
             try cluster.shell("ctl1", "nft delete table inet outage")
             try cluster.waitUntilSaid(["Quorate: yes", "Votes: 1 of 1 heard, 1 needed"], by: "ctl1")
             try cluster.wait("it is switched on again") { try cluster.lab.host("ctl2").isOn }
@@ -203,7 +201,7 @@ extension IntegrationTests {
             )
             // The half without a leader has chosen a holder.
             try cluster.wait("one of \(others) says that it is half") {
-                try others.contains { try cluster.quorumStatus($0).contains(TestCluster.halfWithoutLease) }
+                try others.contains { try cluster.quorumStatus($0).contains(TestCluster.half) }
             }
             try cluster.lab.heal()
             try cluster.waitForVoters(Self.all)
@@ -229,7 +227,7 @@ extension IntegrationTests {
             for host in [leader, rest[0]] { try cluster.lab.power(.off, host) }
             let others = Array(rest.dropFirst())
             try cluster.wait("one of \(others) says that it is half") {
-                try others.contains { try cluster.quorumStatus($0).contains(TestCluster.halfWithoutLease) }
+                try others.contains { try cluster.quorumStatus($0).contains(TestCluster.half) }
             }
             for host in others { try cluster.waitUntilSaid(["Quorate: yes"], by: host) }
         }
@@ -248,10 +246,6 @@ extension TestCluster {
     /// What a node says that has half of the voters.
     fileprivate static let half =
         "Only half of the voters are reachable: resources keep running, but nothing is started or moved."
-    /// What it says instead where the leader was in the other half.
-    fileprivate static let halfWithoutLease =
-        "Only half of the voters are reachable and this node's lease has expired: its virtual IPs are down "
-        + "until quorum returns."
 
     /// The text of `haven quorum status`; empty while no agent answers.
     fileprivate func quorumStatus(_ host: String) throws -> String {

@@ -34,6 +34,9 @@ struct ClusterCommand: ParsableCommand {
         @Flag(help: "Start the agents on all nodes afterwards.")
         var start = false
 
+        @Flag(help: "Serve virtual IPs without a quorum, as keepalived does; two nodes without fence devices need it.")
+        var lastNodeServes: Bool = false
+
         @Option(help: "The cluster name (default: the first argument).")
         var name: String?
 
@@ -63,6 +66,7 @@ struct ClusterCommand: ParsableCommand {
                 name: name,
                 words: words,
                 roles: roles,
+                lastNodeServes: lastNodeServes,
                 start: start,
                 remoteShell: rsh,
                 session

@@ -135,6 +135,8 @@ struct CombinedImport {
         configuration.resources += imported.resources
         if !imported.groups.isEmpty { configuration.groups = (configuration.groups ?? []) + imported.groups }
         configuration.locations += imported.locations
+        // VRRP needs no quorum.
+        if !imported.resources.isEmpty { configuration.properties.lastNodeServes = true }
         configuration.checks = imported.checks.isEmpty ? nil : imported.checks
         configuration.notifyScripts = imported.notifyScripts.isEmpty ? nil : imported.notifyScripts
         for case .virtualIP(let virtual) in imported.resources.map(\.kind) { vrrpAddresses.insert(virtual.address) }

@@ -11,6 +11,7 @@ enum ClusterMembership {
         name: String?,
         words: [String],
         roles: [NodeName: NodeRole],
+        lastNodeServes: Bool,
         start: Bool,
         remoteShell: [String],
         _ session: Session
@@ -26,12 +27,19 @@ enum ClusterMembership {
         if nodes.isEmpty {
             throw CommandFailure(.usage, "no nodes specified; list them after the cluster name \"\(first)\"")
         }
-        let setup: Setup
+        var setup: Setup
         do throws(SetupError) {
             let planned = try PlannedNode.parse(nodes, roles: roles)
             setup = try Setup(name: first, nodes: planned, shell: shell(remoteShell), starts: start) { print($0) }
         } catch { throw CommandFailure(.usage, error.description) }
+        setup.lastNodeServes = lastNodeServes
         try reporting { () throws(SetupError) in try setup.run() }
+        if setup.nodes.count(where: \.role.votes) == 2, !lastNodeServes {
+            session.printError(
+                "note: two nodes fail over only with fence devices; for virtual IPs without them, set up with "
+                    + "--last-node-serves, or run: haven property set last-node-serves=true"
+            )
+        }
         if !start { session.print("start the agents with: haven cluster start --all") }
     }
 

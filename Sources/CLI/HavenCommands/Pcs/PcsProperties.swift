@@ -49,7 +49,8 @@ struct PcsProperties {
                 .usage,
                 "no-quorum-policy cannot be \"ignore\": two partitions that ignore each other run everything twice. "
                     + "Two nodes do not need it: one continues alone once it has fenced the other, or with "
-                    + "stonith-enabled=false. The policies are demote, stop, freeze and fence"
+                    + "stonith-enabled=false. With last-node-serves=true, virtual IPs need no quorum. "
+                    + "The policies are demote, stop, freeze and fence"
             )
         case ("stonith-action", "poweroff"): try store(name, "off")
         case ("stonith-watchdog-timeout", "0"), ("stonith-watchdog-timeout", "0s"):

@@ -50,7 +50,15 @@ enum QuorumText {
         let heard = view.voters.filter { $0.isHeard && $0.isForgetful != true }.count
         let missing = view.voters.filter { !$0.isHeard }
         var lines: [String] = []
-        if view.isHalf == true, view.holdsLease == false {
+        if let claimed: [ResourceName] = view.claimed {
+            lines.append(
+                "This node serves \(claimed.joined(separator: ", ")) without a quorum; nothing else is started or moved."
+            )
+        } else if view.isHalf != true, view.holdsLease == true {
+            lines.append(
+                "No quorum can take this node's resources: they keep running, but nothing is started or moved."
+            )
+        } else if view.isHalf == true, view.holdsLease == false {
             lines += [
                 "Only half of the voters are reachable and this node's lease has expired: its virtual IPs are "
                     + "down until quorum returns.",

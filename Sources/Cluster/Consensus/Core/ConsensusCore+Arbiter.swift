@@ -8,6 +8,16 @@ struct ArbiterAnswers: Hashable, Sendable {
     ///
     /// It is the question that counts: a node that was cut off after it had asked has the answer nonetheless.
     var newest: Instant
+
+    func vetoes(lostSince: Instant, _ timing: ConsensusTiming, now: Instant) -> Bool {
+        newest < lostSince || now - newest > timing.arbiterWindow
+            || since > lostSince && now - since < timing.arbiterReturn
+    }
+
+    /// An extended lease must bridge the time to the next answer, and end before the peer can continue alone.
+    func leaseLimit(_ timing: ConsensusTiming, now: Instant) -> Instant {
+        min(now + timing.lease, newest + timing.arbiterInterval + timing.lease.scaled(by: 3, over: 4))
+    }
 }
 
 /// The veto of an arbiter against going on alone.
@@ -26,10 +36,7 @@ extension ConsensusCore {
     /// was silent in between, after `arbiterReturn`.
     func isVetoed(lostSince: Instant) -> Bool {
         if settings.arbiters.isEmpty || faults.ignoreArbiter { return false }
-        guard let answers = own.arbiterAnswers, answers.newest >= lostSince,
-            clock - answers.newest <= timing.arbiterWindow
-        else { return true }
-        return answers.since > lostSince && clock - answers.since < timing.arbiterReturn
+        return own.arbiterAnswers?.vetoes(lostSince: lostSince, timing, now: clock) ?? true
     }
 
     /// Takes an answer; one to an older question than the newest answered one, or from the future, is none.

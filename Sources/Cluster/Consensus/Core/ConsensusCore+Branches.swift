@@ -2,31 +2,15 @@ public import Primitives
 
 /// Going on alone, and what follows when the others are met again (RULE 4.2-e).
 ///
-/// A session belongs to one branch for ever: who changes branches starts its agent anew. So it is enough to look at what
-/// the heartbeats of a session say.
+/// A session belongs to the branch that its heartbeats name. Only a founder changes it without a restart, and then sends
+/// nothing but heartbeats to the nodes that it has left behind.
 extension ConsensusCore {
     /// Why this node cannot go on alone; nil when it can.
     ///
     /// - Parameter confirmed: The nodes that an operator says are dead.
     /// - Returns: The first reason.
     public func objectionToActingAlone(confirmed: NodeSet) -> ActingAloneObjection? {
-        if isQuorate { return .quorate }
-        // Its leases go on, so it is the one that can go on without a break.
-        if let currentLeader, currentLeader != id { return .led(currentLeader) }
-        if isMeeting { return .meeting }
-        if isNewcomer || !takesPart { return .unfit }
-        if votingNodes.nodes.allSatisfy({ $0 == id }) { return .alone }
-        for node in votingNodes.nodes where node != id {
-            guard let slot = slot(of: node), case .alive = records[slot].state else {
-                if !confirmed.contains(node) && !isProvenDead(node) { return .unconfirmed(node) }
-                continue
-            }
-            if confirmed.contains(node) { return .heard(node) }
-            // A newcomer could not go on in this one's place, and nothing was committed with its help.
-            if !counts(at: slot) { continue }
-            if !isForeign(records[slot]), records[slot].lastPosition > log.last { return .knowsMore(node) }
-        }
-        return nil
+        ActingAloneObjection.first(for: self, confirmed: confirmed)
     }
 
     /// Whether all other voters are heard and have lost their disks.
@@ -35,12 +19,6 @@ extension ConsensusCore {
             && votingNodes.nodes.allSatisfy { node in
                 node == id || slot(of: node).map { records[$0].isHeard && !counts(at: $0) } ?? false
             }
-    }
-
-    private func isProvenDead(_ node: NodeID) -> Bool {
-        quorum.sets.allSatisfy { set in
-            set.voters.allSatisfy { $0.node != node || deaths.cover($0) }
-        }
     }
 
     /// An operator has this node go on alone.
@@ -57,14 +35,42 @@ extension ConsensusCore {
     mutating func considerActingAlone() {
         guard let lostSince = lossToActOn, !isVetoed(lostSince: lostSince) else { return }
         beginBranch(random.next(), [], yields: settings.yields)
+        // A peer that has sent no heartbeat in its session could mistake the new branch's messages for the old one's.
+        guard settings.usesPledges, !settings.startsAlone, records.allSatisfy({ $0.said != nil }) else { return }
+        own.nextVoters = ListedVoters(index: log.last.index, set: VoterSet(unlisted: [id]))
+        outbox.writes.branch = own.branchLeft.map { DurableBranch(mark: $0, voters: own.nextVoters) }
+    }
+
+    mutating func branchWritten() {
+        guard !own.hasLeft, let voters = own.nextVoters.take(), let mark = own.branchLeft.take() else {
+            return emit(.beginsAnew)
+        }
+        (branch, history) = (mark, VoterHistory(base: voters, committed: 0, log: [], snapshot: voters.index))
+        // The other branch does not ask this one before it serves, so there are no pledges to wait out.
+        quorum.sets = history.active
+        emit(.branchBegan)
+        for slot in records.indices { updateState(slot) }
+        election.deadline = clock + .nanoseconds(1)
+    }
+
+    private var mayActAlone: Bool {
+        settings.actsAlone && own.leaveBy == nil && takesPart && !isNewcomer && !isMeeting
+            && quorum.sets.allSatisfy { $0.count == 2 && $0.nodes.contains(id) }
+            && (settings.startsAlone || quorum.sets.allSatisfy { $0.incarnation(of: id) == incarnation })
+            && clock - own.togetherSince >= Self.leastTimeTogether
+    }
+
+    /// How long one of two unfenced nodes may extend its lease, because it will continue alone if its peer stays silent.
+    var leaseEndBeforeBranch: Instant? {
+        if own.nextVoters != nil { return clock + timing.lease }
+        let heard: Instant? = records.filter { votingNodes.contains($0.id) }.map(\.detector.silentSince).max()
+        guard mayActAlone, !settings.yields, clock - (heard ?? clock) > timing.heartbeatInterval else { return nil }
+        return settings.arbiters.isEmpty ? clock + timing.lease : own.arbiterAnswers?.leaseLimit(timing, now: clock)
     }
 
     /// Since when the other of two is lost, once this node would go on alone for it; nil while it would not.
     var lossToActOn: Instant? {
-        guard settings.actsAlone, own.leaveBy == nil, takesPart, !isNewcomer, !isQuorate, !isMeeting,
-            quorum.sets.allSatisfy({ $0.count == 2 && $0.incarnation(of: id) == incarnation }),
-            clock - own.togetherSince >= Self.leastTimeTogether
-        else { return nil }
+        guard mayActAlone, !isQuorate else { return nil }
         var lostSince: Instant?
         for node in votingNodes.nodes where node != id {
             guard let slot = slot(of: node), case .lost(let since) = records[slot].state,
@@ -81,7 +87,7 @@ extension ConsensusCore {
     /// How long two nodes have to have been one cluster before one of them goes on alone.
     static let leastTimeTogether = Duration.seconds(5)
 
-    /// Begins a branch of this node's own: from here on it alone votes, and the agent starts anew with that.
+    /// Begins a branch of this node's own: from here on it alone votes.
     private mutating func beginBranch(_ branchID: UInt64, _ confirmed: [Voter], yields: Bool = false) {
         endHolding()
         for voter in confirmed {
@@ -193,25 +199,4 @@ extension ConsensusCore {
         endLease()
         emit(.branchLost(to: heartbeat.branch))
     }
-}
-
-/// Why a node cannot go on alone.
-public enum ActingAloneObjection: Hashable, Sendable {
-    /// A quorum answers.
-    case quorate
-    /// This node leads, although no quorum answers it.
-    case led(NodeID)
-    /// A node of another branch is heard: one of the two gives way.
-    case meeting
-    /// The node has lost its disk, or cannot write to it.
-    case unfit
-    /// No other voter is listed: the node leads by itself in a moment, and another history would only begin again what it
-    /// has.
-    case alone
-    /// This voter is silent, and nobody says that it is dead.
-    case unconfirmed(NodeID)
-    /// This voter is said to be dead and is heard.
-    case heard(NodeID)
-    /// This voter is heard and has more of the log.
-    case knowsMore(NodeID)
 }

@@ -3,6 +3,8 @@ import Primitives
 extension ConsensusCore {
     /// Finds out anew when the next `.tick` is due.
     mutating func updateDeadline() {
+        // The request for pledges must not wait for the next round.
+        let renewalDue: Instant? = settings.usesPledges && lease.askedFor != lease.renewalDue ? lease.renewalDue : nil
         var next = hasUnappliedEntries ? clock + .nanoseconds(1) : heartbeatDue
         if currentRole == .leader {
             if let deadline = checkQuorumDeadline { next = min(next, deadline) }
@@ -13,7 +15,7 @@ extension ConsensusCore {
             next = min(next, election.deadline)
         }
         if holding != nil, let deadline = holdingDeadline { next = min(next, deadline) }
-        if let end = lease.end { next = min(next, end) }
+        if let end = lease.end { next = min(next, end, renewalDue ?? end) }
         if let leaveBy = own.leaveBy, !own.hasLeft { next = min(next, leaveBy) }
         if let sayUntil = own.sayUntil { next = min(next, sayUntil) }
         for slot in records.indices {
@@ -38,7 +40,8 @@ extension ConsensusCore {
         if currentRole != .leader, isElectionTimerRunning, election.deadline <= clock { electionTimedOut() }
         if let leaveBy = own.leaveBy, !own.hasLeft, leaveBy <= clock { finishLeaving() }
         if let sayUntil = own.sayUntil, sayUntil <= clock { end() }
-        if heartbeatDue <= clock { beat() }
+        let isUrgent: Bool = lacksGrants && exchange(&lease.askedFor, with: lease.renewalDue) != lease.renewalDue
+        if heartbeatDue <= clock || isUrgent && settings.usesPledges { beat() }
     }
 
     private mutating func leaderTick() {

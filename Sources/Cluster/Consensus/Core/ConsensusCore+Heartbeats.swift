@@ -14,6 +14,7 @@ extension ConsensusCore {
             holding?.lastBeat = clock
             renewOwnLeaseAsHolder()
         }
+        reviewPledges()
         heartbeatRounds &+= 1
         let message = Message.heartbeat(makeHeartbeat())
         outbox.sendNow.reserveCapacity(outbox.sendNow.count + records.count)
@@ -37,6 +38,7 @@ extension ConsensusCore {
         heartbeat.reaches = reaches
         heartbeat.holdsLease = holdsLease(at: clock)
         heartbeat.wantsLease = lease.isEligible && takesPart
+        heartbeat.wantsPledges = wantsPledges
         heartbeat.hasLeft = own.leftAt != nil
         heartbeat.isHolder = holding != nil
         heartbeat.isNewcomer = isNewcomer
@@ -100,6 +102,7 @@ extension ConsensusCore {
             if !didCount, counts(at: slot) { advanceCommit() }
         }
         if holding != nil { grantAsHolder(for: heartbeat, to: slot) }
+        if heartbeat.wantsPledges { givePledges() }
     }
 
     /// Drops what is of an older incarnation, late, or a copy; learns a new incarnation.
@@ -117,7 +120,9 @@ extension ConsensusCore {
         let peer = records[slot].id
         guard follow(peer, term: heartbeat.term), takesPart else { return }
         acknowledgeLeader(peer)
-        send(.heartbeatAck(HeartbeatAck(term: currentTerm, echo: heartbeat.sentAt, remaining: 0)), to: peer)
+        var ack: HeartbeatAck = HeartbeatAck(term: currentTerm, echo: heartbeat.sentAt, remaining: 0)
+        ack.pledges = lease.given.report(window: heartbeat.promise + timing.grace, now: clock)
+        send(.heartbeatAck(ack), to: peer)
         advanceCommit(toLeaders: heartbeat.commitIndex)
     }
 
@@ -135,10 +140,7 @@ extension ConsensusCore {
     }
 
     mutating func receive(_ ack: HeartbeatAck, from slot: Int) {
-        if own.leftAt != nil {
-            departureHeard(ack, by: slot)
-            return
-        }
+        if own.leftAt != nil { return departureHeard(ack, by: slot) }
         if ack.isOfHolder {
             if holding != nil { holderAcknowledged(ack, by: slot) } else { takeLeaseOfHolder(ack, from: slot) }
             return
@@ -150,6 +152,8 @@ extension ConsensusCore {
         guard ack.term == currentTerm else { return }
         if currentRole == .leader {
             acknowledged(ack.echo, by: slot, measuresRoundTrip: true)
+            let sent: Instant = Instant(echo: ack.echo)
+            if sent <= clock, counts(at: slot) { count(ack.pledges, of: records[slot].id, sent: sent) }
         } else if currentLeader == records[slot].id {
             takeLease(ack, from: slot)
         }

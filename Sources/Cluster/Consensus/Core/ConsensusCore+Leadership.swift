@@ -22,6 +22,7 @@ struct LeadershipState: Sendable {
     /// profile and the nodes that are denied a lease may be those of long ago; nil otherwise, and after that.
     var firstLeasesAt: Instant?
     var transfer: Transfer?
+    var census: PledgeCensus = PledgeCensus()
     /// No move of leadership for better reach before this instant.
     var noRelocationBefore: Instant
     /// Since when a follower has reached more voters than this leader does; nil while none does.

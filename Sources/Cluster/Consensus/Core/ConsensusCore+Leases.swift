@@ -6,11 +6,17 @@ struct LeaseState: Sendable {
     var isEligible = false
     var end: Instant?
     var term: Term = 0
+    /// When half of the last grant of a leader or holder has passed.
+    var renewalDue: Instant?
+    /// The value of `renewalDue` for which a round of heartbeats was sent.
+    var askedFor: Instant?
+    var given: GivenPledges
+    var received: ReceivedPledges = ReceivedPledges()
 }
 
 extension ConsensusCore {
     /// Leader: the instant on its own clock from which a node's lease is certainly over, whichever leader granted it
-    /// and however wrong both clocks run.
+    /// and however wrong both clocks run, unless pledges extend it.
     ///
     /// The caller adds the grace.
     ///
@@ -142,10 +148,12 @@ extension ConsensusCore {
 
     mutating func renewLease(until end: Instant, term: Term) {
         guard lease.isEligible, takesPart, end > clock else { return }
-        lease.term = term
-        if let current = lease.end, current >= end { return }
-        lease.end = end
-        emit(.leaseChanged(end))
+        let due: Instant = end - timing.lease.scaled(by: 1, over: 2)
+        if due > max(clock, lease.renewalDue ?? clock) { lease.renewalDue = due }
+        let isNewTerm: Bool = exchange(&lease.term, with: term) != term && settings.usesPledges
+        if let current = lease.end, current >= end, !isNewTerm { return }
+        lease.end = max(end, lease.end ?? end)
+        emit(.leaseChanged(lease.end))
     }
 
     mutating func endLease() {

@@ -19,8 +19,12 @@ extension ConsensusCore {
         guard !own.hasLeft else { return }
         endHolding()
         if currentRole != .follower, !faults.leaveAndVote { becomeFollower(term: currentTerm, leader: nil) }
+        let pledges: Bool = settings.pledgesOnLeave && takesPart && !isNewcomer && votingNodes.contains(id)
+        if pledges, votingNodes.count > 2 { outbox.writes.pledges = lease.given.leave(records) }
         own.hasLeft = true
-        own.sayUntil = clock + timing.electionTimeout
+        // A departure that a slow disk keeps from being announced is a crash to the others.
+        let waitsForDisk: Bool = settings.usesPledges && own.storageWorks
+        own.sayUntil = clock + (waitsForDisk ? ConsensusLimits.longestCampaign : timing.electionTimeout)
         endLease()
         saveDeaths()
         outbox.endsIncarnation = true
@@ -28,7 +32,7 @@ extension ConsensusCore {
 
     /// The end of this incarnation is on the disk.
     mutating func incarnationEnded() {
-        own.leftAt = clock
+        (own.leftAt, own.sayUntil) = (clock, own.sayUntil.map { min($0, clock + timing.electionTimeout) })
         learn(DeathFact(node: id, incarnation: incarnation, proof: .left))
         sendHeartbeats()
         endIfHeard()

@@ -5,27 +5,13 @@ package import Primitives
 /// What is asked from outside of the node's core is mutating although nothing is changed: so this one is looked at where it
 /// stands. It is large, and a copy for each question would cost more than all that it does.
 extension ConsensusCore {
-    /// See `observeRole`.
-    package struct ObservedRole {
-        /// What the node is to the others.
-        package let role: Role
-        /// Whether it is part of a quorum.
-        package let isQuorate: Bool
-        /// Whether it renews the leases of half of the voters.
-        package let isHolder: Bool
-        /// Whether it follows somebody, or leads.
-        package let hasLeader: Bool
-        /// What has to be counted now.
-        package let voterSets: [VoterSet]
-    }
-
     /// One of these nodes whose lease this leader would take for ended now.
     ///
     /// A leader without a quorum may believe what it likes.
     package func takesForEnded(leaseOfOneOf nodes: NodeSet, at now: Instant) -> NodeID? {
         var rest = nodes
         while let node = rest.lowest {
-            if now >= leaseOver(of: node) { return decides(at: now) ? node : nil }
+            if let end: Instant = provenLeaseEnd(of: node), now >= end { return decides(at: now) ? node : nil }
             rest.remove(node)
         }
         return nil
@@ -44,4 +30,18 @@ extension ConsensusCore {
             voterSets: quorum.sets
         )
     }
+}
+
+/// See `observeRole`.
+package struct ObservedRole {
+    /// What the node is to the others.
+    package let role: Role
+    /// Whether it is part of a quorum.
+    package let isQuorate: Bool
+    /// Whether it renews the leases of half of the voters.
+    package let isHolder: Bool
+    /// Whether it follows a leader, or leads.
+    package let hasLeader: Bool
+    /// What has to be counted now.
+    package let voterSets: [VoterSet]
 }

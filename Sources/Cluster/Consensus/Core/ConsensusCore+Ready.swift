@@ -81,7 +81,7 @@ extension ConsensusCore {
             pending.writtenIndex = max(pending.writtenIndex, flight.lastIndex)
             if let ownVote = flight.ownVote { countOwnVote(ownVote) }
             if flight.endsIncarnation { incarnationEnded() }
-            if flight.beginsAnew { emit(.beginsAnew) }
+            if flight.beginsAnew { branchWritten() }
         }
         pending.flights.removeFirst(count)
         if count > 0, currentRole == .leader { advanceCommit() }

@@ -34,6 +34,11 @@ extension ConsensusCore {
     mutating func compact(upTo index: LogIndex, data: [UInt8]) {
         snapshotWanted = false
         guard index > snapshot?.lastIndex ?? 0, index <= handedOut, let term = log.term(at: index) else { return }
+        // A branch has begun since, and the voters as of that entry are forgotten.
+        guard index >= history.set(asOf: index).index else {
+            isSnapshotDue = true
+            return
+        }
         let fresh = Snapshot(lastIndex: index, lastTerm: term, data: data, voters: history.set(asOf: index))
         snapshot = fresh
         history.compact(through: index)

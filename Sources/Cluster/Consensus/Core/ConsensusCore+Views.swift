@@ -91,7 +91,9 @@ extension ConsensusCore {
     public var configurationDigest: UInt64 { own.configurationDigest }
 
     /// One other voter; nil for this node and for nodes that do not vote.
-    public func peer(_ node: NodeID) -> PeerView? { slot(of: node).map { view(records[$0]) } }
+    public func peer(_ node: NodeID) -> PeerView? {
+        slot(of: node).map { PeerView(records[$0], counts: counts(at: $0)) }
+    }
 
     /// How one other voter is; nil for this node and for nodes that do not vote.
     public func state(of node: NodeID) -> PeerState? { slot(of: node).map { records[$0].state } }
@@ -148,23 +150,4 @@ extension ConsensusCore {
 
     /// The term of an entry in the log; nil when it is compacted away or not there.
     package func termInLog(at index: LogIndex) -> Term? { log.term(at: index) }
-
-    private func view(_ record: PeerRecord) -> PeerView {
-        PeerView(
-            id: record.id,
-            incarnation: record.incarnation,
-            state: record.state,
-            lastHeard: record.detector.lastHeard,
-            roundTrip: record.roundTrip,
-            hears: record.said?.hears ?? NodeSet(),
-            reaches: record.said?.reaches ?? NodeSet(),
-            term: record.said?.term ?? 0,
-            leader: record.said?.leader,
-            lastIndex: record.said?.lastIndex ?? 0,
-            commitIndex: record.said?.commitIndex ?? 0,
-            configurationDigest: record.said?.configurationDigest ?? 0,
-            lostAfter: record.said?.lostAfter ?? .zero,
-            counts: counts(record)
-        )
-    }
 }

@@ -65,7 +65,7 @@ extension ConsensusCore {
 
     /// Takes over what decides who is counted.
     mutating func refreshQuorum() {
-        quorum.sets = history.active
+        if exchange(&quorum.sets, with: history.active) != quorum.sets { own.votersChangedAt = clock }
         quorum.deaths = deaths
         quorum.holdsByHalf = settings.holdsByHalf
         recordsAreDue = true
@@ -121,7 +121,7 @@ extension ConsensusCore {
     }
 
     private mutating func considerVoters(after set: VoterSet) {
-        guard let changed = nextVoters(after: set) else { return }
+        guard let changed = VoterPlanner(self).next(after: set) else { return }
         appendAsLeader(.voters(changed))
         countNewcomers()
         for slot in records.indices { replicate(to: slot, isUrgent: false) }
@@ -140,72 +140,5 @@ extension ConsensusCore {
             records[slot].acknowledgedSend = max(sent, records[slot].acknowledgedSend ?? sent)
             records[slot].lastAcknowledgement = max(sent, records[slot].lastAcknowledgement)
         }
-    }
-
-    private func nextVoters(after set: VoterSet) -> VoterSet? {
-        // Who went on alone began with a set that stands in no log: it says first that it was the only voter, or newcomers
-        // would count by the set before, which it was to outvote. That holds even if it shall vote no more.
-        let isOnlyVoter = set.count == 1 && set.nodes.contains(id)
-        if set.incarnation(of: id) != incarnation, isOnlyVoter || settings.eligible.contains(id) {
-            let changed = set.listing(quorum.own)
-            if isDecidable(changed) { return changed }
-        }
-        for voter in set.voters where voter.node != id {
-            guard let fresh = listable(voter.node), fresh.incarnation > voter.incarnation else { continue }
-            // A newcomer does not know what its former start promised, so that one is taken out without its help first.
-            let isUncounted = slot(of: voter.node).map { !counts(at: $0) } ?? false
-            let changed = isUncounted ? set.removing(voter.node) : set.listing(fresh)
-            if isDecidable(changed) { return changed }
-        }
-        for voter in set.voters where voter.node != id {
-            guard !settings.eligible.contains(voter.node) || isRemovable(voter, from: set) else { continue }
-            let changed = set.removing(voter.node)
-            if isDecidable(changed) { return changed }
-        }
-        guard set.count < ConsensusLimits.voters else { return nil }
-        for peer in records.indices.lazy.map({ records[$0].id }) where !set.nodes.contains(peer) {
-            guard let fresh = listable(peer) else { continue }
-            let changed = set.listing(fresh)
-            if isDecidable(changed) { return changed }
-        }
-        return nil
-    }
-
-    /// Whether those who answer now decide in a set: with another one this leader would have no quorum any more, and
-    /// could not even take the change back.
-    private func isDecidable(_ set: VoterSet) -> Bool {
-        if faults.changeVotersEarly { return true }
-        var wanted = quorum
-        wanted.sets = [set]
-        var answering = NodeSet()
-        answering.insert(id)
-        for slot in records.indices {
-            guard let said = records[slot].said, let sent = records[slot].answeredSend,
-                clock - sent <= timing.lostAfter
-            else { continue }
-            let isListed = set.incarnation(of: records[slot].id) == records[slot].incarnation
-            if !said.isNewcomer || isListed { answering.insert(records[slot].id) }
-        }
-        return wanted.isReached(by: answering)
-    }
-
-    /// A peer as it runs now, if it has everything that is committed and answered this leader's last heartbeat or the one
-    /// before: so a joiner that dies blocks nobody for longer than that.
-    private func listable(_ node: NodeID) -> Voter? {
-        guard let slot = slot(of: node), settings.eligible.contains(node) else { return nil }
-        guard case .alive = records[slot].state, records[slot].progress.isReplicating,
-            records[slot].progress.match >= committed,
-            let sent = records[slot].answeredSend, clock - sent <= timing.heartbeatInterval.scaled(by: 2)
-        else { return nil }
-        let voter = Voter(node: node, incarnation: records[slot].incarnation)
-        return deaths.cover(voter) ? nil : voter
-    }
-
-    /// Whether a voter that is proven dead may be taken out: of an even set always, of an odd one only if what is left
-    /// can lose a voter again because each can be powered off.
-    private func isRemovable(_ voter: Voter, from set: VoterSet) -> Bool {
-        guard deaths.cover(voter) else { return false }
-        if set.count.isMultiple(of: 2) || faults.shrinkOddSets { return true }
-        return set.voters.allSatisfy { $0.node == voter.node || settings.fenceable.contains($0.node) }
     }
 }

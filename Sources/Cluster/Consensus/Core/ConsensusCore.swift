@@ -39,7 +39,7 @@ public struct ConsensusCore: Sendable {
     /// Whether this node neither votes nor counts, because it does not know what it promised before.
     public internal(set) var isNewcomer: Bool
     /// The history that the log belongs to.
-    public let branch: BranchMark
+    public internal(set) var branch: BranchMark
     /// When each newest fact of death became known here: at the latest when this start of the agent read it.
     var proofTimes: [NodeID: Instant] = [:]
 
@@ -62,7 +62,7 @@ public struct ConsensusCore: Sendable {
     var settings: QuorumSettings
     /// Whether nodes came or went since `records` was made.
     var recordsAreDue = false
-    var lease = LeaseState()
+    var lease: LeaseState
     var own: OwnStatus
     /// The last entry known to agree with the present leader's log; the commit index of its heartbeats holds up to it.
     var agreedIndex: LogIndex = 0
@@ -145,7 +145,8 @@ public struct ConsensusCore: Sendable {
         committed = durable.snapshot?.lastIndex ?? 0
         handedOut = committed
         pending.writtenIndex = log.last.index
-        own = OwnStatus(togetherSince: now)
+        own = OwnStatus(togetherSince: now, votersChangedAt: now)
+        lease = LeaseState(given: GivenPledges(standing: durable.pledges, now: now))
         heartbeatDue = now
         election = ElectionState(startedAt: now)
         refreshRecords()
@@ -200,10 +201,8 @@ public struct ConsensusCore: Sendable {
 
     private mutating func receive(_ message: Message, from sender: NodeID) {
         guard let slot = slot(of: sender) else { return }
-        if case .heartbeat(let heartbeat) = message {
-            receive(heartbeat, from: slot)
-            return
-        }
+        if case .heartbeat(let heartbeat) = message { return receive(heartbeat, from: slot) }
+        if case .pledge(let pledge) = message { return receive(pledge, from: slot) }
         // A message of an incarnation that has left is a late one.
         guard records[slot].state != .left else { return }
         heard(slot)
@@ -211,7 +210,7 @@ public struct ConsensusCore: Sendable {
         let isOwn = records[slot].said.map { $0.branch.id == branch.id } ?? (records[slot].incarnation == 0)
         guard isOwn || faults.mixHistories else { return }
         switch message {
-        case .heartbeat: break
+        case .heartbeat, .pledge: break
         case .heartbeatAck(let ack): receive(ack, from: slot)
         case .preVote(let request): answerPreVote(request, from: slot)
         case .preVoteAnswer(let answer): receive(answer, from: slot)
@@ -252,12 +251,16 @@ struct OwnStatus: Sendable {
     var gaveWay: [UInt64] = []
     /// Since when the voters are who they are and none came back that had been lost.
     var togetherSince: Instant
+    /// When the voter sets that count last changed here.
+    var votersChangedAt: Instant
     /// What is known of the addresses that may veto going on alone; nil: none has answered.
     var arbiterAnswers: ArbiterAnswers?
     /// Whom this node followed last, itself included.
     var lastLeader: NodeID?
     /// The branch for which this node gives its own up: it does nothing more in this one.
     var branchLeft: BranchMark?
+    /// The voters of that branch, while this node writes it in order to continue without a restart.
+    var nextVoters: ListedVoters?
     var denied = NodeSet()
     var storageWorks = true
     /// Something happened that cannot be; it takes no part again, whatever the disk does.

@@ -37,6 +37,8 @@ public struct Heartbeat: Hashable, Sendable {
     ///
     /// False at level 1.
     public var lacksQuorum: Bool
+    /// No leader renews the sender's lease, so voters without one shall pledge; false below protocol level 5.
+    public var wantsPledges: Bool = false
     /// What the sender knows to be dead for ever.
     public var deaths: DeathFacts
     /// Silence after which the sender counts others as lost; it expects others not to be stricter with it.
@@ -84,13 +86,16 @@ public struct Heartbeat: Hashable, Sendable {
         hears = try NodeSet(parsing: &reader)
         reaches = try NodeSet(parsing: &reader)
         let flags = try reader.readUInt8()
-        guard flags & ~(level >= 2 ? 63 : 31) == 0 else { throw .invalid("heartbeat flags") }
+        guard flags & ~(level >= Pledge.protocolLevel ? 127 : level >= 2 ? 63 : 31) == 0 else {
+            throw .invalid("heartbeat flags")
+        }
         holdsLease = flags & 1 != 0
         wantsLease = flags & 2 != 0
         hasLeft = flags & 4 != 0
         isHolder = flags & 8 != 0
         isNewcomer = flags & 16 != 0
         lacksQuorum = flags & 32 != 0
+        wantsPledges = flags & 64 != 0
         deaths = try DeathFacts(parsing: &reader)
         lostAfter = .milliseconds(Int64(try reader.readUInt16()))
         promise = .milliseconds(Int64(try reader.readUInt16()))
@@ -121,7 +126,10 @@ public struct Heartbeat: Hashable, Sendable {
         writer.write(sentAt)
         hears.encode(into: &writer)
         reaches.encode(into: &writer)
-        let flags = [holdsLease, wantsLease, hasLeft, isHolder, isNewcomer, lacksQuorum && level >= 2]
+        let flags = [
+            holdsLease, wantsLease, hasLeft, isHolder, isNewcomer, lacksQuorum && level >= 2,
+            wantsPledges && level >= Pledge.protocolLevel,
+        ]
         writer.write(flags.enumerated().reduce(UInt8(0)) { $0 | ($1.element ? 1 << UInt8($1.offset) : 0) })
         deaths.encode(into: &writer)
         writer.write(UInt16(clamping: lostAfter.milliseconds))
@@ -184,21 +192,25 @@ public struct HeartbeatAck: Hashable, Sendable {
     public var remaining: UInt64
     /// From or to a holder instead of a leader; the term then says nothing.
     public var isOfHolder = false
+    /// From a follower; empty below protocol level 5.
+    var pledges: PledgeReport = PledgeReport()
 
-    /// Reads the fields.
-    public init(parsing reader: inout ByteReader) throws(WireError) {
+    /// Reads the fields of that protocol level.
+    public init(parsing reader: inout ByteReader, level: UInt8) throws(WireError) {
         term = try reader.readOrdinal("term")
         echo = try reader.readUInt64()
         remaining = try reader.readUInt64()
         isOfHolder = try reader.readFlag("holder flag")
+        if level >= Pledge.protocolLevel { pledges = try PledgeReport(parsing: &reader) }
     }
 
-    /// Writes the fields.
-    public func encode(into writer: inout ByteWriter) {
+    /// Writes the fields of that protocol level.
+    public func encode(into writer: inout ByteWriter, level: UInt8) {
         writer.write(term)
         writer.write(echo)
         writer.write(remaining)
         writer.write(isOfHolder)
+        if level >= Pledge.protocolLevel { pledges.encode(into: &writer) }
     }
 
     init(term: Term, echo: ClockEcho, remaining: UInt64) {

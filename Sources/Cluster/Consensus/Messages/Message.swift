@@ -28,6 +28,8 @@ public enum Message: Hashable, Sendable {
     case snapshotAnswer(SnapshotAnswer)
     /// Leader to follower: stand now.
     case standNow(StandNow)
+    /// From a voter to a node without a leader; protocol level 5.
+    indirect case pledge(Pledge)
 
     /// The first byte of a message.
     ///
@@ -45,6 +47,7 @@ public enum Message: Hashable, Sendable {
         case snapshotPart = 14
         case snapshotAnswer = 10
         case standNow = 11
+        case pledge = 15
     }
 
     /// Reads one message of that level; the caller checks that nothing is left over.
@@ -53,7 +56,7 @@ public enum Message: Hashable, Sendable {
         self =
             switch kind {
             case .heartbeat: .heartbeat(try Heartbeat(parsing: &reader, level: level))
-            case .heartbeatAck: .heartbeatAck(try HeartbeatAck(parsing: &reader))
+            case .heartbeatAck: .heartbeatAck(try HeartbeatAck(parsing: &reader, level: level))
             case .preVote: .preVote(try VoteRequest(parsing: &reader))
             case .preVoteAnswer: .preVoteAnswer(try PreVoteAnswer(parsing: &reader))
             case .vote: .vote(try VoteRequest(parsing: &reader))
@@ -63,6 +66,7 @@ public enum Message: Hashable, Sendable {
             case .snapshotPart: .snapshotPart(try SnapshotPart(parsing: &reader))
             case .snapshotAnswer: .snapshotAnswer(try SnapshotAnswer(parsing: &reader))
             case .standNow: .standNow(try StandNow(parsing: &reader))
+            case .pledge: .pledge(try Pledge(parsing: &reader))
             }
     }
 
@@ -71,7 +75,7 @@ public enum Message: Hashable, Sendable {
         writer.write(kind.rawValue)
         switch self {
         case .heartbeat(let body): body.encode(into: &writer, level: level)
-        case .heartbeatAck(let body): body.encode(into: &writer)
+        case .heartbeatAck(let body): body.encode(into: &writer, level: level)
         case .preVote(let body), .vote(let body): body.encode(into: &writer)
         case .preVoteAnswer(let body): body.encode(into: &writer)
         case .voteAnswer(let body): body.encode(into: &writer)
@@ -80,6 +84,7 @@ public enum Message: Hashable, Sendable {
         case .snapshotPart(let body): body.encode(into: &writer)
         case .snapshotAnswer(let body): body.encode(into: &writer)
         case .standNow(let body): body.encode(into: &writer)
+        case .pledge(let body): body.encode(into: &writer)
         }
     }
 
@@ -96,6 +101,7 @@ public enum Message: Hashable, Sendable {
         case .snapshotPart: .snapshotPart
         case .snapshotAnswer: .snapshotAnswer
         case .standNow: .standNow
+        case .pledge: .pledge
         }
     }
 }

@@ -6,6 +6,7 @@ extension NodeCore {
     /// Whether `state` is still the snapshot that this node started from, because no leader has confirmed its log.
     public var awaitsLogReplay: Bool {
         consensus.leader == nil && appliedIndex == consensus.snapshotIndex && consensus.lastIndex > appliedIndex
+            && !claims.usesStoredState
     }
 
     /// A copy for display whose state includes the stored log, the last entries of which may be uncommitted.

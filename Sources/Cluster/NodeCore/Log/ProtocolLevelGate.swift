@@ -63,8 +63,9 @@ struct ProtocolLevelGate: Sendable {
         if case .configure(_, var configuration) = change {
             let admitted: [String: Listener] = Dictionary(current.listeners.map { ($0.name, $0) }) { first, _ in first }
             configuration.listeners.removeAll { admitted[$0.name] == $0 }
-            // A new cluster has it from the start, and its identity keeps older versions out.
+            // A new cluster has these from the start, and its identity keeps older versions out.
             if current.properties.heartbeatFallback != nil { configuration.properties.heartbeatFallback = nil }
+            if current.properties.lastNodeServes != nil { configuration.properties.lastNodeServes = nil }
             needed = configuration.level
         } else {
             needed = change.level

@@ -10,8 +10,13 @@ struct SnapshotSchedule: Sendable {
     struct KnownResources: Sendable {
         fileprivate let configured: [Resource]
         fileprivate let ledger: ProbeLedger?
+        /// With `last-node-serves`, a node that boots alone serves from its snapshot.
+        fileprivate let served: ClusterState?
 
-        init(_ state: ClusterState) { (configured, ledger) = (state.configuration.resources, state.probes) }
+        init(_ state: ClusterState) {
+            (configured, ledger) = (state.configuration.resources, state.probes)
+            served = state.configuration.properties.lastNodeServes == true ? state : nil
+        }
     }
 
     private var cost: ReplayCost = ReplayCost()
@@ -27,6 +32,12 @@ struct SnapshotSchedule: Sendable {
         let releasesDeleted: Bool =
             before.ledger?.unconfigured?.keys.contains { state.probes?.unconfigured?[$0] == nil } == true
         if releasesDeleted || changes > 0 && Self.lacks(anyOf: before.configured, state) { isOutdated = true }
+        if let served: ClusterState = before.served ?? KnownResources(state).served,
+            changes > 0 || served.certificates != state.certificates || served.standingOrders != state.standingOrders
+                || served.failures != state.failures
+        {
+            isOutdated = true
+        }
         // With an older snapshot the agent would misjudge which running resources are its own.
         return cost.add(changes: changes, to: state.configuration)
             || state.probes?.abandoned.last != before.ledger?.abandoned.last

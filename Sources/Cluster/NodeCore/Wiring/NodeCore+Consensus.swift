@@ -52,6 +52,8 @@ extension NodeCore {
                 effects.append(.send(.report(report), to: leader))
             }
         case .leaseChanged(let end): leaseChanged(end, now: now, into: &effects)
+        case .leaseLapsed(let node): updateLiveness(of: node, now: now, into: &effects)
+        case .branchBegan: effects += [.event(.branchBegan), .changed]
         case .peer(let peer, let state):
             effects.append(.event(.peer(peer, state)))
             effects.append(.changed)
@@ -92,8 +94,7 @@ extension NodeCore {
     }
 
     mutating func updateQuorumSettings(now: Instant, into effects: inout [NodeEffect]) {
-        let quorum: QuorumSettings = settings.quorum(for: state, contacts: contacts.nodes, arbiters: arbitersToAsk)
-        step(.settings(quorum), now: now, into: &effects)
+        step(.settings(QuorumSettings(self)), now: now, into: &effects)
     }
 
     mutating func favorServingNode(now: Instant, into effects: inout [NodeEffect]) {

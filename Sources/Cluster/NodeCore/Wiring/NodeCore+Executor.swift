@@ -12,6 +12,7 @@ extension NodeCore {
         executor.receive(input, now: now, into: &executorEffects.effects)
         guard executorEffects.begin() else { return }
         while let effect: ExecutorEffect = executorEffects.next() {
+            claims.observe(effect, now: now)
             switch effect {
             case .dropAllVirtualIPs: effects.append(.dropAllVirtualIPs)
             case .suspendVirtualIPs: effects.append(.suspendVirtualIPs)
@@ -21,6 +22,15 @@ extension NodeCore {
             case .report(let report): publish(report, now: now, into: &effects)
             }
         }
+    }
+
+    mutating func reviewClaims(now: Instant, into effects: inout [NodeEffect]) {
+        guard claims.deadline.map({ $0 <= now }) ?? (consensus.lacksGrants || !consensus.isQuorate),
+            claims.deadline != nil || AddressClaims.arePossible(on: self)
+        else { return }
+        let before: NodeCore = self
+        for input in claims.review(before, now: now, into: &effects) { execute(input, now: now, into: &effects) }
+        if claims.startsAlone != before.claims.startsAlone { updateQuorumSettings(now: now, into: &effects) }
     }
 
     mutating func updateProbeRequests(now: Instant, into effects: inout [NodeEffect]) {
@@ -105,6 +115,7 @@ extension NodeCore {
 
     mutating func beginLeaving(now: Instant, into effects: inout [NodeEffect]) {
         departure.begin()
+        updateQuorumSettings(now: now, into: &effects)
         execute(.leave, now: now, into: &effects)
     }
 

@@ -50,7 +50,8 @@ extension NodeCore {
     }
 
     mutating func updateAbsences(now: Instant) {
-        absences.update(heard: Set(consensus.hears.nodes + [id]), voters: consensus.voters, at: now)
+        let leased: Set<NodeID>? = faults.needsLeaderToKeep ? nil : Set(consensus.leaseHolders.nodes)
+        absences.update(heard: Set(consensus.hears.nodes + [id]), leased: leased, voters: consensus.voters, at: now)
         recovery?.absences = absences
     }
 

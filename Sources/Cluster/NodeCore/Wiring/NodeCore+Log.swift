@@ -266,6 +266,7 @@ struct UnpublishedChanges: Sendable {
 /// The parts of the state whose change reconfigures consensus and the executor.
 private struct ConfigurationRevision: Equatable {
     let version: ConfigurationVersion
+    private let protocolLevel: UInt8
     private let keys: ClusterKeys?
     private let stopped: [NodeID: Incarnation]?
     private let operatorChanges: UInt64?
@@ -273,6 +274,7 @@ private struct ConfigurationRevision: Equatable {
 
     init(_ state: ClusterState) {
         version = state.version
+        protocolLevel = state.protocolLevel
         keys = state.keys
         stopped = state.stopped
         operatorChanges = state.operatorChanges

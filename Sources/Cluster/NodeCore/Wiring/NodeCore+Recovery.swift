@@ -64,7 +64,7 @@ extension NodeCore {
     }
 
     mutating func updateLiveness(of node: NodeID, now: Instant, into effects: inout [NodeEffect]) {
-        guard leadership.isElected, let liveness: NodeLiveness = liveness(of: node, now: now) else { return }
+        guard leadership.isElected, let liveness: NodeLiveness = .of(node, self, now: now) else { return }
         // First, because recovery acts on a loss at once.
         if case .lost = liveness { updateHeardElsewhere(now: now, into: &effects) }
         recover(.node(node, liveness), now: now, into: &effects)
@@ -81,36 +81,6 @@ extension NodeCore {
             consensus.state(of: $0) == .suspect
         }
         if let changed { recover(.heardElsewhere(Set(changed.nodes)), now: now, into: &effects) }
-    }
-
-    /// Nil while it is undecided.
-    private func liveness(of node: NodeID, now: Instant) -> NodeLiveness? {
-        if node == id {
-            return .alive(incarnation: incarnation, session: session, holdsLease: consensus.holdsLease(at: now))
-        }
-        switch consensus.state(of: node) {
-        case .alive(let holdsLease):
-            guard let peer: PeerRegistry.Session = peers.session(of: node) else { return nil }
-            if !holdsLease, countsAsLost(node, now: now) {
-                return .lost(leaseOverAt: consensus.leaseOver(of: node), heard: peer.incarnation)
-            }
-            return .alive(incarnation: peer.incarnation, session: peer.id, holdsLease: holdsLease)
-        case .lost, .left: return .lost(leaseOverAt: consensus.leaseOver(of: node))
-        case .suspect, nil: return nil
-        }
-    }
-
-    /// Whether a node that is heard but has no lease can never confirm that its resources have stopped.
-    ///
-    /// An unreachable node without resources is left alone, so that one that boots behind a one-way link is not fenced
-    /// again and again. See F5 (i) in docs/internals/quorum-and-leases.md.
-    private func countsAsLost(_ node: NodeID, now: Instant) -> Bool {
-        if leadership.isUnreachable(node, now: now), !faults.trustHeardNodes,
-            peers.hasActiveResources(node) || state.assignments.values.contains(where: { $0.node == node })
-        {
-            return true
-        }
-        return peers.cannotProbe(node, version: state.version, assignments: state.assignments)
     }
 
     /// Passes one input to recovery, if this node leads, and acts on the result.

@@ -92,13 +92,11 @@ extension CIBImport {
         case "stop": draft.configuration.set(.withoutQuorum(.stop))
         case "demote": draft.configuration.set(.withoutQuorum(.demote))
         case "ignore":
-            guard configuration.child("nodes")?.children.count ?? 0 <= 2 else {
-                let reason = "a minority of the nodes never continues on its own"
-                return findings.missing(pair.line, what, reason, "see docs/guide/quorum.md")
-            }
-            // The usual crutch of two nodes, which need none here.
-            let reason = "half of the nodes continue only after the others are proven off"
-            findings.note(pair.line, what, reason, "see docs/guide/quorum.md for two nodes without fence devices")
+            let policy: IgnoredQuorum = IgnoredQuorum(configuration, &draft.configuration.properties)
+            let remedy: String =
+                "see docs/guide/quorum.md" + (policy.isLoss ? "" : " for two nodes without fence devices")
+            guard policy.isLoss else { return findings.note(pair.line, what, policy.reason, remedy) }
+            findings.missing(pair.line, what, policy.reason, remedy)
         case "freeze" where draft.configuration.properties.stonithEnabled:
             draft.configuration.set(.withoutQuorum(.freeze))
             findings.note(pair.line, what, "a node without quorum still releases its virtual IPs")

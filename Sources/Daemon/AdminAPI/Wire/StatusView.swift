@@ -83,6 +83,8 @@ public struct QuorumView: Hashable, Codable, Sendable {
     public var isHalf: Bool?
     /// Whether the answering node holds a lease; half of the voters renews none that has ended.
     public var holdsLease: Bool?
+    /// The virtual IPs that the node serves without a leader's instruction; nil for none.
+    public var claimed: [ResourceName]?
     /// Whether the answering node runs the start that is listed for it; only then it may count half of the voters.
     public var isListed: Bool?
     /// Whom half of the voters has to see dead before it decides.

@@ -105,14 +105,28 @@ struct ClusterFindings {
         guard configuration.properties.stonithEnabled, configuration.nodes.count(where: \.role.runsResources) > 1 else {
             return []
         }
+        // The survivor of two has no quorum without a fence, so only claims can move anything.
+        let isPair: Bool = configuration.voters.count == 2
+        let claims: Bool = configuration.properties.lastNodeServes == true
         return configuration.nodes.filter { core.state.lacksFencing($0.id) }.compactMap { node in
             let stuck: [ResourceName] = configuration.units.filter { unit in
                 core.state.assignments[unit.name]?.node == node.id && unit.copy?.node == nil
-                    && unit.requires ?? unit.kind.defaultRequirement == .fencing
+                    && (unit.requires ?? unit.kind.defaultRequirement == .fencing
+                        || isPair && node.role.votes && !(claims && unit.isAddress))
             }.map(\.name)
             if stuck.isEmpty { return nil }
             let text: String = "\(stuck.sorted().listed()) could not fail over from \(node.name)"
-            return Finding(.noFenceDevice, subject: node.name, node: node.name, text, cause: "no device can fence it")
+            let remedy: String? =
+                isPair && !claims
+                ? "haven stonith create, or for virtual IPs: haven property set last-node-serves=true" : nil
+            return Finding(
+                .noFenceDevice,
+                subject: node.name,
+                node: node.name,
+                text,
+                cause: "no device can fence it",
+                remedy: remedy
+            )
         }
     }
 

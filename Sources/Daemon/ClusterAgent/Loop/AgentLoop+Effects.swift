@@ -27,6 +27,8 @@ extension AgentLoop {
             case .dropAllVirtualIPs: resources.dropAllVirtualIPs(of: core.state.configuration)
             case .suspendVirtualIPs: resources.suspendVirtualIPs()
             case .retain(let end): resources.retain(until: end)
+            case .serveClaims(let end): resources.serveClaims(until: end)
+            case .probeAddresses(let virtual): addresses.probeOwners(of: virtual)
             case .deferKills(let deadline): resources.deferKills(until: deadline)
             case .keepAnnouncing(let keeps): addresses.keepAnnouncing(keeps)
             case .run(let operation): resources.run(operation, state: core.state)
@@ -62,6 +64,7 @@ extension AgentLoop {
     private func handle(_ event: NodeEvent) {
         switch event {
         case .peer(let peer, let state): addresses.peerChanged(peer, to: state)
+        case .branchBegan: membership.follow(core.consensus.branch)
         case .branchLost: shutdown.beginLeaving()
         case .stopsWithAll:
             shutdown.markAwaited()

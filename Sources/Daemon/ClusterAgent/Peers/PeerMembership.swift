@@ -56,6 +56,9 @@ final class PeerMembership {
         links.setSilence(core.consensus.timing.suspectAfter)
     }
 
+    /// Nodes that join from now on begin on this branch.
+    func follow(_ branch: BranchMark) { joins.hand(outBranch: BranchRecord.text(branch)) }
+
     /// Adds members that a peer has reported; all known nodes stay.
     func addContacts(_ nodes: [Node]) {
         let all: [Node] = AgentParts.merge(links.nodes, nodes)

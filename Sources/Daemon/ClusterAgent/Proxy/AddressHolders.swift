@@ -9,14 +9,13 @@ struct AddressHolders {
     /// The addresses of other nodes, which this one has therefore stopped.
     private(set) var elsewhere: Set<IPAddress> = []
 
-    init(_ state: ClusterState, seenFrom node: NodeID) {
+    init(_ state: ClusterState, seenFrom node: NodeID, claimed: Set<ResourceName> = []) {
         for resource in state.configuration.resources {
-            guard case .virtualIP(let virtual) = resource.kind, let assignment = state.assignments[resource.name] else {
-                continue
-            }
-            if assignment.node == node {
-                epochs[virtual.address] = max(epochs[virtual.address] ?? 0, assignment.epoch)
-            } else {
+            guard case .virtualIP(let virtual) = resource.kind else { continue }
+            let assignment: Assignment? = state.assignments[resource.name]
+            if assignment?.node == node || claimed.contains(resource.name) {
+                epochs[virtual.address] = max(epochs[virtual.address] ?? 0, assignment?.epoch ?? 0)
+            } else if assignment != nil {
                 elsewhere.insert(virtual.address)
             }
         }

@@ -25,7 +25,7 @@ struct ProxyView: Equatable, Sendable {
         let configuration = core.state.configuration
         let index: RuleIndex = index ?? RuleIndex(configuration)
         let virtual = configuration.virtualAddresses
-        let holders: AddressHolders = AddressHolders(core.state, seenFrom: core.id)
+        let holders: AddressHolders = AddressHolders(core.state, seenFrom: core.id, claimed: core.claimedAddresses)
         var conditions: [NodeID: NodeCondition] = [:]
         var lossesDue: [NodeID: Int64] = [:]
         var silentNodes: Set<NodeID> = []

@@ -81,6 +81,8 @@ final class OperationDesk {
         keeper?.renew(until: end)
     }
 
+    func serveClaims(until end: Instant) { keeper?.renew(until: end) }
+
     /// These are the virtual IPs of the cluster, as far as the log has been replayed.
     func manage(_ configuration: ClusterConfiguration) { keeper?.manage(claimed(of: configuration)) }
 

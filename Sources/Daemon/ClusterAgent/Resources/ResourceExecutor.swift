@@ -55,6 +55,12 @@ final class ResourceExecutor {
         operations.renewLease(until: end)
     }
 
+    /// Lets claimed virtual IPs answer without a lease; the guard must know before the kernel does.
+    func serveClaims(until end: Instant) {
+        lease.claimsEnd = end
+        operations.serveClaims(until: end)
+    }
+
     /// Publishes until when the guard leaves running resources for the next agent to adopt.
     func retain(until end: Instant?) { lease.retention = end }
 

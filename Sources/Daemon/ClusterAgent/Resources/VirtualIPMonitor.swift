@@ -29,6 +29,7 @@ final class VirtualIPMonitor {
         switch event {
         case .obstacles(let obstacles): return .obstacles(obstacles)
         case .check(let resource): return .check(resource)
+        case .probed(let answers): return .addressesProbed(answers)
         case .ownAddresses(let addresses): return .addresses(addresses)
         case .connections(let buckets): broadcast(buckets.map { .connections($0) }, core: core)
         case .conflict(let conflict):
@@ -54,6 +55,8 @@ final class VirtualIPMonitor {
 
     /// Sends all connections again, for a peer with a new session.
     func resendConnections() { operations.runner.resendConnections() }
+
+    func probeOwners(of virtual: [Resource]) { operations.runner.probeOwners(of: virtual) }
 
     /// Starts or stops the periodic announcement of this node's virtual IPs.
     func keepAnnouncing(_ keeps: Bool) { operations.keepAnnouncing(keeps) }

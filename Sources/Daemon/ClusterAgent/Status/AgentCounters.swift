@@ -35,7 +35,8 @@ struct AgentCounters {
         case .committed(let entry):
             if case .assign(let assignments) = entry.command.change { view.assignments += assignments.count }
         case .peer, .leader, .elected, .deposed, .peerRestarted, .notice, .stalled, .applied, .quorum, .provenDead,
-            .voters, .quorumFencingFails, .deathDisproved, .storage, .stopsWithAll, .branchLost:
+            .voters, .quorumFencingFails, .deathDisproved, .storage, .stopsWithAll, .branchLost, .branchBegan, .claimed,
+            .claimEnded:
             break
         }
     }

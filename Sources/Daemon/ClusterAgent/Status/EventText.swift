@@ -50,6 +50,12 @@ struct EventText {
         case .branchLost(let mark):
             let founder: NodeName = mark.founder == BranchMark.yieldingFounder ? "its peer" : name(mark.founder)
             return [(.warning, "the cluster continues on the branch of \(founder): this node stops all resources")]
+        case .branchBegan: return [(.warning, "this node continues alone")]
+        case .claimed(let address, let byPower):
+            let reason: String = byPower ? "the other nodes are powered off" : "no other host answers for it"
+            return [(.warning, "serving \(address) without a quorum: \(reason)")]
+        case .claimEnded(let address, let isYielded):
+            return [(.warning, "releasing \(address)" + (isYielded ? ": another host answers for it" : ""))]
         case .stopsWithAll: return [(.notice, "leaving the cluster: all nodes are being stopped")]
         case .storage(let fault?):
             return [(.error, "\(fault): this node does not participate until it can write again")]

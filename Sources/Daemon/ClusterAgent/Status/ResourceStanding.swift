@@ -25,6 +25,10 @@ struct ResourceStanding {
     }
 
     init(_ resource: Resource, core: NodeCore, isQuorate: Bool) {
+        guard !core.claimedAddresses.contains(resource.name) else {
+            self = Self(.started, on: core.id, isQuorate ? "" : "served without a quorum")
+            return
+        }
         let blocked: String? = core.notices.lazy.compactMap { notice in
             guard case .blocked(resource.name, let reason) = notice else { return nil }
             return NoticeText.describe(reason, name: core.nodeName)

@@ -81,6 +81,7 @@ struct StatusBuilder {
             .map { node($0, ownDigest: consensus.configurationDigest) }
         view.isHalf = consensus.isHolder || (consensus.role == .leader && !consensus.isQuorate)
         view.holdsLease = consensus.holdsLease(at: now)
+        view.claimed = core.claimedAddresses.isEmpty ? nil : core.claimedAddresses.sorted()
         view.isListed = set.incarnation(of: core.id) == core.incarnation
         view.wantedDead = core.wantedDead.map { name(of: $0.node) }
         view.fencingFailure = core.quorumFencingFailure

@@ -190,7 +190,8 @@ extension DurableState {
             committedVoters: facts.committedVoters,
             deaths: facts.deaths,
             isNewcomer: !facts.wasListed,
-            branch: facts.branch
+            branch: facts.branch,
+            pledges: facts.pledges
         )
     }
 }

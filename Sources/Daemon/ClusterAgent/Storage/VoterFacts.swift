@@ -12,6 +12,7 @@ struct VoterFacts {
     /// Whether the node was ever listed as it ran; says something only about one that joined later.
     private(set) var wasListed = false
     private(set) var branch: DurableBranch?
+    private(set) var pledges: [Voter] = []
 
     private enum Name {
         static let snapshotVoters = "snapshot-voters"
@@ -19,6 +20,7 @@ struct VoterFacts {
         static let deaths = "deaths"
         static let listed = "listed"
         static let branch = "branch"
+        static let pledges: String = "pledges"
     }
 
     private static let version: UInt8 = 1
@@ -46,6 +48,12 @@ struct VoterFacts {
             branch = Self.read(bytes) { (reader) throws(WireError) in try DurableBranch(parsing: &reader) }
             if branch == nil { return nil }
         }
+        if let bytes = facts[Name.pledges] {
+            guard let set = Self.read(bytes, { (reader) throws(WireError) in try VoterSet(parsing: &reader) }) else {
+                return nil
+            }
+            pledges = set.voters
+        }
     }
 
     /// The facts that a batch of writes changes.
@@ -55,6 +63,9 @@ struct VoterFacts {
         if let index = writes.committedVoters { facts[Name.committedVoters] = bytes { $0.write(index) } }
         if let deaths = writes.deaths { facts[Name.deaths] = bytes { deaths.encode(into: &$0) } }
         if let branch = writes.branch { facts[Name.branch] = bytes { branch.encode(into: &$0) } }
+        if let pledges = writes.pledges {
+            facts[Name.pledges] = .some(pledges.isEmpty ? nil : bytes { VoterSet(pledges).encode(into: &$0) })
+        }
         if writes.endsNewcomer { facts[Name.listed] = bytes { _ in } }
         return facts
     }

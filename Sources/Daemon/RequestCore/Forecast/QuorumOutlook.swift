@@ -2,6 +2,7 @@ import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
+import ReplicatedState
 
 /// What becomes of quorum without some nodes.
 enum QuorumOutlook: Equatable {
@@ -10,7 +11,7 @@ enum QuorumOutlook: Equatable {
     case afterFencing
     /// One of two nodes without fencing continues alone.
     case alone
-    /// The leader's half keeps its leases, but decides nothing.
+    /// Half of the voters keeps its leases, but decides nothing.
     case frozen
     case lost
 
@@ -23,12 +24,13 @@ enum QuorumOutlook: Equatable {
             voters: voters.count,
             gone: gone.count,
             unproven: gone.filter { !core.consensus.deathFacts.cover($0) }.map(\.node),
-            keepsLeader: core.consensus.leader.map { !lost.contains($0) } ?? false
+            keepsLeases: core.state.protocolLevel >= Pledge.protocolLevel
+                || core.consensus.leader.map(lost.contains) == false
         )
     }
 
     /// `unproven` are those of the missing voters that are not known to be dead.
-    init(_ configuration: ClusterConfiguration, voters: Int, gone: Int, unproven: [NodeID], keepsLeader: Bool) {
+    init(_ configuration: ClusterConfiguration, voters: Int, gone: Int, unproven: [NodeID], keepsLeases: Bool) {
         let canFence: Bool =
             configuration.properties.stonithEnabled
             && unproven.allSatisfy { node in
@@ -42,7 +44,7 @@ enum QuorumOutlook: Equatable {
         } else if configuration.isPairWithoutFencing {
             self = .alone
         } else {
-            self = canFence ? .afterFencing : keepsLeader ? .frozen : .lost
+            self = canFence ? .afterFencing : keepsLeases ? .frozen : .lost
         }
     }
 

@@ -64,6 +64,13 @@ struct ResourceForecast {
                 remaining[name] = node
             }
         }
+        for name in names where configuration.properties.lastNodeServes == true && remaining[name] == nil {
+            // Claims serve an address that is tied only to other addresses.
+            let tied: Set<ResourceName> = Precedence.reached(from: [name]) {
+                graph.mandatoryPrimaries(of: $0) + graph.mandatoryFollowers(of: $0)
+            }
+            if tied.allSatisfy(graph.groups.isIndependentAddress) { remaining[name] = places[name] }
+        }
         places = remaining
     }
 

@@ -219,6 +219,8 @@ public struct ClusterProperties: Hashable, Codable, Sendable {
     /// `last-node-serves`; nil means false.
     public var lastNodeServes: Bool?
 
+    /// Whether a node that stays without a lease fences itself.
+    public var resetsWithoutQuorum: Bool { withoutQuorum == .fence || selfFence == .watchdog }
     /// `fence-grace` as it is used.
     public var effectiveFenceGrace: Milliseconds { fenceGrace ?? (profile == .wan ? 15_000 : 5000) }
     /// `startup-fence-grace` as it is used.

@@ -111,7 +111,7 @@ enum FencingPropertyOptions {
                 The time without a lease after which the watchdog resets a node, in whole seconds.
                 It applies with `self-fence=watchdog`. A lost node counts as fenced 2.5 times this long after its lease
                 ended, and its resources with `requires=lease`, except virtual IPs, wait 1.25 times this long. Use 20s
-                with an even number of voters, where the surviving half has no lease until it has fenced the other;
+                with an even number of voters, where a half whose lease has ended gets none until it has fenced the other;
                 `haven status` warns there below the time after which `no-quorum-policy` applies.
                 """
         ),

@@ -75,7 +75,7 @@ private enum PropertyOptions {
             default: .value(.demote),
             level: 2,
             help: """
-                What a node without quorum does with its resources.
+                What a node does with its resources when it has no quorum and another side may have one.
                 Virtual IPs fall silent and resources with `requires=lease` stop at once. For the others the policy
                 applies after 15s, or 10s after a longer `fence-grace`, and not in maintenance.
 
@@ -89,7 +89,21 @@ private enum PropertyOptions {
                 - `fence` (or `suicide`): the node fences itself as `self-fence` says, which must be set first. A node
                   that has just started and waits for the others does not.
 
-                Pacemaker's `ignore` is refused; see `haven quorum unblock`.
+                Pacemaker's `ignore` is refused; see `last-node-serves` and `haven quorum unblock`.
+                """
+        ),
+        .optional(
+            "last-node-serves",
+            \.lastNodeServes,
+            .boolean,
+            default: .value(false),
+            level: 5,
+            help: """
+                Without a quorum, serve each virtual IP that no other host answers for.
+                A ready node keeps or takes it from its stored configuration, also after booting alone, and yields as
+                soon as another host answers ARP or NDP. As with keepalived, a split of the address's own network gives
+                it two owners. It does not apply to an address that is tied to a resource which requires fencing. A
+                cluster file that does not name the property leaves it as it is.
                 """
         ),
         .plain(

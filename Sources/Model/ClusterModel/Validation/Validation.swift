@@ -72,30 +72,13 @@ extension ClusterConfiguration {
             let text = "stonith-watchdog-timeout \(time) is not a whole number of seconds"
             findings.add(place.at("stonith-watchdog-timeout"), text)
         }
-        checkPolicy(place.at("no-quorum-policy"), &findings)
+        properties.checkPolicy(place.at("no-quorum-policy"), &findings)
         findings.checkFence(properties.onFail, properties, place.at("on-fail"))
         if properties.onFail == .demote {
             let remedy = "set it on each of them: haven resource op NAME monitor on-fail=demote"
             findings.add(place.at("on-fail"), "on-fail=demote applies only to promotable clones", remedy: remedy)
         }
         validateArbiter(&findings, place.at("arbiter"))
-    }
-
-    private func checkPolicy(_ place: ConfigurationPlace, _ findings: inout Findings) {
-        switch (properties.withoutQuorum, properties.selfFence) {
-        case (.freeze, _) where !properties.stonithEnabled:
-            // What runs on without a quorum goes elsewhere only once its node has no power.
-            let text = "no-quorum-policy=freeze requires fencing, but stonith-enabled=false"
-            findings.add(place, text, remedy: "set stonith-enabled=true, or another no-quorum-policy")
-        case (.freeze, .watchdog):
-            let text =
-                "with self-fence=watchdog a node without quorum resets itself, so its resources cannot keep running"
-            findings.add(place, text, remedy: "set another self-fence, or no-quorum-policy=fence")
-        case (.fence, nil), (.fence, .nothing):
-            let text = "no-quorum-policy=fence requires a self-fence method"
-            findings.add(place, text, remedy: "set self-fence=watchdog, reboot or command first")
-        default: break
-        }
     }
 }
 
@@ -110,5 +93,28 @@ extension IPAddress {
             if bytes[0] == 0xFF { return "a multicast address" }
         }
         return nil
+    }
+}
+
+extension ClusterProperties {
+    fileprivate func checkPolicy(_ place: ConfigurationPlace, _ findings: inout Findings) {
+        if lastNodeServes == true, resetsWithoutQuorum {
+            let text: String = "last-node-serves=true cannot work on a node that fences itself without a quorum"
+            findings.add(place, text, remedy: "unset it, or use neither self-fence=watchdog nor no-quorum-policy=fence")
+        }
+        switch (withoutQuorum, selfFence) {
+        case (.freeze, _) where !stonithEnabled:
+            // What runs on without a quorum goes elsewhere only once its node has no power.
+            let text = "no-quorum-policy=freeze requires fencing, but stonith-enabled=false"
+            findings.add(place, text, remedy: "set stonith-enabled=true, or another no-quorum-policy")
+        case (.freeze, .watchdog):
+            let text =
+                "with self-fence=watchdog a node without quorum resets itself, so its resources cannot keep running"
+            findings.add(place, text, remedy: "set another self-fence, or no-quorum-policy=fence")
+        case (.fence, nil), (.fence, .nothing):
+            let text = "no-quorum-policy=fence requires a self-fence method"
+            findings.add(place, text, remedy: "set self-fence=watchdog, reboot or command first")
+        default: break
+        }
     }
 }

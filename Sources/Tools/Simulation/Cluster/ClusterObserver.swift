@@ -66,6 +66,12 @@ struct ClusterObserver: Sendable {
         needsActivityCheck = true
     }
 
+    /// An agent continues on a branch of its own without a restart.
+    mutating func branches(_ host: SimulatedHost, _ core: NodeCore, _ table: ValueTable) {
+        starts(host, table)
+        started(host, core)
+    }
+
     /// A node leads from now on.
     mutating func elected(_ host: SimulatedHost, _ index: Int) {
         histories[host.history].elected(host, index)
@@ -89,6 +95,10 @@ struct ClusterObserver: Sendable {
     }
 
     mutating func begins(_ operation: Operation, on host: SimulatedHost, _ hosts: [SimulatedHost], at time: TrueTime) {
+        guard operation.id < Claims.firstOperation else {
+            needsActivityCheck = true
+            return
+        }
         // What has to run before may be news of this very moment.
         if operation.kind == .start {
             histories[host.history].noteRunning(hosts, host.history, changes: Self.changes(hosts), at: time)
@@ -203,15 +213,18 @@ struct ClusterObserver: Sendable {
         if activity.incarnation <= host.falselyDead, !isAddress(name) { return false }
         // S12 covers what was started manually.
         if activity.isSilent || activity.manualSince != nil { return false }
+        // S16 covers these.
+        if activity.isClaim, configuration.properties.lastNodeServes == true { return false }
         let isGuarded = isAddress(name) || !isFencing
         guard isGuarded else { return true }
         if host.isRunning, host.disk.incarnation == activity.incarnation {
             // Without fences a process has as long as its stop takes, which is not promised to be short. An agent whose
             // pause ends in this moment has not looked at its clock yet, and nobody hears an address beyond its lease.
-            return isAddress(name) ? host.wakeAt != time || host.holdsLease(at: time) : host.sparesProcesses(at: time)
+            return isAddress(name)
+                ? host.wakeAt != time || host.servesAddresses(at: time) : host.sparesProcesses(at: time)
         }
         let lateness: Duration = histories[host.history].lateness
         return isAddress(name)
-            ? host.holdsLease(at: time, lateness: lateness) : host.sparesProcesses(at: time, lateness: lateness)
+            ? host.servesAddresses(at: time, lateness: lateness) : host.sparesProcesses(at: time, lateness: lateness)
     }
 }

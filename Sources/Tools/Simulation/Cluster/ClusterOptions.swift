@@ -42,6 +42,11 @@ public struct ClusterOptions: Sendable {
         get { !faults.ignoreWhoServes }
         set { faults.ignoreWhoServes = !newValue }
     }
+    /// Whether nodes use pledges and claims, as in production; off for scenarios about the end of a lease.
+    public var keepsWithoutLeader: Bool {
+        get { !faults.needsLeaderToKeep }
+        set { faults.needsLeaderToKeep = !newValue }
+    }
     /// Mistakes to be found.
     package var faults: NodeFaults = NodeFaults()
     var agentFaults: RunEvidence.Faults = RunEvidence.Faults()

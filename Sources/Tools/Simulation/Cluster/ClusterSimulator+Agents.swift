@@ -160,7 +160,7 @@ extension ClusterSimulator {
             case .lease(let end):
                 if options.machines.isVerbose { note(index, end == nil ? "has no lease" : "has a lease") }
                 if end != nil, !hosts[index].holdsLease(at: now) { hosts[index].leaseSince = now }
-                hosts[index].leaseWord = end
+                (hosts[index].leaseWord, hosts[index].claimsEnd) = (end, .zero)
                 feedWatchdog(index, until: end)
                 if end != nil { observer.getsLease(hosts[index]) }
                 observer.needsActivityCheck = true
@@ -172,6 +172,11 @@ extension ClusterSimulator {
                 host.contacts = Set((host.contacts.isEmpty ? voters : host.contacts) + nodes.map(\.id)).sorted()
             case .dropAllVirtualIPs: dropAddresses(index)
             case .suspendVirtualIPs: suspendAddresses(index)
+            case .serveClaims(let end): (hosts[index].claimsEnd, observer.needsActivityCheck) = (end, true)
+            case .probeAddresses(let resources):
+                let round = serviceNetwork.probe(resources, from: hosts[index], hosts, at: now)
+                if let violation: String = round.violation { observer.fail(violation) }
+                queue.insert(.tell(index, agent.core.incarnation, round.result), at: now + ServiceNetwork.answerTime)
             case .run(let operation): begin(operation, index)
             case .abortStop(let id): endOperation(index, hosts[index].disk.incarnation, id, .cancelled)
             case .cancel(let operation): cancel(operation, index)
@@ -197,15 +202,9 @@ extension ClusterSimulator {
                 observer.left(hosts[index])
                 endAgent(index)
                 return
-            case .beginAnew:
-                beginAnew(index)
-                return
-            case .rejoin(let mark):
-                rejoin(index, mark)
-                return
-            case .mustStop(let reason):
-                mustStop(index, reason)
-                return
+            case .beginAnew: return beginAnew(index)
+            case .rejoin(let mark): return rejoin(index, mark)
+            case .mustStop(let reason): return mustStop(index, reason)
             }
         }
     }
@@ -227,6 +226,7 @@ extension ClusterSimulator {
         switch event {
         case .elected: observer.elected(hosts[index], index)
         case .deposed: observer.deposed(hosts[index], index)
+        case .branchBegan: observer.branches(hosts[index], agent.core, table)
         case .stopsWithAll, .branchLost: hosts[index].isLeaving = true
         case .committed(let entry): reportedEntries?[hosts[index].id, default: []].append(entry.command.change)
         default: break

@@ -231,9 +231,7 @@ extension ClusterSimulator {
     /// Powers off by hand, and says so, what has to be known to be off where fencing is switched off.
     mutating func endByHand(_ away: Set<NodeID>) {
         for notice in leadingHost?.agent?.core.notices ?? [] {
-            guard case .blocked(_, .needsConfirmation(let node)) = notice, away.contains(node),
-                let index = index(of: node)
-            else { continue }
+            guard let node = notice.unconfirmedNode, away.contains(node), let index = index(of: node) else { continue }
             hosts[index].isHeldDown = true
             powerOff(node)
             _ = confirmOff(index)
@@ -352,5 +350,15 @@ extension ClusterSimulator {
             break
         }
         return known.subtracting([host.id])
+    }
+}
+
+extension RecoveryNotice {
+    /// The node that an operator is asked to confirm as off.
+    fileprivate var unconfirmedNode: NodeID? {
+        switch self {
+        case .blocked(_, .needsConfirmation(let node)), .blocked(_, .mayBeKept(let node)): node
+        default: nil
+        }
     }
 }

@@ -66,7 +66,7 @@ extension ClusterSimulator {
 
     /// The nodes that answer for an address now.
     public func answering(for address: ResourceName) -> [NodeID] {
-        hosts.filter { $0.active[address]?.isSilent == false && $0.holdsLease(at: now) }.map(\.id)
+        hosts.filter { $0.answers(for: address, at: now) }.map(\.id)
     }
 
     /// Tells an agent which addresses its host cannot serve, as its runner does.

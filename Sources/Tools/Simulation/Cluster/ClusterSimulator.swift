@@ -62,6 +62,7 @@ public struct ClusterSimulator {
     let machines: [NodeID]
     let hosts: [SimulatedHost]
     var network = VirtualNetwork()
+    var serviceNetwork: ServiceNetwork = ServiceNetwork()
     /// How bad faults make the network, and until when, by kind.
     var disturbances: [FaultKind: (amount: Int, until: TrueTime)] = [:]
     var queue = EventQueue<Happening>()

@@ -31,6 +31,9 @@ enum ClusterText {
         case .quorumFencingFails(let reason): "cannot fence for quorum: \(reason)"
         case .stalled, .committed: nil
         case .branchLost(let mark): "gives its history up for branch \(mark.generation) of n\(mark.founder.rawValue)"
+        case .branchBegan: "continues alone without a restart"
+        case .claimed(let address, let byPower): "claims \(address)\(byPower ? " by the BMCs" : "")"
+        case .claimEnded(let address, let isYielded): "\(isYielded ? "yields" : "releases") \(address)"
         case .stopsWithAll: "stops with all others"
         case .leaseLost: "its lease has ended"
         case .applied(let change): leads ? "applies \(describe(change))" : nil

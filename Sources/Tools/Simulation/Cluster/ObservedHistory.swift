@@ -367,7 +367,9 @@ struct ObservedHistory: Sendable {
     ) {
         guard agent.orderedFences.contains(host.id), agent.core.isLeading,
             let record = agent.core.state.fences[host.id], record.outcome == .ordered,
-            record.incarnation == host.disk.incarnation, host.agent != nil
+            record.incarnation == host.disk.incarnation,
+            // Pledges may extend a lease that no leader renews.
+            host.agent?.core.consensus.lacksGrants == false
         else {
             if !deniedSince.isEmpty { deniedSince[host.id] = nil }
             return

@@ -101,6 +101,8 @@ final class SimulatedHost {
     var leaseWord: Instant?
     /// Until when the guard lets processes run without a lease.
     var killDeadline: Instant = .zero
+    /// Until when claimed addresses answer without a lease.
+    var claimsEnd: Instant = .zero
     /// Since when it has held one without a gap.
     var leaseSince: TrueTime = 0
     var wakeAt: TrueTime?

@@ -79,6 +79,7 @@ struct BinaryFormatTests {
             case .appendAnswer: "append-answer"
             case .snapshotPart: "snapshot-part"
             case .snapshotAnswer: "snapshot-answer"
+            case .pledge: "pledge"  // Level 5: MessageTests has its bytes.
             case .standNow: "stand-now"
             }
         case .core(.sheet): "actions"

@@ -36,7 +36,9 @@ struct SiteCheck {
             obstacles += faults.map { Obstacle(.fault, at: node.name, $0) }
             obstacles += checks.failures.map { Obstacle(.failure, at: node.name, $0) }
         }
-        if nodes.count == 2, configuration.fenceDevices.isEmpty, configuration.properties.stonithEnabled {
+        let needsQuorum: Bool =
+            configuration.properties.lastNodeServes != true || !configuration.resources.allSatisfy(\.isAddress)
+        if nodes.count == 2, needsQuorum, configuration.fenceDevices.isEmpty, configuration.properties.stonithEnabled {
             let text: String =
                 "failover after the loss of one of two nodes; afterwards add fence devices or a witness, or set "
                 + "stonith-enabled=false"

@@ -1,0 +1,218 @@
+import ClusterModel
+import Consensus
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// Serves virtual IPs while no quorum exists, on the evidence of their network or of the other nodes' BMCs.
+///
+/// A claim ends when the executor starts or stops its address, so a returning leader adopts or removes it like any
+/// address that a probe has found. See "Claims" in docs/internals/safety.md.
+struct AddressClaims: Sendable {
+    /// A period in which no leader with a quorum is heard.
+    struct Outage: Sendable {
+        let since: Instant
+        /// Whether this agent has never heard one.
+        let isSinceStart: Bool
+    }
+
+    private struct Claim: Sendable {
+        let resource: Resource
+        /// Nil while the kernel keeps the address silent.
+        var nextMonitor: Instant?
+        var operation: UInt64?
+    }
+
+    /// How long the kernel serves claims without a renewal; no longer than the first lease that may follow.
+    private static let lifetime: Duration = .milliseconds(360)
+    /// The interval of monitors, and the pause after a failure.
+    private static let monitorInterval: Duration = .seconds(1)
+    /// How long claims outlast the return of a quorum, for its leader to decide about them.
+    private static let handoverTimeout: Duration = .seconds(10)
+    /// How long a starting agent waits for a leader before it uses its stored configuration.
+    private static let replayWait: Duration = .milliseconds(1500)
+    /// How long one of two unfenced nodes waits for a peer that it has not met, as Pacemaker's `dc-deadtime`.
+    private static let peerWait: Duration = .seconds(20)
+
+    /// When `review` is due; nil while this node has nothing to do without a quorum.
+    private(set) var deadline: Instant?
+    private(set) var published: Claims = Claims()
+    /// Whether the stored state is served, although no leader has confirmed it.
+    private(set) var usesStoredState: Bool = false
+    /// Whether one of two unfenced nodes may continue alone without having met the other.
+    private(set) var startsAlone: Bool = false
+    private var claims: [ResourceName: Claim] = [:]
+    private var pausedUntil: [ResourceName: Instant] = [:]
+    private var network: NetworkEvidence = NetworkEvidence()
+    private var power: PowerEvidence = PowerEvidence()
+    private var outage: Outage?
+    private var quorumSince: Instant?
+    /// Until when the kernel serves the claims; nil while it does so under the node's lease.
+    private var kernelEnd: Instant?
+    private var nextOperation: UInt64 = Claims.firstOperation
+
+    static func arePossible(on core: NodeCore) -> Bool {
+        core.retainsAddresses && !core.faults.needsLeaderToKeep
+            && (core.state.configuration.properties.lastNodeServes == true
+                || core.consensus.leaseEnd == nil && core.consensus.leaseTerm > 0 && Claims.usesPower(in: core.state))
+    }
+
+    /// Sees each input first; returns whether it concerns only the claims.
+    mutating func intercept(_ input: NodeInput, now: Instant, into effects: inout [NodeEffect]) -> Bool {
+        if let kernelEnd, kernelEnd <= now, !claims.isEmpty {
+            // The agent has stalled, and another node may serve by now.
+            effects.append(.suspendVirtualIPs)
+            observe(.suspendVirtualIPs, now: now)
+        }
+        switch input {
+        case .addressesProbed(let answers): network.take(answers, now: now)
+        case .powerRead(let query, let isOff): guard power.take(query, isOff: isOff) else { return false }
+        case .operationEnded(let name, let operation, let outcome) where operation >= Claims.firstOperation:
+            guard claims[name]?.operation == operation else { return true }
+            claims[name]?.operation = nil
+            if outcome != .succeeded { pausedUntil[name] = now + Self.monitorInterval }
+        default: return false
+        }
+        deadline = now
+        return true
+    }
+
+    /// Sees what the executor does to virtual IPs.
+    mutating func observe(_ effect: ExecutorEffect, now: Instant) {
+        guard deadline != nil else { return }
+        switch effect {
+        case .suspendVirtualIPs, .dropAllVirtualIPs:
+            (claims, kernelEnd) = (claims.mapValues { Claim(resource: $0.resource) }, nil)
+        case .run(let operation) where operation.kind == .start || operation.kind == .stop:
+            guard claims.removeValue(forKey: operation.resource.name) != nil else { return }
+            if operation.kind == .stop { pausedUntil[operation.resource.name] = now + Self.monitorInterval }
+        default: return
+        }
+        deadline = now
+    }
+
+    /// Starts, renews and ends claims; returns the inputs for the executor.
+    mutating func review(_ core: NodeCore, now: Instant, into effects: inout [NodeEffect]) -> [ExecutorInput] {
+        let local: LocalPresence = LocalPresence(core.executor)
+        deadline = now + NetworkEvidence.probeInterval
+        // The end of a lease reaches the executor and the kernel in two steps.
+        guard local.holdsLease == (core.consensus.leaseEnd != nil) else { return [] }
+        if core.consensus.hearsQuorum(at: now) {
+            if outage.take() != nil || quorumSince == nil { quorumSince = now }
+        } else if outage == nil {
+            outage = Outage(since: now, isSinceStart: core.consensus.leaseTerm == 0)
+        }
+        let isOver: Bool =
+            core.departure.hasBegun || outage == nil && now >= (quorumSince ?? now) + Self.handoverTimeout
+        pausedUntil = pausedUntil.filter { $0.value > now }
+        let byNetwork: Set<ResourceName> = chooseByNetwork(core, local, now: now, into: &effects)
+        let byPower: Set<ResourceName> = chooseByPower(core, local, now: now, into: &effects)
+        let wanted: Set<ResourceName> = isOver ? [] : byNetwork.union(byPower).subtracting(pausedUntil.keys)
+        for name in claims.keys.sorted() where !wanted.contains(name) {
+            effects.append(.event(.claimEnded(name, isYielded: network.answered.contains(name))))
+            if let claim: Claim = claims.removeValue(forKey: name) { run(.stop, claim.resource, into: &effects) }
+        }
+        if local.holdsLease || wanted.isEmpty {
+            kernelEnd = nil
+        } else {
+            let end: Instant = min(
+                now + Self.lifetime,
+                wanted.isSubset(of: byNetwork) ? now + Self.lifetime : power.end ?? now
+            )
+            kernelEnd = end
+            effects += [.retain(until: end + core.state.graceTimes.noQuorumTimeout), .serveClaims(until: end)]
+        }
+        for resource in core.state.configuration.resources where wanted.contains(resource.name) {
+            if claims[resource.name] == nil {
+                effects.append(.event(.claimed(resource.name, byPower: !byNetwork.contains(resource.name))))
+            }
+            serve(resource, resumes: local.suspended.contains(resource.name), now: now, into: &effects)
+        }
+        let before: Claims = published
+        (published.addresses, published.sparesAll) = (wanted, power.end != nil && !local.holdsLease)
+        if published != before { effects.append(.changed) }
+        if claims.isEmpty, outage == nil, !(core.consensus.lacksGrants && local.holdsLease) {
+            (network, power) = (NetworkEvidence(), PowerEvidence())
+            if !core.consensus.lacksGrants { deadline = nil }
+        }
+        // Its probe makes a taken address known to the next leader.
+        let unreported: [ResourceName] = wanted.intersection(local.absent).filter { claims[$0]?.operation == nil }
+            .sorted()
+        return (published == before ? [] : [.claims(published)]) + unreported.map { .touched($0) }
+    }
+
+    private mutating func chooseByNetwork(
+        _ core: NodeCore,
+        _ local: LocalPresence,
+        now: Instant,
+        into effects: inout [NodeEffect]
+    ) -> Set<ResourceName> {
+        let configuration: ClusterConfiguration = core.state.configuration
+        startsAlone = false
+        guard configuration.properties.lastNodeServes == true, !core.consensus.isNewcomer,
+            outage != nil || local.holdsLease || !claims.isEmpty
+        else { return [] }
+        deadline = network.probe(configuration, now: now, into: &effects)
+        let waited: Duration = now - (outage?.since ?? now)
+        if waited >= Self.replayWait, !exchange(&usesStoredState, with: true) { effects.append(.changed) }
+        // A promoted instance could be stale, and addresses alone need no branch.
+        startsAlone =
+            waited >= Self.peerWait && network.answered.isEmpty && configuration.resources.contains { !$0.isAddress }
+            && configuration.clones?.contains { $0.promoted != nil } != true
+        let answering: Set<ResourceName> = Set(claims.filter { $0.value.nextMonitor != nil }.keys)
+        return network.choose(core, local, claimed: answering, outage: outage, now: now)
+    }
+
+    private mutating func chooseByPower(
+        _ core: NodeCore,
+        _ local: LocalPresence,
+        now: Instant,
+        into effects: inout [NodeEffect]
+    ) -> Set<ResourceName> {
+        let own: Set<ResourceName> = Set(core.state.assignments.filter { $0.value.node == core.id }.keys)
+        if local.awaitsQuorum, outage != nil || !claims.isEmpty, !own.isEmpty, Claims.usesPower(in: core.state) {
+            power.review(core, now: now, into: &effects)
+        } else if power.end ?? now <= now {
+            power = PowerEvidence()
+        }
+        guard power.end != nil else { return [] }
+        // The guard removes an address from `lo` without a lease.
+        return own.intersection(local.suspended).subtracting(network.answered).filter {
+            guard case .virtualIP(let virtual)? = core.state.configuration.resource(named: $0)?.kind else {
+                return false
+            }
+            return virtual.interface != "lo" && (outage != nil || claims[$0]?.nextMonitor != nil)
+        }
+    }
+
+    private mutating func serve(_ resource: Resource, resumes: Bool, now: Instant, into effects: inout [NodeEffect]) {
+        var claim: Claim = claims[resource.name] ?? Claim(resource: resource)
+        guard claim.operation == nil, claim.nextMonitor ?? now <= now else { return }
+        claim.operation = nextOperation
+        run(claim.nextMonitor == nil ? .start : .monitor, claim.resource, resumes: resumes, into: &effects)
+        claim.nextMonitor = now + Self.monitorInterval
+        claims[resource.name] = claim
+    }
+
+    private mutating func run(
+        _ kind: OperationKind,
+        _ resource: Resource,
+        resumes: Bool = false,
+        into effects: inout [NodeEffect]
+    ) {
+        let timeout: Duration = resource.operations.startTimeout.duration
+        var operation: Operation = Operation(id: nextOperation, kind: kind, resource: resource, timeout: timeout)
+        operation.resumes = resumes && kind == .start
+        nextOperation += 1
+        effects.append(.run(operation))
+    }
+}
+
+extension ConsensusCore {
+    /// Whether this node leads with a quorum, or has just heard a leader that claims one.
+    fileprivate func hearsQuorum(at now: Instant) -> Bool {
+        if role == .leader { return decides(at: now) }
+        guard let leader: NodeID = announcedLeader, case .alive? = state(of: leader) else { return false }
+        return leader != self.leader || isQuorate
+    }
+}

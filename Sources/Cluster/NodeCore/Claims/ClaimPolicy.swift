@@ -1,0 +1,85 @@
+import ClusterModel
+import Placement
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// Which virtual IPs `last-node-serves` allows on this node, by placing the stored configuration on it alone.
+struct ClaimPolicy: Sendable {
+    /// A virtual IP that may be here.
+    struct Candidate: Sendable {
+        let name: ResourceName
+        /// What must run here with it: other resources, and the addresses that it follows.
+        let needs: Set<ResourceName>
+        let isManaged: Bool
+        let checks: [NodeCheck]
+    }
+
+    /// Each after the addresses that it follows.
+    private(set) var candidates: [Candidate] = []
+    private var input: PlacementInput?
+
+    mutating func update(_ core: NodeCore, here: Set<ResourceName>) {
+        let (configuration, own): (ClusterConfiguration, NodeID) = (core.state.configuration, core.id)
+        var nodes: [NodeID: NodeAvailability] = [:]
+        for node in configuration.nodes {
+            nodes[node.id] = node.id == own && node.role.runsResources ? .available : .unavailable(.lost)
+        }
+        let current: [ResourceName: CurrentPlace] = Dictionary(
+            uniqueKeysWithValues: here.map { ($0, CurrentPlace(node: own, active: true)) }
+        )
+        var new: PlacementInput = PlacementInput(
+            of: core.state,
+            nodes: nodes,
+            current: current,
+            leader: nil,
+            at: core.wallTime
+        )
+        new.obstacles = core.circumstances.reported.obstacles.mapValues { [own: $0] }
+        guard exchange(&input, with: new) != new else { return }
+        let graph: ColocationGraph = ColocationGraph(configuration)
+        let plan: PlacementPlan? =
+            core.isInSafeMode ? nil : PlacementPlan(for: new, graph, StartSequence(configuration))
+        func isPlaced(_ unit: ResourceName) -> Bool { plan.map { $0.node(of: unit) == own } ?? here.contains(unit) }
+        let addresses: Set<ResourceName> = Set(configuration.resources.filter(\.isAddress).map(\.name))
+        let orders: [OrderConstraint] = configuration.mandatoryStartOrders
+        func primaries(of unit: ResourceName) -> [ResourceName] {
+            graph.mandatoryPrimaries(of: unit, on: own, isThere: here.contains)
+                + orders.filter { $0.then == unit }.flatMap { configuration.firsts(of: $0, on: own) }
+        }
+        candidates = graph.namesInOrder.compactMap { name in
+            guard addresses.contains(name), isPlaced(name) else { return nil }
+            let tied: Set<ResourceName> = Precedence.reached(from: [name]) { unit in
+                // The other dependents of a clone need not be on this node.
+                UnitName.resource(ofCopy: unit) != nil
+                    ? [] : primaries(of: unit) + graph.mandatoryFollowers(of: unit, on: own)
+            }
+            if tied.contains(where: { configuration.requirement(of: $0, in: graph) == .fencing }) { return nil }
+            return Candidate(
+                name: name,
+                needs: tied.subtracting(addresses).filter(isPlaced).union(primaries(of: name)),
+                isManaged: configuration.isManaged(name, on: own),
+                checks: configuration.nodeChecks(of: name)
+            )
+        }
+    }
+}
+
+extension ClaimPolicy.Candidate {
+    /// As in keepalived, a check without a weight must pass; one without a result only keeps an address from coming.
+    func isVetoed(by readiness: NodeReadiness?, isHere: Bool) -> Bool {
+        checks.contains { check in
+            guard check.weight == nil else { return false }
+            guard let results: NodeReadiness.Faults = readiness?.checks else { return !isHere }
+            return results.failed.contains(check.name)
+                || !isHere && !results.uncertain.isDisjoint(with: [check.name, ReadinessRanking.everyCheck])
+        }
+    }
+
+    /// Whether every fully ready node shall have its turn first.
+    func isImpaired(by readiness: NodeReadiness?) -> Bool {
+        guard let readiness else { return false }
+        return readiness.version == nil || readiness.listeners[name]?.failed.isEmpty == false
+            || checks.contains { readiness.checks.failed.contains($0.name) }
+    }
+}

@@ -1,0 +1,86 @@
+import ClusterModel
+import Consensus
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// Lets the network of each virtual IP decide whether this node serves it (`last-node-serves`).
+struct NetworkEvidence: Sendable {
+    static let probeInterval: Duration = .milliseconds(80)
+    /// How many probes in a row must go unanswered before an address is taken.
+    private static let silentProbes: Int = 3
+    /// Each node waits so many further probes for the one before it.
+    private static let probesPerRank: Int = 2
+    /// An older result is no evidence.
+    private static let resultLifetime: Duration = .milliseconds(400)
+    /// How long voters that hear each other get to form a quorum, and a starting node to hear the others.
+    private static let quorumWait: Duration = .seconds(3)
+
+    /// The addresses that another host answered for in the last probe.
+    private(set) var answered: Set<ResourceName> = []
+    private var policy: ClaimPolicy = ClaimPolicy()
+    /// The unanswered probes in a row, which stop at `silentProbes` while no address may be taken.
+    private var silence: [ResourceName: Int] = [:]
+    /// The addresses that have had another owner since the quorum was lost.
+    private var contested: Set<ResourceName> = []
+    private var mayTake: Bool = false
+    private var resultAt: Instant = .zero
+    private var nextProbe: Instant = .zero
+
+    /// Takes whether another host answered for each address; one that could not be probed is missing.
+    mutating func take(_ answers: [ResourceName: Bool], now: Instant) {
+        let before: [ResourceName: Int] = now < resultAt + Self.resultLifetime ? silence : [:]
+        (silence, resultAt, answered) = ([:], now, Set(answers.filter(\.value).keys))
+        contested.formUnion(answered)
+        for (name, isAnswered) in answers where !isAnswered {
+            silence[name] = min(before[name, default: 0] + 1, mayTake ? .max : Self.silentProbes)
+        }
+    }
+
+    /// Sends the next probe if it is due, and returns when the one after it is.
+    mutating func probe(
+        _ configuration: ClusterConfiguration,
+        now: Instant,
+        into effects: inout [NodeEffect]
+    ) -> Instant {
+        guard now >= nextProbe else { return nextProbe }
+        nextProbe = now + Self.probeInterval
+        effects.append(.probeAddresses(configuration.resources.filter { $0.isAddress && $0.enabled }))
+        return nextProbe
+    }
+
+    /// The addresses to serve, given those that are claimed already; new ones only while `outage` is set.
+    mutating func choose(
+        _ core: NodeCore,
+        _ local: LocalPresence,
+        claimed: Set<ResourceName>,
+        outage: AddressClaims.Outage?,
+        now: Instant
+    ) -> Set<ResourceName> {
+        let members: [NodeID] = core.state.configuration.nodes.filter(\.role.runsResources).map(\.id).sorted()
+        let voters: [NodeID] = core.consensus.voters
+        let isMinority: Bool = voters.count(where: core.isHeard) * 2 <= voters.count
+        mayTake = outage.map { isMinority && !$0.isSinceStart || now >= $0.since + Self.quorumWait } ?? false
+        guard outage != nil || !claimed.isEmpty, !core.consensus.isVetoed,
+            let rank: Int = members.firstIndex(of: core.id),
+            mayTake || !claimed.isEmpty || !local.suspended.isEmpty
+        else { return [] }
+        policy.update(core, here: local.active.union(local.suspended).union(claimed))
+        let readiness: NodeReadiness? = core.circumstances.reported.health?.readiness
+        var chosen: Set<ResourceName> = []
+        for candidate in policy.candidates where !answered.contains(candidate.name) {
+            let name: ResourceName = candidate.name
+            let isHere: Bool = claimed.contains(name) || local.suspended.contains(name) && !contested.contains(name)
+            guard !candidate.isVetoed(by: readiness, isHere: isHere),
+                candidate.needs.allSatisfy({ chosen.contains($0) || local.active.contains($0) })
+            else { continue }
+            let silent: Int = now < resultAt + Self.resultLifetime && outage != nil ? silence[name] ?? 0 : 0
+            let turn: Int = rank + (candidate.isImpaired(by: readiness) ? members.count : 0)
+            let isFree: Bool = local.absent.contains(name) || local.suspended.contains(name)
+            let takes: Bool =
+                mayTake && isFree && candidate.isManaged && silent >= Self.silentProbes + turn * Self.probesPerRank
+            if claimed.contains(name) || isHere && silent > 0 || takes { chosen.insert(name) }
+        }
+        return chosen
+    }
+}

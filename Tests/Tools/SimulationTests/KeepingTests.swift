@@ -1,0 +1,157 @@
+import ClusterModel
+import Primitives
+import ReplicatedState
+import Simulation
+import Testing
+
+/// A healthy node keeps serving without a leader: by pledges, by the BMCs, and with `last-node-serves`.
+@Suite
+struct KeepingTests {
+    /// A site without fence devices, whose address is tied to nothing.
+    private func unfenced(nodes: Int, onLeader: Bool = false, lastNode: Bool? = nil) throws -> Site {
+        try Site(nodes: nodes, onLeader: onLeader) {
+            ($0.configuration.fenceDevices, $0.configuration.colocations) = ([], [])
+            $0.configuration.properties.lastNodeServes = lastNode
+        }
+    }
+
+    @Test(arguments: [2, 3, 4, 5], [true, false])
+    func `The death of an idle leader pauses nothing`(nodes: Int, fencing: Bool) throws {
+        var site = try Site(nodes: nodes) { $0.configuration.properties.stonithEnabled = fencing }
+        site.cluster.powerOff(try #require(site.cluster.leader))
+        #expect(try site.serves(on: site.holder, for: 8))
+        #expect(site.cluster.leader != nil && !site.stopped.contains("app"))
+    }
+
+    @Test
+    func `Voters with full disks keep the holder serving`() throws {
+        var site = try Site(onLeader: true)
+        for node in site.others { site.cluster.fillDisk(of: node) }
+        site.cluster.change(.cleanup(resource: "app", node: nil), on: site.holder)
+        #expect(try site.serves(on: site.holder, for: 20))
+        #expect(site.cluster.leader == nil && site.stopped.isEmpty)
+    }
+
+    @Test(arguments: [true, false])
+    func `After a clean leave the last node serves, and voters that boot unheard need a confirmation`(
+        secondCrashes: Bool
+    ) throws {
+        var site = try unfenced(nodes: 3)
+        site.cluster.leave(site.others[0])
+        #expect(try site.serves(on: site.holder, for: 3))
+        if secondCrashes { site.cluster.killAgent(site.others[1]) } else { site.cluster.leave(site.others[1]) }
+        #expect(try site.serves(on: site.holder, for: 20))
+        site.isolateHolder()
+        for node in site.others { site.cluster.startAgent(node) }
+        #expect(try site.serves(on: site.holder, for: 10))
+        site.cluster.powerOff(site.holder)
+        #expect(try site.serves(on: nil, for: 3))
+        site.cluster.change(.fenceConfirmed(node: site.holder, incarnation: 1), on: try #require(site.cluster.leader))
+        #expect(try site.cluster.run(for: .seconds(2)) { $0.answering(for: "vip").count == 1 })
+    }
+
+    @Test
+    func `A voter that has returned delays no failover`() throws {
+        var site = try unfenced(nodes: 3)
+        site.cluster.leave(site.others[0])
+        try site.run(3)
+        site.cluster.startAgent(site.others[0])
+        try site.run(4)
+        site.cluster.powerOff(site.holder)
+        #expect(try site.takeover(of: "vip") < 0.8)
+    }
+
+    @Test(arguments: [true, false])
+    func `A node keeps everything while the BMCs of the others read off, and only then`(readable: Bool) throws {
+        var site = try Site()
+        site.cluster.setController(of: site.others[0], fails: !readable)
+        for node in site.others { site.cluster.powerOff(node) }
+        try site.run(1)
+        #expect(try site.serves(on: readable ? site.holder : nil, for: 20))
+        #expect(site.stopped.contains("solo") != readable)
+        site.cluster.powerOn(site.others[0])
+        if readable { #expect(try site.serves(on: site.holder, for: 12)) }
+    }
+
+    @Test
+    func `Voters that boot unheard wait out the readings`() throws {
+        var site = try Site { $0.configuration.colocations = [] }
+        for node in site.others { site.cluster.powerOff(node) }
+        try site.run(2.2)
+        try #require(site.cluster.answering(for: "vip") == [site.holder])
+        site.isolateHolder()
+        for node in site.others { site.cluster.powerOn(node) }
+        #expect((5...10).contains(try site.takeover(of: "vip")))
+    }
+
+    @Test(arguments: [true, false])
+    func `The last node of two takes over within a second, and keeps the address when its peer returns`(
+        onLeader: Bool
+    ) throws {
+        var site = try unfenced(nodes: 2, onLeader: onLeader, lastNode: true)
+        site.cluster.powerOff(site.holder)
+        #expect(try site.takeover(of: "vip") < 1)
+        #expect(try site.serves(on: site.others[0], for: 20))
+        #expect(site.cluster.places(of: "solo").isEmpty)
+        site.cluster.powerOn(site.holder)
+        #expect(try site.serves(on: site.others[0], for: 15))
+        #expect(site.cluster.state.assignments["vip"]?.node == site.others[0])
+    }
+
+    @Test(arguments: [true, false])
+    func `A node that boots alone serves from its stored configuration, unless it is in standby`(standby: Bool) throws {
+        var site = try unfenced(nodes: 3)
+        let last = site.others[1]
+        site.cluster.configure {
+            ($0.properties.lastNodeServes, $0.nodes[Int(last.rawValue) - 1].standby) = (true, standby)
+        }
+        try site.run(2)
+        for node in site.cluster.voters { site.cluster.powerOff(node) }
+        site.cluster.powerOn(last)
+        try site.run(6)
+        #expect(try site.serves(on: standby ? nil : last, for: 20))
+    }
+
+    @Test
+    func `Isolated nodes have one owner, which is replaced when it hangs and yields to a quorum`() throws {
+        var site = try unfenced(nodes: 3, lastNode: true)
+        site.isolateAll()
+        try site.run(1)
+        #expect(try site.serves(on: site.holder, for: 18))
+        site.cluster.pause(site.holder, for: .seconds(2))
+        try site.run(1.2)
+        #expect(try site.serves(on: site.others[0], for: 5))
+        site.cluster.heal()
+        site.cluster.partition([[site.others[0]], [site.holder, site.others[1]]])
+        try site.run(6)
+        let owner = try #require(site.cluster.state.assignments["vip"]?.node)
+        #expect(try site.serves(on: owner, for: 5) && owner != site.others[0])
+    }
+
+    @Test
+    func `An address that is tied to a resource which requires fencing is not taken`() throws {
+        var site = try Site(nodes: 2) {
+            ($0.configuration.fenceDevices, $0.configuration.properties.lastNodeServes) = ([], true)
+        }
+        site.cluster.powerOff(site.holder)
+        #expect(try site.serves(on: nil, for: 10))
+    }
+
+    @Test(arguments: [true, nil])
+    func `One of two unfenced nodes starts everything after booting alone`(lastNode: Bool?) throws {
+        var site = try Site(nodes: 2) {
+            ($0.configuration.properties.stonithEnabled, $0.configuration.properties.lastNodeServes) = (false, lastNode)
+        }
+        for node in site.cluster.voters { site.cluster.powerOff(node) }
+        site.cluster.powerOn(site.others[0])
+        try site.run(40)
+        #expect(site.cluster.places(of: "app") == (lastNode == nil ? [] : site.others))
+    }
+}
+
+extension Site {
+    /// Whether only this node, or none, answers for `vip` after every event of that many seconds.
+    fileprivate mutating func serves(on node: NodeID?, for seconds: Double) throws -> Bool {
+        try !cluster.run(for: .seconds(seconds)) { $0.answering(for: "vip") != [node].compactMap(\.self) }
+    }
+}
