@@ -13,17 +13,17 @@ struct SizeTests {
     /// The list may only get shorter, and its numbers smaller.
     private static let largeTypes: [String: Int] = [
         "ClusterConfig.Lowering": 1109,
-        "ClusterModel.ClusterConfiguration": 2856,
-        "Consensus.ConsensusCore": 2641,
+        "ClusterModel.ClusterConfiguration": 2839,
+        "Consensus.ConsensusCore": 2639,
         "HavenCommands.ResourceCommand": 1458,
-        "NodeCore.NodeCore": 1343,
-        "PacemakerCIB.CIBImport": 1957,
+        "NodeCore.NodeCore": 1336,
+        "PacemakerCIB.CIBImport": 1955,
         "Placement.Scheduler": 1674,
         "Proxy.Loop": 3452,
-        "Recovery.NodeExecutor": 1674,
-        "Recovery.RecoveryCore": 2277,
+        "Recovery.NodeExecutor": 1671,
+        "Recovery.RecoveryCore": 2269,
         "ReplicatedState.ClusterState": 1310,
-        "Simulation.ClusterSimulator": 2356,
+        "Simulation.ClusterSimulator": 2355,
     ]
 
     @Test
