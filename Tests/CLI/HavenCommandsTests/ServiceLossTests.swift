@@ -28,7 +28,7 @@ struct ServiceLossTests {
             return voter
         }
         (status.quorum.isQuorate, status.quorum.holdsLease) = (letters != "od", true)
-        status.localNode = "n1"
+        (status.agent, status.answeredBy) = (nil, "n1")
         status.resources = [status.resources[0]]
         status.resources[0].node = "n1"
         status.resources[0].state = .started

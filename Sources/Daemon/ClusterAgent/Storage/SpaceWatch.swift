@@ -25,8 +25,8 @@ final class SpaceWatch: Sendable {
     var findings: [Finding] {
         switch space.withLock({ $0 }) {
         case .ample, nil: []
-        case .low: [Finding(.storageFailing, "the disk of the cluster's store is almost full")]
-        case .exhausted: [Finding(.storageFailing, "no space is left on the disk of the cluster's store")]
+        case .low: [Finding(.storageLow, "the disk of the cluster's store is almost full")]
+        case .exhausted: [Finding(.storageLow, "no space is left on the disk of the cluster's store")]
         }
     }
 }

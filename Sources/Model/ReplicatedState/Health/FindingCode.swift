@@ -62,6 +62,8 @@ extension Finding.Code {
     public static let nodeUnhealthy: Self = Self(rawValue: "node-unhealthy")
     /// A node cannot write its log, or its disk has stalled.
     public static let storageFailing: Self = Self(rawValue: "storage-failing")
+    /// The disk of a node's store is full, or almost.
+    public static let storageLow: Self = Self(rawValue: "storage-low")
     /// A node's proxy is not running, or has rejected its configuration.
     public static let proxyDown: Self = Self(rawValue: "proxy-down")
     /// A node's proxy was restarted within 10 minutes.
@@ -136,6 +138,7 @@ extension Finding.Code {
         .cannotRun: (.agent, "see haven why NAME"),
         .nodeUnhealthy: (.agent, "see haven node health"),
         .storageFailing: (.agent, "check the disk of /var/lib/haven"),
+        .storageLow: (.agent, "free space on the disk of /var/lib/haven"),
         .proxyDown: (.agent, "see journalctl -u havend"),
         .proxyRestarted: (.agent, "see journalctl -u havend"),
         .proxyUpgradePending: (.agent, "see journalctl -u havend"),
