@@ -100,7 +100,7 @@ struct NodeForecastTests {
     func `Half of the voters needs proof that the others are dead`() {
         var configuration = state.configuration
         func half(_ unproven: [NodeID], keepsLeases: Bool = false) -> QuorumOutlook {
-            QuorumOutlook(configuration, voters: 2, gone: 1, unproven: unproven, keepsLeases: keepsLeader)
+            QuorumOutlook(configuration, voters: 2, gone: 1, unproven: unproven, keepsLeases: keepsLeases)
         }
         #expect([half([]), half([a]), half([a], keepsLeases: true)] == [.kept, .lost, .frozen])
         configuration.nodes.removeLast()

@@ -56,7 +56,8 @@ struct ServiceLoss {
         // Stopping the last node after all the others is a shutdown of the cluster.
         if status.nodes.allSatisfy({ nodes.contains($0.name) || hasLeftCleanly($0.name) }) { return nil }
         let hasSuccessor: Bool = remaining.contains { $0.role != .witness && !$0.standby }
-        guard status.quorum.isQuorate ? !hasSuccessor : status.quorum.holdsLease == true else { return nil }
+        let servesAlone: Bool = status.quorum.holdsLease == true || status.quorum.claimed != nil
+        guard status.quorum.isQuorate ? !hasSuccessor : servesAlone else { return nil }
         let running: Set<NodeName?> = Set(
             status.nodes.filter { nodes.contains($0.name) && $0.state == .online }.map(\.name)
         )

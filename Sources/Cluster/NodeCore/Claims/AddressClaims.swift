@@ -105,6 +105,9 @@ struct AddressClaims: Sendable {
         let isOver: Bool =
             core.departure.hasBegun || outage == nil && now >= (quorumSince ?? now) + Self.handoverTimeout
         pausedUntil = pausedUntil.filter { $0.value > now }
+        for (name, claim) in claims where core.state.configuration.resource(named: name)?.kind != claim.resource.kind {
+            pausedUntil[name] = now + Self.monitorInterval
+        }
         let byNetwork: Set<ResourceName> = chooseByNetwork(core, local, now: now, into: &effects)
         let byPower: Set<ResourceName> = chooseByPower(core, local, now: now, into: &effects)
         let wanted: Set<ResourceName> = isOver ? [] : byNetwork.union(byPower).subtracting(pausedUntil.keys)

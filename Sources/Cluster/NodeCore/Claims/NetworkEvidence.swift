@@ -13,6 +13,8 @@ struct NetworkEvidence: Sendable {
     private static let probesPerRank: Int = 2
     /// An older result is no evidence.
     private static let resultLifetime: Duration = .milliseconds(400)
+    /// A node that gets no results for this long could not yield, and ends its claims.
+    private static let longestBlindness: Duration = .seconds(3)
     /// How long voters that hear each other get to form a quorum, and a starting node to hear the others.
     private static let quorumWait: Duration = .seconds(3)
 
@@ -79,7 +81,9 @@ struct NetworkEvidence: Sendable {
             let isFree: Bool = local.absent.contains(name) || local.suspended.contains(name)
             let takes: Bool =
                 mayTake && isFree && candidate.isManaged && silent >= Self.silentProbes + turn * Self.probesPerRank
-            if claimed.contains(name) || isHere && silent > 0 || takes { chosen.insert(name) }
+            if claimed.contains(name) && now < resultAt + Self.longestBlindness || isHere && silent > 0 || takes {
+                chosen.insert(name)
+            }
         }
         return chosen
     }
