@@ -92,7 +92,7 @@ struct ElectionTests {
         #expect(
             result.locations.isEmpty && result.listed(.missing) == ["4 priority 150 of VI", "4 priority 100 of VI"]
         )
-        #expect(result.listed(.warning) == ["2 two nodes"])
+        #expect(result.listed(.warning).isEmpty)
         #expect(try ImportedVirtualIPs(files: [files[0]]).locations.isEmpty)
     }
 

@@ -41,7 +41,7 @@ extension IntegrationTests {
         }
 
         private func waitUntilServed(_ cluster: TestCluster) throws {
-            let request = "curl -sm1 -o /dev/null -w '%{http_code}' http://\(Self.address)/metrics; true"
+            let request = "curl -sm1 -o /dev/null -w '%{http_code}' http://\(Self.address)/metrics || true"
             try cluster.wait("a client is served") { try cluster.shell("client", request) == "200" }
         }
     }

@@ -61,7 +61,7 @@ struct SiteImportTests {
     @Test
     func `Each node contributes its own binds and its own included files`() throws {
         let result = try SampleSite().imported()
-        #expect(result.obstacles == [])
+        #expect(result.obstacles == [] && result.configuration.properties.lastNodeServes == true)
         let binds = result.configuration.listener(named: "stats")?.binds.map(\.description)
         #expect(binds == ["192.0.2.1:1984", "192.0.2.2:1984"])
         #expect(Set(result.configuration.locations.map(\.score)).count == 2)
