@@ -30,6 +30,16 @@ extension Trial {
         try KeepingCheck(simulator)?.run(&simulator)
     }
 
+    /// Between two voters, leadership follows the resources only once the leader no longer watches for flaps.
+    private func awaitDeferredTransfer(_ simulator: inout ClusterSimulator, writes: Duration) throws(SimulationFailure)
+    {
+        guard let host: SimulatedHost = simulator.leadingHost, host.agent?.core.consensus.voters.count == 2,
+            let end: Instant = host.agent?.core.recoveryProgress?.watchesFlapsUntil
+        else { return }
+        let rest: Duration = .nanoseconds(host.clock.trueTime(of: end) - simulator.now) + .seconds(1)
+        if rest > .zero { try simulator.run(for: rest + writes) }
+    }
+
     private static func isFlapping(_ notice: RecoveryNotice) -> Bool {
         if case .flapping = notice { true } else { false }
     }
@@ -73,6 +83,7 @@ extension Trial {
         if !isRepeated, simulator.leadingHost?.agent?.core.notices.contains(where: Self.isFlapping) == true {
             return try waitUntilAllRuns(without: away, rule, &simulator, isRepeated: true)
         }
+        if options.prefersServingNodes { try awaitDeferredTransfer(&simulator, writes: writes) }
         let before = (simulator.moves(without: away), simulator.leader)
         try simulator.run(for: Self.quietTime)
         guard before == (simulator.moves(without: away), simulator.leader) else {

@@ -135,7 +135,8 @@ enum StatusText {
             }
             if let level = node.level, !isOfOneLevel(view) { facts.append("protocol level \(level)") }
             if node.name == view.answeredBy {
-                facts.append(node.leaseRemaining.map { "lease for \($0)" } ?? "NO LEASE: may run nothing")
+                let limit: String = view.quorum.claimed == nil ? "may run nothing" : "serves without a quorum"
+                facts.append(node.leaseRemaining.map { "lease for \($0)" } ?? "NO LEASE: \(limit)")
             }
             if let agent = view.agent, agent.node == node.name, agent.stallCount > 0 {
                 let longest = TimeText.duration(agent.longestStall)

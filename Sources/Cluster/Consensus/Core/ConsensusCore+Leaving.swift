@@ -20,7 +20,7 @@ extension ConsensusCore {
         endHolding()
         if currentRole != .follower, !faults.leaveAndVote { becomeFollower(term: currentTerm, leader: nil) }
         let pledges: Bool = settings.pledgesOnLeave && takesPart && !isNewcomer && votingNodes.contains(id)
-        if pledges, votingNodes.count > 2 { outbox.writes.pledges = lease.given.leave(records) }
+        if pledges, settings.eligible.count > 2 { outbox.writes.pledges = lease.given.leave(records) }
         own.hasLeft = true
         // A departure that a slow disk keeps from being announced is a crash to the others.
         let waitsForDisk: Bool = settings.usesPledges && own.storageWorks

@@ -26,6 +26,8 @@ struct NetworkEvidence: Sendable {
     /// The addresses that have had another owner since the quorum was lost.
     private var contested: Set<ResourceName> = []
     private var mayTake: Bool = false
+    /// The addresses that were on this node at the last choice.
+    private var held: Set<ResourceName> = []
     private var resultAt: Instant = .zero
     private var nextProbe: Instant = .zero
 
@@ -33,7 +35,7 @@ struct NetworkEvidence: Sendable {
     mutating func take(_ answers: [ResourceName: Bool], now: Instant) {
         let before: [ResourceName: Int] = now < resultAt + Self.resultLifetime ? silence : [:]
         (silence, resultAt, answered) = ([:], now, Set(answers.filter(\.value).keys))
-        contested.formUnion(answered)
+        if mayTake || !answered.isDisjoint(with: held) { contested.formUnion(answered) }
         for (name, isAnswered) in answers where !isAnswered {
             silence[name] = min(before[name, default: 0] + 1, mayTake ? .max : Self.silentProbes)
         }
@@ -62,6 +64,7 @@ struct NetworkEvidence: Sendable {
         let members: [NodeID] = core.state.configuration.nodes.filter(\.role.runsResources).map(\.id).sorted()
         let voters: [NodeID] = core.consensus.voters
         let isMinority: Bool = voters.count(where: core.isHeard) * 2 <= voters.count
+        held = local.suspended.union(claimed)
         mayTake = outage.map { isMinority && !$0.isSinceStart || now >= $0.since + Self.quorumWait } ?? false
         guard outage != nil || !claimed.isEmpty, !core.consensus.isVetoed,
             let rank: Int = members.firstIndex(of: core.id),
@@ -77,7 +80,10 @@ struct NetworkEvidence: Sendable {
                 candidate.needs.allSatisfy({ chosen.contains($0) || local.active.contains($0) })
             else { continue }
             let silent: Int = now < resultAt + Self.resultLifetime && outage != nil ? silence[name] ?? 0 : 0
-            let turn: Int = rank + (candidate.isImpaired(by: readiness) ? members.count : 0)
+            // The assigned node would have kept the address, so it needs no turn unless that has failed before.
+            let isFirstLoss: Bool = outage?.isSinceStart == false && !contested.contains(name)
+            let skipped: Int = isFirstLoss && core.state.assignments[name]?.node ?? core.id < core.id ? 1 : 0
+            let turn: Int = max(0, rank - skipped) + (candidate.isImpaired(by: readiness) ? members.count : 0)
             let isFree: Bool = local.absent.contains(name) || local.suspended.contains(name)
             let takes: Bool =
                 mayTake && isFree && candidate.isManaged && silent >= Self.silentProbes + turn * Self.probesPerRank
