@@ -187,7 +187,9 @@ public struct NodeGuard: ~Copyable {
         do throws(SystemError) {
             let cgroups: ResourceCgroups = ResourceCgroups(record: Self.cgroupRecord(ofList: listPath))
             let table: ResourceProcesses = try ResourceProcesses(of: resources, cgroups: cgroups)
-            members = resources.flatMap { table.members(of: $0) }.filter { !ProcessTable.isExiting($0) }
+            members = resources.flatMap { table.members(of: $0) }.filter {
+                !ProcessTable.isExiting($0) && !AgentActions.includes($0, of: list?.agent)
+            }
         } catch {
             say(.error, "cannot list processes: \(error)")
             return true

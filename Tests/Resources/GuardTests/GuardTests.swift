@@ -70,9 +70,9 @@ final class Node {
         return try NodeGuard(lease: lease, list: path, session: Self.session, lastResort: lastResort) { _, _ in }
     }
 
-    func start(_ suffix: String) throws -> ProcessIdentity {
+    func start(_ suffix: String, action: String = "start") throws -> ProcessIdentity {
         var invocation = Invocation("/bin/sleep", ["1000"])
-        invocation.environment = [ProcessMark.variable: name + suffix]
+        invocation.environment = [ProcessMark.variable: name + suffix, "OCF_RESKEY_CRM_meta_name": action]
         let child = try ChildProcess(invocation)
         children.append(child)
         return try #require(ProcessIdentity(runningAs: child.pid))
@@ -99,6 +99,20 @@ struct GuardTests {
             var nodeGuard = try node.makeGuard()
             _ = nodeGuard.pass(now: Clock.monotonic())
             #expect(try child.wait(until: Clock.monotonic() + .seconds(20)) { $0.exit == .killed(signal: SIGKILL) })
+        }
+    }
+
+    @Test
+    func `Without a lease the agent's probes and stops survive, and its starts do not`() async throws {
+        try await Node.run { node in
+            node.list.leased = [node.name]
+            try node.list.write(node.path)
+            let spared = try ["monitor", "stop"].map { try node.start("", action: $0) }
+            let killed = try ["start", "promote"].map { try node.start("", action: $0) }
+            var nodeGuard = try node.makeGuard()
+            _ = nodeGuard.pass(now: Clock.monotonic())
+            #expect(eventually { !killed.contains { $0.isRunning } })
+            #expect(spared.allSatisfy { $0.isRunning })
         }
     }
 
