@@ -28,6 +28,8 @@ public struct PeerView: Hashable, Sendable {
     public let configurationDigest: UInt64
     /// Silence after which it counts others as lost, by its newest heartbeat: its profile; zero before the first.
     public let lostAfter: Duration
+    /// Whether it asks for a lease, which it does only while it can write its log.
+    public let wantsLease: Bool
     /// Whether its vote counts where it is listed; not while it has an empty store in place of the one that it had.
     public let counts: Bool
 }
@@ -60,6 +62,7 @@ extension PeerView {
             commitIndex: record.said?.commitIndex ?? 0,
             configurationDigest: record.said?.configurationDigest ?? 0,
             lostAfter: record.said?.lostAfter ?? .zero,
+            wantsLease: record.said?.wantsLease == true,
             counts: counts
         )
     }

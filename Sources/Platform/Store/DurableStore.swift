@@ -6,7 +6,7 @@ import Synchronization
 ///
 /// Every function returns only when its work is on the disk, so that they belong on a disk worker thread; `write` is
 /// one transaction and one sync. A process killed or a machine that loses power at any instruction keeps everything
-/// that was acknowledged and nothing of a batch in part. After a failed write or sync the store refuses further writes:
+/// that was acknowledged and nothing of a batch in part. After a failed sync the store refuses further writes:
 /// the kernel may have dropped the pages that it could not write, so that a later success would prove nothing.
 public final class DurableStore: Sendable {
     /// The file.
@@ -129,7 +129,7 @@ public final class DurableStore: Sendable {
         } catch {
             switch error {
             case .failed, .damaged: broken.withLock { $0 = error }
-            case .diskFull, .invalid, .inUse, .missing, .exposed, .newer, .notMigrated, .oldSQLite: break
+            case .diskFull, .unwritable, .invalid, .inUse, .missing, .exposed, .newer, .notMigrated, .oldSQLite: break
             }
             throw error
         }

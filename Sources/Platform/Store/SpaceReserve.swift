@@ -48,6 +48,12 @@ public struct SpaceReserve: Sendable {
         return free < Self.slice ? .exhausted : free < min(Self.lowSpace, total / 10) ? .low : .ample
     }
 
+    /// Whether the disk completes a write and a sync of this file.
+    public func isWritable() -> Bool {
+        guard let file = try? Descriptor.open(path, O_WRONLY | O_CREAT | O_SYNC, mode: 0o600) else { return false }
+        return (try? file.writeAll([0])) != nil
+    }
+
     /// Frees space for a few small files that are about to be written beside the store.
     public func releaseForFiles() { _ = release(Self.slice * 2) }
 

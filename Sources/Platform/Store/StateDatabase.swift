@@ -50,6 +50,7 @@ enum StateDatabase {
             case .SQLITE_CORRUPT, .SQLITE_NOTADB, .SQLITE_FORMAT, .SQLITE_SCHEMA, .SQLITE_MISMATCH:
                 throw .damaged(path: path, detail: detail)
             case .SQLITE_FULL: throw .diskFull(path: path)
+            case .SQLITE_IOERR where error.extendedResultCode == .SQLITE_IOERR_WRITE: throw .unwritable(path: path)
             case .SQLITE_BUSY, .SQLITE_LOCKED: throw .inUse(path: path)
             default: throw .failed(path: path, detail: detail)
             }

@@ -8,7 +8,9 @@ public enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     case inUse(path: String)
     /// No space is left; nothing of the batch was written, and a later one may succeed.
     case diskFull(path: String)
-    /// A read, write or sync failed: what is on the disk is not known, so that nothing is written until a restart.
+    /// The file system refused a write, as when it is read-only; otherwise like `diskFull`.
+    case unwritable(path: String)
+    /// A read or sync failed: what is on the disk is not known, so that nothing is written until a restart.
     case failed(path: String, detail: String)
     /// A file that holds secrets is open to others.
     case exposed(path: String)
@@ -25,7 +27,7 @@ public enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
     public var isLasting: Bool {
         switch self {
         case .damaged, .missing, .exposed, .newer, .notMigrated, .oldSQLite: true
-        case .inUse, .diskFull, .failed, .invalid: false
+        case .inUse, .diskFull, .unwritable, .failed, .invalid: false
         }
     }
 
@@ -38,6 +40,7 @@ public enum StoreError: Error, Hashable, Sendable, CustomStringConvertible {
         case .missing(let path): "\(path) is missing although this node belongs to a cluster. \(Self.rejoin(path))"
         case .inUse(let path): "\(path) is in use by another process"
         case .diskFull(let path): "no space is left to write \(path)"
+        case .unwritable(let path): "the file system refuses to write \(path); it may be read-only"
         case .failed(let path, let detail): "\(path) could not be read or written: \(detail)"
         case .exposed(let path): "\(path) holds secrets and must be readable only by its owner: chmod 600 \(path)"
         case .invalid(let detail): "invalid use of the store: \(detail)"

@@ -72,7 +72,7 @@ struct WorkerTests {
     }
 
     @Test
-    func `Batches that wait share a sync, and are retried while the disk is full`() throws {
+    func `Batches that wait share a sync, and are retried while the disk takes no write`() throws {
         let attempts = Atomic<Int>(0)
         let disk = try DiskWorker(
             commit: { batches in
@@ -80,10 +80,12 @@ struct WorkerTests {
                 switch attempts.add(1, ordering: .relaxed).newValue {
                 case 1: gate.wait()
                 case 2: throw StoreError.diskFull(path: "db")
-                case 4: throw StoreError.failed(path: "db", detail: "I/O error")
+                case 4: throw StoreError.unwritable(path: "db")
+                case 5...: throw StoreError.failed(path: "db", detail: "I/O error")
                 default: break
                 }
             },
+            isWritable: { attempts.load(ordering: .relaxed) != 5 },
             report: { outcome in
                 switch outcome {
                 case .written(let receipt): trace.add("written \(receipt.id)")
@@ -100,6 +102,6 @@ struct WorkerTests {
         gate.signal()
         #expect(trace.next(5) == ["written 1", "[2, 3]", "failing", "[2, 3]", "written 3"])
         write(4)
-        #expect(trace.next(2) == ["[4]", "broken"])
+        #expect(trace.next(6) == ["[4]", "failing", "[4]", "failing", "[4]", "broken"])
     }
 }

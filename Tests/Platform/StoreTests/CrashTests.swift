@@ -92,6 +92,16 @@ struct StoreChild {
         String.init
     )
 
+    /// A file size limit fails writes to open files, as a read-only file system does.
+    private func refusingWrites(_ body: () throws -> Void) throws {
+        var limit = rlimit(rlim_cur: 0, rlim_max: .max)
+        signal(SIGXFSZ, SIG_IGN)
+        try #require(setrlimit(Int32(RLIMIT_FSIZE.rawValue), &limit) == 0)
+        try body()
+        limit.rlim_cur = .max
+        try #require(setrlimit(Int32(RLIMIT_FSIZE.rawValue), &limit) == 0)
+    }
+
     private static func say(_ line: String) { FileHandle.standardOutput.write(Data((line + "\n").utf8)) }
 
     @Test(.enabled(if: role?.first == "append", "runs only as the child of a crash test"))
@@ -161,6 +171,11 @@ struct StoreChild {
         try FileManager.default.removeItem(atPath: ballast)
         var batch = DurableBatch()
         batch.entries = [StoredEntry(index: last + 1, term: 1, kind: 0, payload: [1])]
+        try refusingWrites {
+            #expect(throws: StoreError.unwritable(path: directory.path(of: .state))) { try store?.write(batch) }
+            #expect(store?.reserve.isWritable() == false)
+        }
+        try #require(store?.reserve.isWritable() == true)
         try store?.write(batch)
         store = nil
         #expect(try DurableStore.open(in: directory).recover().lastIndex == last + 1)

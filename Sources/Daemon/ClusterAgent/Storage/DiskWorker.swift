@@ -15,7 +15,7 @@ final class DiskWorker: Sendable {
         case written(PersistReceipt)
         /// The disk does not take writes now; they are tried again.
         case failing(String)
-        /// What is on the disk is not known: the node must stop.
+        /// What is on the disk is not known: the agent must restart.
         case broken(String)
     }
 
@@ -25,14 +25,20 @@ final class DiskWorker: Sendable {
     /// The thread's own state.
     private final class Writer {
         private let commit: Commit
+        private let isWritable: () -> Bool
         private let report: (Outcome) -> Void
         private let loop: EventLoop
         private var waiting: [PersistBatch] = []
         private var timer: EventLoop.Token?
         private var isClosed: Bool = false
 
-        init(commit: @escaping Commit, report: @escaping (Outcome) -> Void, loop: EventLoop) {
-            (self.commit, self.report, self.loop) = (commit, report, loop)
+        init(
+            commit: @escaping Commit,
+            isWritable: @escaping () -> Bool,
+            report: @escaping (Outcome) -> Void,
+            loop: EventLoop
+        ) {
+            (self.commit, self.isWritable, self.report, self.loop) = (commit, isWritable, report, loop)
         }
 
         func receive(_ message: Message) {
@@ -56,12 +62,21 @@ final class DiskWorker: Sendable {
                 if let receipt { report(.written(receipt)) }
                 if isClosed { loop.stop() }
             } catch {
-                if let failure = error as? StoreError, case .diskFull = failure {
-                    report(.failing(failure.description))
+                if mayWait(after: error) {
+                    report(.failing("\(error)"))
                     return flush(at: Clock.monotonic() + DiskWorker.retryPause)
                 }
                 report(.broken("\(error)"))
                 loop.stop()
+            }
+        }
+
+        /// A failed store needs a new agent, but none can start until the disk works; this one keeps serving meanwhile.
+        private func mayWait(after error: any Error) -> Bool {
+            switch error as? StoreError {
+            case .diskFull, .unwritable: true
+            case .failed: !isWritable()
+            default: false
             }
         }
     }
@@ -71,7 +86,7 @@ final class DiskWorker: Sendable {
         case close
     }
 
-    /// How long a full disk is left alone before the next try.
+    /// The pause before a failed write is repeated.
     private static let retryPause: Duration = .milliseconds(500)
 
     let space: SpaceWatch?
@@ -82,13 +97,14 @@ final class DiskWorker: Sendable {
     /// Starts the thread; outcomes are reported on it.
     init(
         commit: @escaping Commit,
+        isWritable: @escaping @Sendable () -> Bool,
         space: SpaceWatch? = nil,
         report: @escaping @Sendable (Outcome) -> Void
     ) throws(SystemError) {
         (self.commit, self.space) = (commit, space)
         worker = try Worker(name: "haven-disk", limit: 0) { loop in
             space?.run(on: loop)
-            return Writer(commit: commit, report: report, loop: loop).receive
+            return Writer(commit: commit, isWritable: isWritable, report: report, loop: loop).receive
         }
     }
 
@@ -98,7 +114,12 @@ final class DiskWorker: Sendable {
         report: @escaping @Sendable (Outcome) -> Void
     ) throws(SystemError) {
         let commit: Commit = { batches in try store.write(batches.map { try DurableBatch($0.writes, seal) }) }
-        try self.init(commit: commit, space: SpaceWatch(store.reserve), report: report)
+        try self.init(
+            commit: commit,
+            isWritable: store.reserve.isWritable,
+            space: SpaceWatch(store.reserve),
+            report: report
+        )
     }
 
     /// Queues a batch behind all before it.
