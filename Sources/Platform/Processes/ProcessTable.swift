@@ -22,7 +22,7 @@ public struct ProcessFacts: Hashable, Sendable {
     /// The first 15 bytes of its program's name, or a name that it chose.
     public let name: String
     /// Whether this thread is in the kernel's exit path (`PF_EXITING`).
-    fileprivate let isExiting: Bool
+    public let isExiting: Bool
 
     /// Reads them; nil when there is no such process.
     public init?(of pid: Int32) {

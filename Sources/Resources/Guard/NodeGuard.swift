@@ -188,7 +188,7 @@ public struct NodeGuard: ~Copyable {
             let cgroups: ResourceCgroups = ResourceCgroups(record: Self.cgroupRecord(ofList: listPath))
             let table: ResourceProcesses = try ResourceProcesses(of: resources, cgroups: cgroups)
             members = resources.flatMap { table.members(of: $0) }.filter {
-                !ProcessTable.isExiting($0) && !AgentActions.includes($0, of: list?.agent)
+                !AgentActions.includes($0, of: list?.agent) && !ProcessTable.isExiting($0)
             }
         } catch {
             say(.error, "cannot list processes: \(error)")

@@ -306,4 +306,20 @@ struct GuardTests {
 
     /// The program that was built beside these tests.
     private static let program: String? = BuiltPrograms.find("haven-guard")
+
+    @Test
+    func `A child of the agent is spared until it runs a program`() throws {
+        let shell = try ChildProcess(Invocation("/bin/sh", ["-c", "(sleep 100; :) & wait"]))
+        let agent = try #require(ProcessIdentity(runningAs: shell.pid))
+        var family: Set<Int32> = []
+        defer { for pid in family { kill(pid, SIGKILL) } }
+        let hasStarted = eventually {
+            family = (try? ResourceProcesses(of: [], cgroups: ResourceCgroups()))?.withDescendants([agent.pid]) ?? []
+            return family.count == 3
+        }
+        try #require(hasStarted)
+        #expect(
+            family.filter { AgentActions.includes($0, of: agent) }.map { ProcessFacts(of: $0)?.parent } == [shell.pid]
+        )
+    }
 }
