@@ -9,6 +9,8 @@ public enum CheckRunResult: Hashable, Sendable {
     case failed(String)
     /// It could not be started, or a command gave no result, which is a failure with `reverse` too.
     case notRun(String)
+    /// The script tried to stop keepalived, which counts at once.
+    case resigned
 }
 
 /// Turns the runs of one node check into its state.
@@ -40,9 +42,10 @@ public struct CheckTracker: Sendable {
             case (.passed, false), (.failed, true): .passing
             case (.passed, true): .failed("succeeded, with reverse set")
             case (.failed(let reason), false), (.notRun(let reason), _): .failed(reason)
+            case (.resigned, _): .failed("the script tried to stop keepalived")
             }
         let hasFailed: Bool = if case .failed = settled { true } else { false }
-        guard (seen == .passing) == hasFailed else {
+        guard (seen == .passing) == hasFailed, result != .resigned else {
             (settled, change) = (seen, nil)
             return
         }

@@ -84,4 +84,25 @@ struct ScriptTests {
         let result = try nodes(file("/bin/ok 1", "", "notify /bin/n"), file("/bin/ok 2"))
         #expect(result.checks == [] && result.notifyScripts == [] && result.listed(.missing).count == 2)
     }
+
+    @Test(arguments: [
+        ("pgrep nginx || systemctl --no-block stop keepalived", "keepalived-stop"),
+        ("if ! pgrep nginx; then\r\n\t/etc/init.d/keepalived  stop\r\n exit 1\r\nfi", "either"),
+        ("#!/usr/bin/env bash\n[ $n = 0 ] && sudo /usr/bin/killall -9 keepalived", "keepalived-stop"),
+        ("kill `cat /run/keepalived.pid`", "keepalived-stop"), ("service keepalived stop", "keepalived-stop"),
+        ("pidof keepalived | xargs kill", "loss"), ("systemctl restart keepalived", "loss"),
+        ("#!/usr/bin/python3\nos.system('systemctl stop keepalived')", "loss"),
+        ("# killall keepalived\necho stop keepalived\npkill nginx 2>/var/log/keepalived.log", "weight"),
+        ("killall -0 keepalived\nsystemctl stop nginx >>/etc/keepalived/log", "weight"),
+    ])
+    func `A script that stops keepalived becomes a veto, or is a loss`(script: String, expected: String) throws {
+        let text = "vrrp_script c {\nscript /etc/c\nweight -20\n}\n" + instance("track_script {\nc\n}")
+        let result = try ImportedVirtualIPs(
+            files: [KeepalivedFile(name: "f", text: text, node: "n1")],
+            scripts: { path, _, _ in [KeepalivedFile(name: path, text: script)] }
+        )
+        let check = try #require(result.checks.first)
+        #expect((result.listed(.missing).isEmpty ? check.failOn?.rawValue ?? "weight" : "loss") == expected)
+        #expect((check.weight == nil) == (check.failOn != nil))
+    }
 }

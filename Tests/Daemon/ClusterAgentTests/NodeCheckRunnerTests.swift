@@ -73,7 +73,20 @@ struct NodeCheckRunnerTests {
             .init()
         )
         let open = "127.0.0.1:\(SocketAddress.local(of: listener.number)?.endpoint?.port ?? 0)"
+        let directory = try TemporaryDirectory()
+        let script = directory.path + "/check"
+        try "stop() { /no/init.d/keepalived stop; }\n[ $1 = down ] && (stop)".write(
+            toFile: script,
+            atomically: true,
+            encoding: .utf8
+        )
+        let stopped = NodeCheckState.failed("the script tried to stop keepalived")
         let cases: [([String], NodeCheckState)] = [
+            (["command=\(script) down", "fail-on=keepalived-stop", "fall=1000"], stopped),
+            (["command=sh -c 'kill $(cat /no/keepalived.pid)'", "fail-on=either", "reverse=true"], stopped),
+            (["command=\(script) up", "fail-on=keepalived-stop"], .passing),
+            (["command=sh \(script) up", "fail-on=either"], .failed("exit code 1")),
+            (["command=/no/script", "fail-on=keepalived-stop"], .failed("exit code 127")),
             (["command=true"], .passing), (["command=sh -c 'echo hunter2; exit 3'"], .failed("exit code 3")),
             (["command=sleep 60", "timeout=100ms"], .failed("timed out")),
             (["command=sleep 60", "timeout=100ms", "reverse=true"], .failed("timed out")),
@@ -85,7 +98,6 @@ struct NodeCheckRunnerTests {
         cluster.checks = try cases.enumerated().map {
             try check("interval=200ms", "timeout=30s", name: "\($0)").applying($1.0)
         }
-        let directory = try TemporaryDirectory()
         cluster.notifyScripts = [
             try NotifyScript(name: "VI", resources: ["VIP"]).applying([
                 "command=sh -c 'echo $3 >>$0' \(directory)/notify"

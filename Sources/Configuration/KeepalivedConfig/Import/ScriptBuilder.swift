@@ -92,7 +92,7 @@ struct ScriptBuilder {
         guard let command: ScriptCommand = ScriptCommand(line, main: router.file, read: read, report: &report) else {
             return nil
         }
-        let check: NodeCheck = script.check(command, user: router.globals.scriptUser, &report)
+        var check: NodeCheck = script.check(command, user: router.globals.scriptUser, &report)
         if check.weight != nil, member.instance.ignoresWeights {
             add(
                 .warning,
@@ -122,6 +122,18 @@ struct ScriptBuilder {
                 "if it checks more, use haven node check create"
             )
             return nil
+        }
+        switch KeepalivedUse(command) {
+        case .unrelated: break
+        case .controls:
+            let remedy: String = "let it exit with 1 instead, and remove its weight"
+            add(.missing, "the script stops or restarts keepalived, which will no longer move the address", remedy)
+        case .stops(let setsExitCode):
+            // With a weight, the status of a script's last command may be non-zero on every healthy node.
+            check.failOn = check.weight == nil || setsExitCode ? .either : .keepalivedStop
+            if check.failOn == .keepalivedStop { check.reverse = nil }
+            check.weight = nil
+            add(.warning, "the script stops keepalived; that command now fails the check, which has no weight")
         }
         return Variant(value: check, router: member.router, origin: script.entry.origin, element: script.element)
     }

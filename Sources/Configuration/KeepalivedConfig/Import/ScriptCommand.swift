@@ -24,6 +24,8 @@ struct ScriptCommand {
     private static let clients: Set<Substring> = ["curl", "wget", "nc", "ncat", "socat", "ping", "tcp"]
 
     let words: [String]
+    /// The argument that names the script.
+    let path: String?
     /// The script's text, if it could be read.
     let content: String?
 
@@ -48,7 +50,7 @@ struct ScriptCommand {
         }
         self.words = words
         // Other paths are likely to be binaries.
-        let path: String? = words.first {
+        path = words.first {
             $0.hasPrefix("/") && ($0.hasSuffix(".sh") || $0 == words[0] && $0.hasPrefix("/etc/"))
         }
         content = path.flatMap { read($0, line.origin.file, main).first?.text }

@@ -33,7 +33,9 @@ final class CheckRun {
     }
 
     func start(_ check: NodeCheck) {
-        if let command: [String] = check.command { return execute(command, as: check.user) }
+        if let command: [String] = check.command {
+            return execute(command, as: check.user, failOn: check.failOn ?? .exitCode)
+        }
         if let url: String = check.http { return request(url, verifies: check.verify ?? true) }
         tokens.append(loop.schedule(at: deadline) { self.finish(.failed("timed out")) })
         do throws(SystemError) {
@@ -44,7 +46,8 @@ final class CheckRun {
         }
     }
 
-    func execute(_ command: [String], as user: String?) {
+    func execute(_ given: [String], as user: String?, failOn: NodeCheck.Criterion = .exitCode) {
+        let command: [String] = failOn == .exitCode ? given : KeepalivedStop.intercepting(given)
         guard let path: String = command.first.flatMap({ $0.hasPrefix("/") ? $0 : Invocation.find($0) }) else {
             return finishLater(.notRun("the program is not installed"))
         }
@@ -53,9 +56,10 @@ final class CheckRun {
         if user != nil, invocation.identity == nil { return finishLater(.notRun("the user does not exist")) }
         invocation.output = .discard
         launch(invocation, late: .notRun("timed out")) { exit, _ in
+            if failOn != .exitCode, exit == .killed(signal: SIGUSR1) { return .resigned }
             // A shell exits with 126 or 127 if it cannot run a command.
             guard case .exited(let code) = exit, code != 126, code != 127 else { return .notRun("\(exit)") }
-            return code == 0 ? .passed : .failed("\(exit)")
+            return code == 0 || failOn == .keepalivedStop ? .passed : .failed("\(exit)")
         }
     }
 

@@ -89,7 +89,7 @@ final class NodeCheckWorker {
         let attempt: CheckRun = CheckRun(loop: loop, timeout: script.timeout ?? NotifyScript.defaultTimeout) {
             [self] result in
             switch result {
-            case .passed: break
+            case .passed, .resigned: break
             case .failed(let reason), .notRun(let reason): log.warning("\(script.label) failed: \(reason)")
             }
             run(commands.dropFirst(), of: script)

@@ -9,6 +9,7 @@ extension ClusterConfiguration {
         var level: UInt8 = ClusterProperties.options.level(of: properties, atLeast: needsSecondLevel ? 2 : 1)
         for section in ConfigurationSection.all { level = max(level, section.level(self)) }
         for alert in alerts ?? [] { level = max(level, alert.level) }
+        for check in checks ?? [] { level = NodeCheck.options.level(of: check, atLeast: level) }
         if level < 3, hasThirdLevelOrders { level = 3 }
         for device in fenceDevices { level = max(level, device.level) }
         for resource in resources { level = resource.level(atLeast: level) }

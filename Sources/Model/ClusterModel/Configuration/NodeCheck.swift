@@ -4,6 +4,16 @@ public import Primitives
 ///
 /// Exactly one of `command`, `tcp`, `http` and `ping` is set.
 public struct NodeCheck: Hashable, Codable, Sendable {
+    /// What makes a run of `command` fail, besides a timeout.
+    public enum Criterion: String, Hashable, Codable, Sendable, CaseIterable {
+        /// An exit code other than 0.
+        case exitCode = "exit-code"
+        /// An attempt to stop keepalived.
+        case keepalivedStop = "keepalived-stop"
+        /// Either of them.
+        case either
+    }
+
     /// The default `interval`.
     public static let defaultInterval: Milliseconds = 2000
     /// The default of `rise` and `fall`.
@@ -33,6 +43,8 @@ public struct NodeCheck: Hashable, Codable, Sendable {
     public var weight: Int?
     /// Whether passed and failed runs are swapped.
     public var reverse: Bool?
+    /// Nil for the exit code.
+    public var failOn: Criterion?
     /// The account that runs `command`.
     public var user: String?
     /// Whether the certificate of an HTTPS server is verified; nil for yes.

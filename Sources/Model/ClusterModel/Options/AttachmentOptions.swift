@@ -103,6 +103,19 @@ extension NodeCheck: ResourceAttachment {
                 help: "Count a failed run as passed, and a passed run as failed."
             ),
             .optional(
+                "fail-on",
+                \.failOn,
+                .choice(ignoringCase: true),
+                default: .omitted(.exitCode),
+                level: 5,
+                help: """
+                    What makes a run of `command` fail, besides a timeout.
+                    `keepalived-stop` and `either` are for a shell script that stops keepalived to release its
+                    addresses. The script runs in bash and ends before that command, and the check fails at once,
+                    whatever `fall` and `reverse` are.
+                    """
+            ),
+            .optional(
                 "user",
                 \.user,
                 .name,

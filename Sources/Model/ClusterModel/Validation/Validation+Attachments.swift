@@ -13,11 +13,8 @@ extension ClusterConfiguration {
             if kinds.count(where: \.self) != 1 {
                 findings.add(place, "it needs exactly one of command, tcp, http and ping")
             }
-            if check.user != nil, check.command == nil {
-                findings.add(place.at("user"), "user applies only to command", remedy: "unset it")
-            }
-            if check.verify != nil, check.http == nil {
-                findings.add(place.at("verify"), "verify applies only to http", remedy: "unset it")
+            for (option, kind) in check.misplacedOptions {
+                findings.add(place.at(option), "\(option) applies only to \(kind)", remedy: "unset it")
             }
             findings.checkText(check.user ?? "", "user", place.at("user"))
         }
@@ -57,5 +54,16 @@ extension ClusterConfiguration {
             Attachment.options.validate(attachment, at: place, &findings)
             details(attachment, place, &findings)
         }
+    }
+}
+
+extension NodeCheck {
+    /// The options that are set although they belong to another kind of check.
+    fileprivate var misplacedOptions: [(option: String, kind: String)] {
+        var found: [(option: String, kind: String)] = []
+        if user != nil, command == nil { found.append(("user", "command")) }
+        if failOn != nil, command == nil { found.append(("fail-on", "command")) }
+        if verify != nil, http == nil { found.append(("verify", "http")) }
+        return found
     }
 }

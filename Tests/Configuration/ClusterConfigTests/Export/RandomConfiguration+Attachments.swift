@@ -21,7 +21,7 @@ extension RandomConfiguration {
         guard !names.isEmpty else { return }
         let command = CommandWords.join(["/bin/check", odd()])
         let kinds = [
-            ["command=\(command)", "user=no"], ["tcp=\(pick(["[::1]:80", "10.0.0.1:81"]))"],
+            ["command=\(command)", "user=no", "fail-on=either"], ["tcp=\(pick(["[::1]:80", "10.0.0.1:81"]))"],
             ["http=https://a.test/#b", "verify=false"], ["ping=\(pick(["::1", "10.0.0.1"]))"],
         ]
         for (index, kind) in subset(kinds).enumerated() {
