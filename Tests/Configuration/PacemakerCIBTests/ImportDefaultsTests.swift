@@ -137,4 +137,12 @@ struct ImportDefaultsTests {
             #expect(try Self.imported(ImportText.dummy("a"), location).configuration.locations.first?.score == score)
         }
     }
+
+    @Test(arguments: [true, false])
+    func `Without fencing, a failed stop blocks and the grace is Corosync's token timeout`(isFencing: Bool) throws {
+        let property = ImportText.pair("stonith-enabled", "\(isFencing)")
+        let cluster = try Self.imported(Self.address + ImportText.dummy("a"), properties: property).configuration
+        #expect(cluster.resources.map(\.onStopFailure) == [nil, isFencing ? nil : .block])
+        #expect(cluster.properties.fenceGrace == (isFencing ? nil : 3000))
+    }
 }

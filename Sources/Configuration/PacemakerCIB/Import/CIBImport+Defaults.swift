@@ -13,7 +13,7 @@ extension CIBImport {
 
     /// Sets the properties that the CIB leaves at a different default, once all resources are read.
     mutating func writeDefaults() {
-        var written: [String] = []
+        var written: [String] = UnfencedDefaults.write(into: &draft.configuration)
         let defaults: [(name: String, value: String, stated: String?)] = [
             ("resource-stickiness", "0", statedStickiness),
             ("migration-threshold", "INFINITY", resourceDefaults["migration-threshold"]),
