@@ -166,7 +166,8 @@ extension RecoveryCore {
         }
         guard !isDouble, let sequence, let standing = round.standing, !withdrawals.contains(resource, assignment),
             standing.paused.contains(resource) || standing.leaving.contains(resource),
-            mayHaveBegun(resource, assignment)
+            mayHaveBegun(resource, assignment),
+            nodes[assignment.node]?.awaitsPrerequisite(resource, sequence, round.state) != true
         else { return nil }
         var reason = step(beforeStopping: resource, round)
         for order in sequence.orders(after: resource) where order.symmetrical {
@@ -310,5 +311,21 @@ extension ColocationGraph {
         in state: ClusterState
     ) -> [ResourceName] {
         mandatoryPrimaries(of: unit, on: node) { state.assignments[$0]?.node == node }
+    }
+}
+
+extension NodeView {
+    /// Whether the node has not begun a start, and waits for a local resource that an asymmetrical order puts first.
+    ///
+    /// Such a dependent must not stay in the node's instructions after that resource has left them, or it would start.
+    fileprivate func awaitsPrerequisite(_ unit: ResourceName, _ sequence: StartSequence, _ state: ClusterState) -> Bool
+    {
+        guard let node: NodeID = report?.node, report(of: unit)?.state.isDown ?? true else { return false }
+        return sequence.orders(before: unit).contains { order in
+            guard order.kind == .mandatory, !order.symmetrical, let first: ResourceName = order.single else {
+                return false
+            }
+            return state.assignments[first]?.node == node && report(of: first)?.state != .running
+        }
     }
 }

@@ -179,6 +179,8 @@ enum RegressionSeeds {
         3_000_020_453,
         // The first resource of an asymmetrical order was withdrawn before its start, and the second one started.
         3_000_041_254,
+        // The same, while an order of stops kept the second one in the node's instructions.
+        8_000_001_695,
         // After a failed fence, a node returned and was lost again before the record was closed, and got no grace.
         3_000_061_575,
         // A role of an ordered clone that was promoted twice was demoted out of turn.
