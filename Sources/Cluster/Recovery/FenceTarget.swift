@@ -48,8 +48,11 @@ struct FenceTarget {
     private func resourceWithFailedStop(_ state: ClusterState) -> ResourceName? {
         guard let report = view.report else { return nil }
         return report.resources.filter { entry in
-            guard entry.state == .unknown, let assignment = state.assignments[entry.resource] else { return false }
+            guard entry.state == .unknown else { return false }
             if state.configuration.resource(named: entry.resource)?.blocksAfterFailedStop == true { return false }
+            guard let assignment = state.assignments[entry.resource] else {
+                return blocksFailover(entry.resource, state)
+            }
             if assignment.node != node { return entry.found == true }
             // It was assigned before its probe failed, and never started. It stays assigned, so it starts nowhere else;
             // a fence would only pass wrong parameters on to the next node.
@@ -57,6 +60,18 @@ struct FenceTarget {
             return isOnlyProbed
                 ? assignment.incarnation < report.incarnation : assignment.incarnation <= report.incarnation
         }.map(\.resource).min()
+    }
+
+    /// Whether it has booted after the fence for its loss, before another node's instance could get this promoted role.
+    private func blocksFailover(_ unit: ResourceName, _ state: ClusterState) -> Bool {
+        guard UnitName.isPromotion(unit), let fence: FenceRecord = state.fences[node] else { return false }
+        let isFirstReturn: Bool =
+            fence.outcome == .verified
+            ? fence.isForLoss && fence.incarnation + 1 == incarnation : fence.incarnation == incarnation
+        return isFirstReturn
+            && state.assignments.contains {
+                $0.value.node != node && UnitName.resource(ofCopy: $0.key) == UnitName.resource(ofCopy: unit)
+            }
     }
 
     /// Whether it is lost but still heard by a voter with a lease, and leadership had no time yet to move there.

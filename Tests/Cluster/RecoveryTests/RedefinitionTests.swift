@@ -155,4 +155,23 @@ struct RedefinitionTests {
         script.wait(30_000)
         #expect(script.open["stop db"]?.resource.kind == Self.configuration("wrong").resources[0].kind)
     }
+
+    @Test(arguments: [("the node is lost", true), ("the stop of db:promoted failed", false)])
+    func `A former primary that returns before the failover and cannot stop is fenced once`(
+        earlier: String,
+        isFenced: Bool
+    ) {
+        var script = CoreScript(
+            corrected.changed { $0.clones = [ResourceClone(of: "db", promoted: 1)] },
+            after: .give("db:n1", to: 1),
+            .fenceOrdered(node: NodeID(2), incarnation: 1, reason: earlier),
+            .fenceEnded(node: NodeID(2), incarnation: 1, failure: nil),
+            .announce(node: NodeID(2), incarnation: 2)
+        )
+        script.alive(2, incarnation: 2)
+        script.report(1, [.running("db:n1", 1)])
+        script.report(3)
+        script.report(2, [.down("db:n2", 0, .unknown), .down("db:promoted", 0, .unknown)], incarnation: 2)
+        #expect(script.proposed.contains { if case .fenceOrdered = $0 { true } else { false } } == isFenced)
+    }
 }
