@@ -12,13 +12,13 @@ extension ProxySupervisor {
     /// How long it may be silent before it counts as hung, is killed and started again.
     ///
     /// A stall of 2 s must not cost its connections. Time in which this process stood still does not count.
-    static let hangPatience: Duration = .milliseconds(2500)
+    static let hangTimeout: Duration = .milliseconds(2500)
     /// How long it may be silent while it is runnable: then it is killed as an endless loop, or reported as starved.
     static let busyPatience = Duration.seconds(6)
     /// How long a proxy may take to start.
     static let startPatience = Duration.seconds(5)
     /// How long a running one may take to greet, to tell its status, or to follow a plan.
-    static let patience: Duration = hangPatience
+    static let patience: Duration = hangTimeout
 
     /// How much more than `patience` a proxy has for a plan, per server in it.
     private static let patiencePerServer = Duration.milliseconds(1)

@@ -217,7 +217,7 @@ final class ProxySupervisor: Sendable {
     }
 
     private func heartbeat(_ client: ProxyClient) throws {
-        try client.heartbeat(patience: Self.hangPatience, busyPatience: Self.busyPatience)
+        try client.heartbeat(patience: Self.hangTimeout, busyPatience: Self.busyPatience)
         if shared.withLock({ exchange(&$0.isStarved, with: false) }) { log.notice("haven-proxy responds again") }
     }
 
