@@ -78,9 +78,11 @@ public struct QuorumSettings: Hashable, Sendable {
     public var startsAlone: Bool = false
     /// Whether this node cannot serve clients, so that it continues alone later, on a branch that loses a tie.
     public var yields: Bool = false
+    /// How long a lost peer may take to return before this node continues alone.
+    public var branchGrace: Duration = .zero
 
     /// How much longer this node waits before it continues alone, so that a serving peer has its branch first.
-    var branchDelay: Duration { yields ? .seconds(5) : .zero }
+    var branchDelay: Duration { branchGrace + (yields ? .seconds(5) : .zero) }
 
     /// States everything.
     public init(

@@ -47,6 +47,12 @@ public struct Absences: Sendable {
         return claimant?.id
     }
 
+    /// How much of its grace a lost node had before this leader's branch began.
+    func graceSpent(by node: NodeID, electedAt: Instant, in state: ClusterState) -> Duration {
+        let grace: Duration = state.graceTimes.branchGrace(in: state.configuration)
+        return lostAt[node].map { $0 + grace <= electedAt } == true && !last.contains(node) ? grace : .zero
+    }
+
     /// The end of a node's `startup-fence-grace`; in the past if it has none.
     public func graceEnd(of node: NodeID, in state: ClusterState) -> Instant {
         since(node).map { $0 + state.configuration.properties.effectiveStartupFenceGrace.duration } ?? .zero

@@ -29,6 +29,8 @@ struct NodeView {
     private var pendingProbes: Set<ResourceName> = []
     /// When a report last arrived, repetitions included.
     private var reportedAt: Instant?
+    /// Whether no report has arrived since `requestReport`.
+    private(set) var owesReport: Bool = false
     /// The newest orders that were sent to the newest session.
     @Indirect var sent: SentSheet?
 
@@ -85,7 +87,10 @@ struct NodeView {
         guard let present, new.incarnation == present.incarnation, new.session == present.session else { return false }
         let wasStale: Bool = isReportStale
         reportedAt = now
-        if let report, report.sequence >= new.sequence { return wasStale }
+        if let report, report.sequence > new.sequence || report.sequence == new.sequence && !owesReport {
+            return wasStale
+        }
+        owesReport = false
         guard new.resources.count <= RecoveryLimits.mostResources else { return false }
         report = new
         pendingProbes = Set(new.probes?.pending ?? [])
@@ -101,6 +106,13 @@ struct NodeView {
         guard round.now < overdue else { return .mayBeKept(node) }
         round.wake(at: overdue)
         return .waitsForLease(node)
+    }
+
+    /// Has its instructions repeated at once, which it answers with a report.
+    mutating func requestReport(now: Instant) {
+        owesReport = true
+        sent?.answered = false
+        sent?.at = now - RecoveryLimits.sheetInterval
     }
 
     /// Whether the newest report is from before the node was lost.

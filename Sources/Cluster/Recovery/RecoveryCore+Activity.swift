@@ -87,7 +87,8 @@ extension RecoveryCore {
                 let delay: Duration =
                     assignment.epoch <= round.state.requirementsEpoch ? times.noQuorumTimeout : times.killDelay
                 over = over + configuration.properties.watchdogWait
-                if !faults.forgetKillDelay { over = over + RecoveryLimits.withClockError(delay) }
+                let spent: Duration = absences.graceSpent(by: node, electedAt: recoverByLeaseAt, in: round.state)
+                if !faults.forgetKillDelay { over = over + RecoveryLimits.withClockError(delay) - spent }
             }
             guard round.now < over else { return nil }
             round.wake(at: over)

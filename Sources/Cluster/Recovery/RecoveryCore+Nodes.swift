@@ -105,7 +105,9 @@ extension RecoveryCore {
         input.moves = round.state.moves
         input.failures = banRetries.heeded(of: input.failures)
         input.obstacles = round.state.protocolLevel >= 3 ? nodes.obstacles : nil
-        input.readiness = readiness(round.state)
+        obstacleDamper.prolong(in: &input, &round)
+        obstacleDamper.confirm(in: &input, leader: leader, &nodes, now: round.now)
+        input.readiness = nodes.readiness(round.state, faults)
         if let change = round.state.configuration.nextDateChange(after: wallTime) {
             round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), RecoveryLimits.dateInterval))
         }
@@ -134,17 +136,6 @@ extension RecoveryCore {
         } else if let report: NodeReport = view.report {
             flaps.observe(node, faults: report.obstacles?.count ?? 0, now: now)
         }
-    }
-
-    private func readiness(_ state: ClusterState) -> [NodeID: NodeReadiness]? {
-        guard state.protocolLevel >= 4 else { return nil }
-        let hasChecks: Bool = state.configuration.checks?.isEmpty == false
-        var result: [NodeID: NodeReadiness] = [:]
-        for index in nodes.indices where nodes.values[index].present != nil {
-            result[nodes.keys[index]] = nodes.values[index].readiness(hasChecks: hasChecks)
-            if faults.trustPendingChecks { result[nodes.keys[index]]?.checks.uncertain = [] }
-        }
-        return result.forPlacement
     }
 
     private func currentPlaces(_ round: Round) -> [ResourceName: CurrentPlace] {
@@ -253,6 +244,17 @@ extension ClusterState {
 }
 
 extension NodeMap<NodeView> {
+    fileprivate func readiness(_ state: ClusterState, _ faults: RecoveryFaults) -> [NodeID: NodeReadiness]? {
+        guard state.protocolLevel >= 4 else { return nil }
+        let hasChecks: Bool = state.configuration.checks?.isEmpty == false
+        var result: [NodeID: NodeReadiness] = [:]
+        for index in indices where values[index].present != nil {
+            result[keys[index]] = values[index].readiness(hasChecks: hasChecks)
+            if faults.trustPendingChecks { result[keys[index]]?.checks.uncertain = [] }
+        }
+        return result.forPlacement
+    }
+
     /// What nodes report that they cannot run at present; nil for nothing.
     fileprivate var obstacles: [ResourceName: [NodeID: String]]? {
         var result: [ResourceName: [NodeID: String]] = [:]

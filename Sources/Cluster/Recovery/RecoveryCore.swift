@@ -69,6 +69,7 @@ public struct RecoveryCore: Sendable {
     var fencer: FenceCoordinator
     var notifier: CloneNotifier
     var flaps: FlapDamper = FlapDamper()
+    var obstacleDamper: ObstacleDamper = ObstacleDamper()
     var denied: Set<NodeID>
     /// Lost nodes that a voter with a lease hears.
     var heardElsewhere: Set<NodeID> = []

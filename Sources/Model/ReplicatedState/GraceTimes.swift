@@ -1,4 +1,4 @@
-import ClusterModel
+public import ClusterModel
 public import Primitives
 
 /// The waits before destructive actions, which all derive from `fence-grace` (docs/internals/safety.md).
@@ -12,6 +12,9 @@ public struct GraceTimes: Hashable, Sendable {
     private static let quorumFenceTime: Duration = .seconds(10)
     /// How long a clean stop may take without fencing, before the guard kills the resource.
     private static let cleanStopTime: Duration = .seconds(2)
+
+    /// With the time to detect a loss, about Corosync's default token timeout.
+    private static let longestBranchGrace: Duration = .seconds(2)
 
     /// How long a lost node may take to return.
     public let fence: Duration
@@ -28,6 +31,14 @@ public struct GraceTimes: Hashable, Sendable {
     public var killDelay: Duration { stopDelay == .zero ? .zero : stopDelay + Self.cleanStopTime }
     /// How long after the end of the lease `no-quorum-policy` applies.
     public var noQuorumTimeout: Duration { max(Self.shortestNoQuorumTimeout, fence + Self.quorumFenceTime) }
+
+    /// The part of the grace that passes before one of two unfenced nodes starts a branch, whose merge restarts services.
+    ///
+    /// Without `last-node-serves` there is none, because virtual IPs would wait too.
+    public func branchGrace(in configuration: ClusterConfiguration) -> Duration {
+        configuration.properties.lastNodeServes == true && configuration.isPairWithoutFencing
+            ? min(fence, Self.longestBranchGrace) : .zero
+    }
 }
 
 /// Replaced settings under which a node that missed the change keeps resources running for longer without a lease.

@@ -147,6 +147,34 @@ struct KeepingTests {
         try site.run(40)
         #expect(site.cluster.places(of: "app") == (lastNode == nil ? [] : site.others))
     }
+
+    @Test(arguments: [true, false])
+    func `Two unfenced nodes restart nothing for a short pause, and fail over no later for that`(onLeader: Bool) throws
+    {
+        var site = try Site(nodes: 2, onLeader: onLeader) {
+            ($0.configuration.properties.stonithEnabled, $0.configuration.properties.lastNodeServes) = (false, true)
+        }
+        try site.run(6)
+        site.cluster.pause(site.holder, for: .milliseconds(2500))
+        try site.run(15)
+        #expect(!site.stopped.contains("app") && site.cluster.places(of: "app") == [site.holder])
+        site.cluster.powerOff(site.holder)
+        try site.run(9.5)
+        #expect(site.cluster.places(of: "app").isEmpty)
+        try site.run(1.5)
+        #expect(site.cluster.places(of: "app") == site.others)
+    }
+
+    @Test(arguments: [2, 3])
+    func `A switch that carries the heartbeats too restarts nothing`(nodes: Int) throws {
+        var site = try Site(nodes: nodes, onLeader: true) { $0.configuration.properties.fenceGrace = 5000 }
+        site.isolateAll()
+        for node in site.cluster.voters { site.cluster.cutCarrier(of: node, for: .seconds(2)) }
+        try site.run(2)
+        site.cluster.heal()
+        try site.run(5)
+        #expect(site.stopped.isEmpty && site.cluster.answering(for: "vip") == [site.holder])
+    }
 }
 
 extension Site {

@@ -189,28 +189,38 @@ struct OrdinaryEventTests {
         #expect(simulator.fences == 0)
     }
 
-    @Test
-    func `A lost carrier moves the address and counts as no failure`() throws {
+    @Test(arguments: [false, true])
+    func `A lost carrier moves the address and counts as no failure`(onLeader: Bool) throws {
         var simulator = try started(options())
-        let holder = try gather(&simulator, onLeader: false)
+        let holder = try gather(&simulator, onLeader: onLeader)
         simulator.cutCarrier(of: holder, for: .seconds(30))
         try expect(within: .milliseconds(200), &simulator) { $0.answering(for: "vip").contains { $0 != holder } }
         try simulator.run(for: .seconds(20))
         #expect(simulator.state.failures.isEmpty)
     }
 
-    @Test
-    func `Nothing stops while no node has a carrier`() throws {
+    @Test(arguments: [21_000, 19_800])
+    func `Nothing stops while no node has a carrier`(othersReturnAfter time: Int) throws {
         var simulator = try started(options())
         let holder = try gather(&simulator, onLeader: false)
         let before = stops(simulator)
-        for node in simulator.voters where node != holder { simulator.cutCarrier(of: node, for: .seconds(21)) }
+        for node in simulator.voters where node != holder { simulator.cutCarrier(of: node, for: .milliseconds(time)) }
         try simulator.run(for: .milliseconds(100))
         simulator.cutCarrier(of: holder, for: .seconds(20))
         try simulator.run(for: .seconds(25))
         #expect(simulator.answering(for: "vip") == [holder])
         #expect(stops(simulator) == before)
         #expect(simulator.state.failures.isEmpty)
+    }
+
+    @Test
+    func `An address leaves a holder whose carrier does not return with the others`() throws {
+        var simulator = try started(options())
+        let holder = try gather(&simulator, onLeader: false)
+        for node in simulator.voters where node != holder { simulator.cutCarrier(of: node, for: .seconds(2)) }
+        try simulator.run(for: .milliseconds(100))
+        simulator.cutCarrier(of: holder, for: .seconds(20))
+        try expect(within: .milliseconds(2700), &simulator) { $0.answering(for: "vip").contains { $0 != holder } }
     }
 
     @Test(arguments: [nil, OnFail.block])

@@ -13,7 +13,7 @@ struct SizeTests {
     /// The list may only get shorter, and its numbers smaller.
     private static let largeTypes: [String: Int] = [
         "ClusterConfig.Lowering": 1109,
-        "ClusterModel.ClusterConfiguration": 2839,
+        "ClusterModel.ClusterConfiguration": 2837,
         "Consensus.ConsensusCore": 2639,
         "HavenCommands.ResourceCommand": 1458,
         "NodeCore.NodeCore": 1336,
@@ -21,7 +21,7 @@ struct SizeTests {
         "Placement.Scheduler": 1674,
         "Proxy.Loop": 3452,
         "Recovery.NodeExecutor": 1671,
-        "Recovery.RecoveryCore": 2269,
+        "Recovery.RecoveryCore": 2263,
         "ReplicatedState.ClusterState": 1310,
         "Simulation.ClusterSimulator": 2355,
     ]

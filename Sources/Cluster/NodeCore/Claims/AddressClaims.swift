@@ -158,9 +158,13 @@ struct AddressClaims: Sendable {
         deadline = network.probe(configuration, now: now, into: &effects)
         let waited: Duration = now - (outage?.since ?? now)
         if waited >= Self.replayWait, !exchange(&usesStoredState, with: true) { effects.append(.changed) }
+        // The new branch waits out the kill delay for the peer's resources, which counts towards the wait.
+        let recovers: Bool = core.state.assignments.values.contains { $0.node != core.id }
+        let later: Duration = recovers ? min(core.state.graceTimes.killDelay, Self.peerWait / 2) : .zero
         // A promoted instance could be stale, and addresses alone need no branch.
         startsAlone =
-            waited >= Self.peerWait && network.answered.isEmpty && configuration.resources.contains { !$0.isAddress }
+            waited + later >= Self.peerWait && network.answered.isEmpty
+            && configuration.resources.contains { !$0.isAddress }
             && configuration.clones?.contains { $0.promoted != nil } != true
         let answering: Set<ResourceName> = Set(claims.filter { $0.value.nextMonitor != nil }.keys)
         return network.choose(core, local, claimed: answering, outage: outage, now: now)

@@ -80,10 +80,8 @@ struct NetworkEvidence: Sendable {
                 candidate.needs.allSatisfy({ chosen.contains($0) || local.active.contains($0) })
             else { continue }
             let silent: Int = now < resultAt + Self.resultLifetime && outage != nil ? silence[name] ?? 0 : 0
-            // The assigned node would have kept the address, so it needs no turn unless that has failed before.
-            let isFirstLoss: Bool = outage?.isSinceStart == false && !contested.contains(name)
-            let skipped: Int = isFirstLoss && core.state.assignments[name]?.node ?? core.id < core.id ? 1 : 0
-            let turn: Int = max(0, rank - skipped) + (candidate.isImpaired(by: readiness) ? members.count : 0)
+            let turn: Int =
+                turn(for: name, rank: rank, core, outage) + (candidate.isImpaired(by: readiness) ? members.count : 0)
             let isFree: Bool = local.absent.contains(name) || local.suspended.contains(name)
             let takes: Bool =
                 mayTake && isFree && candidate.isManaged && silent >= Self.silentProbes + turn * Self.probesPerRank
@@ -92,5 +90,12 @@ struct NetworkEvidence: Sendable {
             }
         }
         return chosen
+    }
+
+    /// The assigned node would have kept the address, so it gets no turn unless that has failed before.
+    private func turn(for name: ResourceName, rank: Int, _ core: NodeCore, _ outage: AddressClaims.Outage?) -> Int {
+        let isFirstLoss: Bool = outage?.isSinceStart == false && !contested.contains(name)
+        let followsOwner: Bool = core.state.assignments[name].map { $0.node < core.id } ?? false
+        return isFirstLoss && followsOwner ? max(0, rank - 1) : rank
     }
 }

@@ -81,6 +81,7 @@ struct ConsensusSettings: Sendable {
         settings.actsAlone = isPairWithoutFencing && state.stopped == nil
         settings.arbiters = arbiters
         settings.yields = yields
+        settings.branchGrace = state.graceTimes.branchGrace(in: state.configuration)
         return settings
     }
 }
