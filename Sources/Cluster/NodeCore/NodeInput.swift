@@ -174,6 +174,8 @@ public enum NodeEffect: Sendable {
     case changed
     /// Something for the log and the history.
     case event(NodeEvent)
+    /// End the guard and disarm the watchdog: nothing runs here, and `left` follows.
+    case releaseGuard
     /// The node has left: it runs nothing that it started, votes for nobody, and may end.
     ///
     /// Only a departure in the replicated state proves that it runs nothing at all: one that left before it learned the

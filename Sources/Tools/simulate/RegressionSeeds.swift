@@ -171,6 +171,8 @@ enum RegressionSeeds {
         1_000_001_125, 1_000_001_269,
         // A node lost its power after an adoption, before the watchdog of the new agent was on record.
         1_000_011_142,
+        // A watchdog reset a node that was writing its departure to a slow disk.
+        8_000_002_321,
         // In an ordered cloned group, a member that had kept its assignment started out of turn.
         3_000_000_282,
         // An assignment that waited for a slow disk counted as lost, and another instance started beside it.

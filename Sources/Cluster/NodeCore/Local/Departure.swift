@@ -19,6 +19,12 @@ struct Departure: Sendable {
     /// What the agent does once consensus has left.
     var finalEffect: NodeEffect { branchToJoin.map { .rejoin($0) } ?? .left }
 
+    /// What follows the end of the lease; a watchdog must not reset a node that is writing its departure to a slow disk.
+    func effects(ofLeaseEndAs role: Role) -> [NodeEffect] {
+        let isFinal: Bool = phase == .leavingConsensus && branchToJoin == nil && role != .leader
+        return [.event(.leaseLost)] + (isFinal ? [.releaseGuard] : [])
+    }
+
     mutating func begin() {
         if phase == .member { phase = .stoppingResources }
     }

@@ -100,7 +100,7 @@ extension NodeCore {
             retention.leaseRenewed(until: end, times: state.graceTimes, into: &effects)
         }
         effects.append(.lease(until: end))
-        if end == nil { effects.append(.event(.leaseLost)) }
+        if end == nil { effects += departure.effects(ofLeaseEndAs: consensus.role) }
         execute(.lease(until: end, term: consensus.leaseTerm), now: now, into: &effects)
         updateLiveness(of: id, now: now, into: &effects)
     }

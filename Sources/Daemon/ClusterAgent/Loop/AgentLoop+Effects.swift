@@ -51,6 +51,7 @@ extension AgentLoop {
                 execute(leaderRequests.takeOutcome(of: request, outcome, core: core, now: Clock.monotonic()))
             case .changed: needsRefresh = true
             case .event(let event): handle(event)
+            case .releaseGuard: resources.releaseGuard()
             case .left: beginWindDown()
             case .beginAnew: exit = .restart("this node continues alone: its agent restarts")
             case .rejoin(let mark):

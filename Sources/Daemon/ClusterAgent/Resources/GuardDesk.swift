@@ -22,6 +22,7 @@ final class GuardDesk {
     private var nextStart = Instant(nanoseconds: 0)
     private var nextLook = Instant(nanoseconds: 0)
     private var trouble: String?
+    private var isReleased: Bool = false
     /// This node's watchdog while it is armed.
     private(set) var watchdog: ArmedWatchdog?
     private var nextWatchdogLook = Instant(nanoseconds: 0)
@@ -70,7 +71,7 @@ final class GuardDesk {
     ///   - spared: Resources whose processes must survive, because they are outside the cluster's control.
     func update(_ state: ClusterState, on node: NodeID, addresses: Set<IPAddress>, spared: Set<ResourceName>) {
         let basis = Basis(version: state.version, addresses: addresses, spared: spared, hasInherited: inherited != nil)
-        guard basis != written else { return }
+        guard basis != written, !isReleased else { return }
         let configuration = state.configuration
         list.addresses = addresses
         let requirements = configuration.requirements()
@@ -115,7 +116,7 @@ final class GuardDesk {
 
     /// Starts the guard if it does not run.
     func look(now: Instant) {
-        guard now >= nextLook else { return }
+        guard now >= nextLook, !isReleased else { return }
         nextLook = now + Self.lookInterval
         child?.progress()
         if let exit = child?.exit {
@@ -177,6 +178,8 @@ final class GuardDesk {
 
     /// Ends the guard, for a node that has left and runs nothing any more; otherwise it goes on without the agent.
     func shutDown(hasLeft: Bool) {
-        if hasLeft { _ = unlink(paths.list) }
+        guard hasLeft else { return }
+        isReleased = true
+        _ = unlink(paths.list)
     }
 }

@@ -196,12 +196,12 @@ extension ClusterSimulator {
             case .answer(let change, let outcome): SimulatedRequests.take(outcome, of: change, index, &self)
             case .changed, .keepAnnouncing, .retain: break
             case .event(let event): observe(agent, index, event)
+            case .releaseGuard: hosts[index].watchdog.end()
             case .left:
                 note(index, "has left")
                 hosts[index].watchdog.end()
                 observer.left(hosts[index])
-                endAgent(index)
-                return
+                return endAgent(index)
             case .beginAnew: return beginAnew(index)
             case .rejoin(let mark): return rejoin(index, mark)
             case .mustStop(let reason): return mustStop(index, reason)
