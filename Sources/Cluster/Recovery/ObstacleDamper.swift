@@ -1,3 +1,4 @@
+import ClusterModel
 import Placement
 import Primitives
 
@@ -12,7 +13,7 @@ struct ObstacleDamper: Sendable {
         var end: Instant?
     }
 
-    /// The obstacles of the resources whose holder is obstructed.
+    /// The obstacles that would be prolonged if they ended, and those that are.
     private var entries: [ResourceName: [NodeID: Entry]] = [:]
     /// Whether the leader is obstructed for something that it runs.
     private var isLeaderObstructed: Bool = false
@@ -37,21 +38,31 @@ struct ObstacleDamper: Sendable {
         for resource in held { input.obstacles?[resource]?[leader] = nil }
     }
 
-    /// While a holder is obstructed, a node that has just recovered still counts as obstructed too.
+    /// Counts a node that has just recovered as still obstructed, while the resource's holder may be about to recover.
     mutating func prolong(in input: inout PlacementInput, _ round: inout Round) {
         let former: [ResourceName: [NodeID: Entry]] = exchange(&entries, with: [:])
-        for (resource, reasons) in input.obstacles ?? [:] {
-            guard let holder: CurrentPlace = input.current[resource], holder.active, reasons[holder.node] != nil else {
-                continue
-            }
-            entries[resource] = reasons.mapValues { Entry(reason: $0) }
+        var obstacles: [ResourceName: [NodeID: String]] = input.obstacles ?? [:]
+        for resource in Set(obstacles.keys).union(former.keys) {
+            let reasons: [NodeID: String] = obstacles[resource] ?? [:]
+            guard let wait: Duration = Self.wait(for: resource, input) else { continue }
+            for (node, reason) in reasons { entries[resource, default: [:]][node] = Entry(reason: reason) }
             for (node, entry) in former[resource] ?? [:] where reasons[node] == nil {
-                let end: Instant = entry.end ?? round.now + Self.settleTime
+                let end: Instant = entry.end ?? round.now + wait
                 guard round.now < end else { continue }
                 round.wake(at: end)
-                entries[resource]?[node] = Entry(reason: entry.reason, end: end)
-                input.obstacles?[resource]?[node] = entry.reason
+                entries[resource, default: [:]][node] = Entry(reason: entry.reason, end: end)
+                obstacles[resource, default: [:]][node] = entry.reason
             }
         }
+        input.obstacles = obstacles.isEmpty ? nil : obstacles
+    }
+
+    private static func wait(for resource: ResourceName, _ input: PlacementInput) -> Duration? {
+        if let holder: CurrentPlace = input.current[resource], holder.active {
+            return input.obstacles?[resource]?[holder.node] == nil ? nil : settleTime
+        }
+        // The lost peer may hold it on another branch.
+        return input.configuration.isPairWithoutFencing && input.nodes.values.contains(.unavailable(.lost))
+            ? RecoveryLimits.reconnectTime : nil
     }
 }

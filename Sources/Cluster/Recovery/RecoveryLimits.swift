@@ -11,6 +11,8 @@ public enum RecoveryLimits {
     public static let returnTime: Duration = .seconds(3)
     /// How long after a regained quorum nothing is moved away from an absent node.
     public static let regainSettleTime: Duration = .seconds(1)
+    /// How long a node whose carrier has returned may need to hear its peers; the kernel repeats ARP once a second.
+    public static let reconnectTime: Duration = .milliseconds(1500)
     /// How long a proposal may take before it is made again.
     public static let proposalPatience = Duration.milliseconds(2000)
     /// The interval at which an overdue proposal is checked while it may still be in the log.

@@ -175,6 +175,34 @@ struct KeepingTests {
         try site.run(5)
         #expect(site.stopped.isEmpty && site.cluster.answering(for: "vip") == [site.holder])
     }
+
+    @Test(arguments: [true, false])
+    func `A node whose carrier returns does not answer beside its peer`(wasHolder: Bool) throws {
+        var site = try Site(nodes: 2, onLeader: true) {
+            ($0.configuration.fenceDevices, $0.configuration.colocations) = ([], [])
+            $0.configuration.resources.removeAll { !$0.isAddress }
+            ($0.configuration.orders, $0.prefersServingNodes) = (nil, true)
+            $0.configuration.properties.lastNodeServes = true
+        }
+        site.isolateAll()
+        site.cluster.cutCarrier(of: site.holder, for: .milliseconds(4500))
+        if !wasHolder { site.cluster.cutCarrier(of: site.others[0], for: .seconds(4)) }
+        try site.run(4.4)
+        #expect(site.cluster.answering(for: "vip") == (wasHolder ? site.others : []))
+        try site.run(0.5)
+        #expect(try site.serves(on: wasHolder ? site.others[0] : site.holder, for: 5))
+    }
+
+    @Test
+    func `One of two unfenced nodes listens for its peer after its carrier has returned`() throws {
+        var site = try Site(nodes: 2, onLeader: true) { $0.configuration.properties.stonithEnabled = false }
+        try site.run(6)
+        site.isolateAll()
+        site.cluster.cutCarrier(of: site.others[0], for: .seconds(12))
+        #expect(try site.serves(on: site.holder, for: 13))
+        site.cluster.heal()
+        #expect(try site.serves(on: site.holder, for: 5))
+    }
 }
 
 extension Site {

@@ -57,6 +57,17 @@ struct AddressClaims: Sendable {
                 || core.consensus.leaseEnd == nil && core.consensus.leaseTerm > 0 && Claims.usesPower(in: core.state))
     }
 
+    /// Whether claims can serve all resources, and no fence depends on half of the voters keeping its leases.
+    static func replaceLease(on core: NodeCore) -> Bool {
+        let configuration: ClusterConfiguration = core.state.configuration
+        return configuration.properties.lastNodeServes == true && core.retainsAddresses
+            && configuration.fenceDevices.isEmpty && configuration.properties.watchdog == nil
+            && configuration.resources.allSatisfy { resource in
+                guard case .virtualIP(let virtual) = resource.kind else { return false }
+                return virtual.interface != "lo" && resource.requires != .fencing
+            }
+    }
+
     /// Sees each input first; returns whether it concerns only the claims.
     mutating func intercept(_ input: NodeInput, now: Instant, into effects: inout [NodeEffect]) -> Bool {
         if let kernelEnd, kernelEnd <= now, !claims.isEmpty {

@@ -25,6 +25,8 @@ struct NetworkEvidence: Sendable {
     private var silence: [ResourceName: Int] = [:]
     /// The addresses that have had another owner since the quorum was lost.
     private var contested: Set<ResourceName> = []
+    /// Until when the addresses whose interface had no carrier are not taken.
+    private var settledAt: [ResourceName: Instant] = [:]
     private var mayTake: Bool = false
     /// The addresses that were on this node at the last choice.
     private var held: Set<ResourceName> = []
@@ -37,7 +39,8 @@ struct NetworkEvidence: Sendable {
         (silence, resultAt, answered) = ([:], now, Set(answers.filter(\.value).keys))
         if mayTake || !answered.isDisjoint(with: held) { contested.formUnion(answered) }
         for (name, isAnswered) in answers where !isAnswered {
-            silence[name] = min(before[name, default: 0] + 1, mayTake ? .max : Self.silentProbes)
+            let limit: Int = now < settledAt[name] ?? now ? 1 : mayTake ? .max : Self.silentProbes
+            silence[name] = min(before[name, default: 0] + 1, limit)
         }
     }
 
@@ -65,6 +68,9 @@ struct NetworkEvidence: Sendable {
         let voters: [NodeID] = core.consensus.voters
         let isMinority: Bool = voters.count(where: core.isHeard) * 2 <= voters.count
         held = local.suspended.union(claimed)
+        for name in core.circumstances.reported.obstacles.keys where core.state.assignments[name]?.node != core.id {
+            settledAt[name] = now + RecoveryLimits.reconnectTime
+        }
         mayTake = outage.map { isMinority && !$0.isSinceStart || now >= $0.since + Self.quorumWait } ?? false
         guard outage != nil || !claimed.isEmpty, !core.consensus.isVetoed,
             let rank: Int = members.firstIndex(of: core.id),
