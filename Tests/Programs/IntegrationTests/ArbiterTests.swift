@@ -29,7 +29,9 @@ extension IntegrationTests {
                         $0.hasPrefix("arbiter 10.99.0.") && $0.contains("does not answer \(lost)")
                     }
             }
-            #expect(try cluster.owners(of: Self.address) == [other])
+            // A node that is cut off retains the address, silenced, until no-quorum-policy applies.
+            #expect(try cluster.shell(lost, "nft list set inet haven held4").contains(Self.address) == false)
+            try cluster.wait("\(lost) removes the address") { try cluster.owners(of: Self.address) == [other] }
             let text = try cluster.haven(lost, "quorum", "status")
             #expect(text.contains("Quorate: NO") && text.contains(": SILENT for "), "\(text)")
             #expect(text.contains("This node does not continue alone: no arbiter answers"), "\(text)")

@@ -29,8 +29,11 @@ public struct StorageHandover: Sendable {
     /// Takes the node's state after a failed write.
     public mutating func isDue(on core: NodeCore, now: Instant) -> Bool {
         let voters: [NodeID] = core.consensus.voters
+        let properties: ClusterProperties = core.state.configuration.properties
+        let failsOver: Bool =
+            properties.lastNodeServes == true || !properties.stonithEnabled || !core.state.lacksFencing(core.id)
         let isPeerFit: Bool =
-            voters.count == 2 && voters.contains(core.id)
+            failsOver && voters.count == 2 && voters.contains(core.id)
             && voters.contains {
                 core.consensus.peer($0)?.wantsLease == true && core.isHeard($0)
                     && ServingAbility.acceptsResources($0, in: core.state)
