@@ -1,4 +1,5 @@
 public import ClusterModel
+import ConfigurationSchema
 import Primitives
 
 /// How an agent routes an admin request.
@@ -103,7 +104,7 @@ extension ConfigurationEdit {
     /// The lowest protocol level of a cluster whose leader can decode this edit.
     fileprivate var leadersLevel: UInt8 {
         switch self {
-        case .nodeCheck(.store(let check)) where check.failOn != nil: 5
+        case .nodeCheck(.store(let check)): NodeCheck.options.level(of: check, atLeast: 4)
         case .nodeCheck, .notifyScript: 4
         case .setProperty(.drainTimeout): RequestDeclaration.drainLevel
         case .setAddresses, .setProperty(.named): 3
