@@ -102,7 +102,8 @@ struct CloneTalk: Sendable {
     private mutating func nextPhase(_ outlook: CloneOutlook, _ round: inout Round) -> News? {
         let ready: Set<Step> = wishes.union(happened(.demote)).union(happened(.stop))
         // A fenced node that is back already may have older data, so it joins after the others have recovered.
-        let coming: Set<Step> = ready.union(outlook.expected).filter { $0.isStop || !fenced.contains($0.node) }
+        let planned: Set<Step> = ready.union(outlook.expected)
+        let coming: Set<Step> = planned.filter { $0.isStop || !fenced.contains($0.node) }
         for operation in CloneOperation.allCases {
             let steps: Set<Step> = coming.filter { $0.operation == operation && ($0.isStop || runs[$0.part] == nil) }
             if steps.isEmpty { continue }
@@ -111,7 +112,10 @@ struct CloneTalk: Sendable {
                 continue
             }
             if before == nil || isAborted || done.contains(where: { $0.operation >= operation }) { beginTransition() }
-            let listed: Set<Step> = done.union(steps).union(coming.filter { $0.operation > operation })
+            // If its instance is back and has failed, the agent needs the start listed to recognize a recovery.
+            let failed: Set<NodeID> = Set(steps.filter { $0.isStop && runs[$0.part] != nil }.map(\.node))
+            let later: Set<Step> = coming.union(planned.filter { failed.contains($0.node) })
+            let listed: Set<Step> = done.union(steps).union(later.filter { $0.operation > operation })
             (phase, waitingSince) = (Phase(operation: operation, listed: listed), nil)
             return News(phase: .pre, operation: operation, listed: listed, before: before ?? [])
         }

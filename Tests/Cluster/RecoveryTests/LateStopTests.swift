@@ -7,7 +7,7 @@ import Testing
 /// The constraints of PostgreSQL Automatic Failover: the address stays until the demotion is done.
 @Suite
 struct LateStopTests {
-    private static var configuration: ClusterConfiguration {
+    static var configuration: ClusterConfiguration {
         var result = NotificationTests.database.with(Clusters.address("ip")).colocated("ip", with: "db", .infinity)
             .ordered("db", then: "ip", symmetrical: false).ordered("db", then: "ip", symmetrical: false)
         result.colocations[0].withRole = .promoted

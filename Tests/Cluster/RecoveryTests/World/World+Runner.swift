@@ -18,7 +18,7 @@ extension World {
             checkStart(name, on: host)
         }
         let incarnation = host.incarnation
-        after(duration(of: operation.kind)) { world in
+        after(slow["\(operation.kind.rawValue) \(name) \(host.id.rawValue)"] ?? duration(of: operation.kind)) { world in
             guard host.incarnation == incarnation, host.executor != nil,
                 host.operations.removeValue(forKey: operation.id) != nil
             else { return }
@@ -44,6 +44,7 @@ extension World {
         let fails = broken.contains("\(operation.kind.rawValue) \(name) \(host.id.rawValue)")
         switch operation.kind {
         case .probe:
+            if fails { return .failed("crashed") }
             return host.active.contains(name) ? .succeeded : .notRunning
         case .start:
             if fails || happens(faults.failedStarts) { return .failed("no") }

@@ -26,6 +26,8 @@ final class World {
     var violations: [String] = []
     /// Operations that fail always, by kind, resource and node.
     var broken: Set<String> = []
+    /// How many milliseconds operations take, by kind, resource and node.
+    var slow: [String: Int64] = [:]
     var brokenDevices: Set<NodeID> = []
     var electing = false
     var starts = 0
