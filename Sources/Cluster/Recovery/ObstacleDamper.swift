@@ -1,11 +1,17 @@
 import ClusterModel
 import Placement
 import Primitives
+import ReplicatedState
 
-/// Keeps addresses in place when a switch takes all carriers away, and restores them one after the other.
+/// Keeps virtual IPs in place during network faults that are shared by all nodes, or shorter than a move.
 struct ObstacleDamper: Sendable {
     /// How long the holder gets to recover after another node has.
     private static let settleTime: Duration = .milliseconds(500)
+    /// How long failed network probes do not demote an instance.
+    ///
+    /// A primary that is cut off waits for its standbys before it shuts down: PostgreSQL for 60 s by default. An earlier
+    /// demotion would end no sooner, and would prolong the outage if the network returns.
+    private static let demotionDelay: Duration = .seconds(60)
 
     private struct Entry {
         let reason: String
@@ -17,11 +23,57 @@ struct ObstacleDamper: Sendable {
     private var entries: [ResourceName: [NodeID: Entry]] = [:]
     /// Whether the leader is obstructed for something that it runs.
     private var isLeaderObstructed: Bool = false
+    /// Since when the holders of addresses that are tied to a promoted instance have been cut off.
+    private var cutOffSince: [ResourceName: Instant] = [:]
+
+    mutating func damp(
+        _ input: inout PlacementInput,
+        _ graph: ColocationGraph?,
+        leader: NodeID,
+        _ nodes: inout NodeMap<NodeView>,
+        _ round: inout Round
+    ) {
+        prolong(in: &input, &round)
+        confirm(in: &input, leader: leader, &nodes, now: round.now)
+        if let graph { delayDemotions(in: &input, graph, &round) }
+    }
+
+    /// Counts a holder that is cut off as merely uncertain, for `demotionDelay`, if a promoted role would move too.
+    private mutating func delayDemotions(in input: inout PlacementInput, _ graph: ColocationGraph, _ round: inout Round)
+    {
+        let former: [ResourceName: Instant] = exchange(&cutOffSince, with: [:])
+        for (node, readiness) in input.readiness ?? [:] {
+            for address in readiness.networks?.failed ?? [] where input.current[address]?.node == node {
+                guard Self.movesPromotedRole(address, on: node, graph, round.state) else { continue }
+                let since: Instant = former[address] ?? round.now
+                cutOffSince[address] = since
+                guard round.now < since + Self.demotionDelay else { continue }
+                round.wake(at: since + Self.demotionDelay)
+                input.readiness?[node]?.networks?.failed.remove(address)
+                input.readiness?[node]?.networks?.uncertain.insert(address)
+            }
+        }
+    }
+
+    private static func movesPromotedRole(
+        _ address: ResourceName,
+        on node: NodeID,
+        _ graph: ColocationGraph,
+        _ state: ClusterState
+    ) -> Bool {
+        let moving: Set<ResourceName> = Precedence.reached(from: [address]) { unit in
+            (graph.mandatoryPrimaries(of: unit, on: node, in: state) + graph.mandatoryFollowers(of: unit, on: node))
+                .filter { state.assignments[$0]?.node == node }
+                // A clone instance stays on its node.
+                .filter { UnitName.resource(ofCopy: $0) == nil || UnitName.isPromotion($0) }
+        }
+        return moving.contains(where: UnitName.isPromotion)
+    }
 
     /// Disregards the leader's obstacles until another node has reported after they began.
     ///
     /// The same fault may have cut the leader off. It could then stop its resources, but start them nowhere.
-    mutating func confirm(
+    private mutating func confirm(
         in input: inout PlacementInput,
         leader: NodeID,
         _ nodes: inout NodeMap<NodeView>,
@@ -39,7 +91,7 @@ struct ObstacleDamper: Sendable {
     }
 
     /// Counts a node that has just recovered as still obstructed, while the resource's holder may be about to recover.
-    mutating func prolong(in input: inout PlacementInput, _ round: inout Round) {
+    private mutating func prolong(in input: inout PlacementInput, _ round: inout Round) {
         let former: [ResourceName: [NodeID: Entry]] = exchange(&entries, with: [:])
         var obstacles: [ResourceName: [NodeID: String]] = input.obstacles ?? [:]
         for resource in Set(obstacles.keys).union(former.keys) {

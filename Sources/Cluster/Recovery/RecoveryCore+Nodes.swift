@@ -105,9 +105,8 @@ extension RecoveryCore {
         input.moves = round.state.moves
         input.failures = banRetries.heeded(of: input.failures)
         input.obstacles = round.state.protocolLevel >= 3 ? nodes.obstacles : nil
-        obstacleDamper.prolong(in: &input, &round)
-        obstacleDamper.confirm(in: &input, leader: leader, &nodes, now: round.now)
         input.readiness = nodes.readiness(round.state, faults)
+        obstacleDamper.damp(&input, graph, leader: leader, &nodes, &round)
         if let change = round.state.configuration.nextDateChange(after: wallTime) {
             round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), RecoveryLimits.dateInterval))
         }

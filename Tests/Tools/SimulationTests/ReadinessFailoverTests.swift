@@ -56,6 +56,42 @@ struct ReadinessFailoverTests {
     }
 
     @Test
+    func `An address leaves a node without an uplink at once`() throws {
+        var site = try Site { $0.reportsReadiness = true }
+        site.cluster.cutUplink(of: site.holder, for: .seconds(20))
+        #expect(try site.takeover(of: "vip") < 1)
+    }
+
+    @Test(arguments: [false, true])
+    func `Only a lasting loss of the uplink demotes an instance`(roleFollowsAddress: Bool) throws {
+        var site = try Site { options in
+            options.reportsReadiness = true
+            options.configuration.resources.append(Resource(name: "db", kind: .process(.init(command: ["/bin/db"]))))
+            options.configuration.clones = [ResourceClone(of: "db", promoted: 1)]
+            var score = LocationRule(id: "score", resource: "db", rule: .defined("#uname"), score: Score(9))
+            score.role = .promoted
+            options.configuration.locationRules = [score]
+            var tie = ColocationConstraint(id: "tie", resource: "vip", with: "db", score: .infinity)
+            tie.withRole = .promoted
+            if roleFollowsAddress { (tie.resource, tie.role, tie.with, tie.withRole) = ("db", .promoted, "vip", nil) }
+            options.configuration.colocations.append(tie)
+        }
+        try #require(site.cluster.places(of: "db:promoted") == [site.holder])
+        // Each fault gets the whole delay.
+        for _ in 0..<2 {
+            site.cluster.cutUplink(of: site.holder, for: .seconds(50))
+            try site.run(55)
+        }
+        #expect(site.stopped.isEmpty && site.cluster.places(of: "db:promoted") == [site.holder])
+        site.cluster.cutUplink(of: site.holder, for: .seconds(100))
+        try site.run(55)
+        let rest = try site.takeover(of: "vip")
+        #expect(rest > 4 && rest < 7)
+        try site.run(2)
+        #expect(site.cluster.places(of: "db:promoted") == site.cluster.places(of: "vip"))
+    }
+
+    @Test
     func `A fault of all nodes stops nothing`() throws {
         var site = try Site { $0.reportsReadiness = true }
         for node in site.others + [site.holder] {

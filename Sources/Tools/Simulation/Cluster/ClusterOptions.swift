@@ -35,6 +35,8 @@ public struct ClusterOptions: Sendable {
     var keepsDisksFull: Bool = false
     /// Whether nodes report their readiness, and half of the carrier faults break a listener instead.
     public var reportsReadiness: Bool = false
+    /// Whether a quarter of the carrier faults fail the network probes instead.
+    var losesUplinks: Bool = false
     /// Whether operators send their commands to any node, as requests.
     var sendsRequests: Bool = false
     /// Whether the node that serves leads and wins splits, as in production; off for scenarios that place the leader.

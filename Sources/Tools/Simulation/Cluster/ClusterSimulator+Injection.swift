@@ -43,6 +43,8 @@ extension ClusterSimulator {
             for machine in machines where machine == node || fault.amount.isMultiple(of: 3) {
                 if options.reportsReadiness, fault.amount.isMultiple(of: 2) {
                     breakListeners(["api\(fault.length % 3)"], on: machine, for: .milliseconds(fault.length))
+                } else if options.losesUplinks, fault.amount % 4 == 1 {
+                    cutUplink(of: machine, for: .milliseconds(fault.length))
                 } else {
                     cutCarrier(of: machine, for: .milliseconds(fault.length))
                 }
@@ -240,10 +242,7 @@ extension ClusterSimulator {
             host.runner = .init()
             host.diskFullUntil = min(host.diskFullUntil, now)
         }
-        for index in hosts.indices where hosts[index].noCarrierUntil > now || !hosts[index].unservedUntil.isEmpty {
-            (hosts[index].noCarrierUntil, hosts[index].unservedUntil) = (now, [:])
-            reportCarrier(index)
-        }
+        for index in hosts.indices where hosts[index].repairNetwork(at: now) { reportCarrier(index) }
         for index in hosts.indices where hosts[index].knowsDiskFull {
             // All that waited for room is written at once.
             for _ in hosts[index].disk.waiting {

@@ -32,6 +32,14 @@ extension ClusterSimulator {
         for time in [now, now + duration.nanoseconds] { queue.insert(.carrierChanges(index), at: time) }
     }
 
+    /// Makes the probes of every virtual IP's network fail on a node for a while.
+    public mutating func cutUplink(of node: NodeID, for duration: Duration) {
+        guard let index: Int = index(of: node) else { return }
+        hosts[index].noUplinkUntil = now + duration.nanoseconds
+        note(index, "has no uplink for \(duration.milliseconds) ms")
+        for time in [now, now + duration.nanoseconds] { queue.insert(.carrierChanges(index), at: time) }
+    }
+
     /// Fills a node's disk until `endFaults`.
     ///
     /// The node notices at its next write.
@@ -72,22 +80,9 @@ extension ClusterSimulator {
     /// Tells an agent which addresses its host cannot serve, as its runner does.
     mutating func reportCarrier(_ index: Int) {
         if let pause = hosts[index].pause { return queue.insert(.carrierChanges(index), at: pause.until) }
-        var obstacles: [ResourceName: String] = [:]
-        if hosts[index].noCarrierUntil > now {
-            for resource in options.configuration.resources where observer.isAddress(resource.name) {
-                obstacles[resource.name] = "no carrier"
-            }
-        }
-        feed(index, .obstacles(obstacles))
-        guard options.reportsReadiness else { return }
-        var (health, faults): (HealthReport, NodeReadiness.Faults) = (HealthReport(), NodeReadiness.Faults())
-        faults.failed = Set(hosts[index].unservedUntil.filter { $0.value > now }.keys)
-        health.readiness.version = 0
-        for resource in options.configuration.resources
-        where observer.isAddress(resource.name) && !faults.failed.isEmpty {
-            health.readiness.listeners[resource.name] = faults
-        }
-        feed(index, .health(health))
+        let addresses: [ResourceName] = options.configuration.resources.map(\.name).filter(observer.isAddress)
+        feed(index, .obstacles(hosts[index].obstacles(to: addresses, at: now)))
+        if options.reportsReadiness { feed(index, .health(hosts[index].health(of: addresses, at: now))) }
     }
 
     /// Lets a host's proxy finish the drains that its agent has just learned of.
@@ -118,6 +113,29 @@ extension ClusterSimulator {
     }
 }
 
+extension SimulatedHost {
+    fileprivate func obstacles(to addresses: [ResourceName], at now: TrueTime) -> [ResourceName: String] {
+        noCarrierUntil > now ? addresses.reduce(into: [:]) { $0[$1] = "no carrier" } : [:]
+    }
+
+    fileprivate func health(of addresses: [ResourceName], at now: TrueTime) -> HealthReport {
+        var (health, faults): (HealthReport, NodeReadiness.Faults) = (HealthReport(), NodeReadiness.Faults())
+        health.readiness.version = 0
+        faults.failed = Set(unservedUntil.filter { $0.value > now }.keys)
+        for address in addresses where !faults.failed.isEmpty { health.readiness.listeners[address] = faults }
+        faults.failed = Set(addresses)
+        if noUplinkUntil > now { health.readiness.networks = faults }
+        return health
+    }
+
+    /// Ends the faults of the service network; returns whether there may have been one.
+    func repairNetwork(at now: TrueTime) -> Bool {
+        guard noCarrierUntil > now || noUplinkUntil > now || !unservedUntil.isEmpty else { return false }
+        (noCarrierUntil, noUplinkUntil, unservedUntil) = (now, now, [:])
+        return true
+    }
+}
+
 extension ClusterOptions {
     /// Adds a listener whose servers are drained, an order among the instances of clones, and disks that stay full.
     mutating func addOrdinaryEvents(seed: UInt64) {
@@ -125,6 +143,7 @@ extension ClusterOptions {
         if Int.random(in: 0..<3, using: &random) > 0 { addListener(serving: ["app", Self.copied]) }
         keepsDisksFull = true
         reportsReadiness = seed >= 5_000_000_000
+        losesUplinks = seed >= 13_000_000_000
         ordersClones = Bool.random(using: &random)
         if ordersClones { configuration.orderClones() }
     }

@@ -172,6 +172,8 @@ final class SimulatedHost {
     var knowsDiskFull = false
     /// Until when the service interface has no carrier.
     var noCarrierUntil: TrueTime = 0
+    /// Until when the service network does not reach it, although it has a carrier.
+    var noUplinkUntil: TrueTime = 0
     /// Until when its proxy cannot serve each of these listeners.
     var unservedUntil: [String: TrueTime] = [:]
     /// Whether its proxy finishes no drain.
