@@ -28,7 +28,7 @@ extension ChoiceReason {
         case .mostRoom: "it has the most free capacity among the nodes with the highest score"
         case .alreadyThere: "it already runs the resource and is among the nodes with the highest score"
         case .lowestNumber: "it has the lowest node ID among the nodes with the highest score"
-        case .staysDespiteFailures: "it reached its failure limit on every node, and still runs there"
+        case .staysDespiteFailures: "it reached its failure limit on every node, so it stays there"
         case .unmanaged: "it is unmanaged"
         case .leftAfterFailure: "it failed there and is blocked (on-fail=block) until: haven resource cleanup"
         case .hasCopy: "the node runs its own clone instance"

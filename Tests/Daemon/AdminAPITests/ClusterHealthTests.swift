@@ -274,16 +274,17 @@ struct ClusterHealthTests {
         #expect(try losing(.node, .quorum, third: .fenced) == "1 node c is OFFLINE (fenced)")
     }
 
-    @Test
-    func `A resource that keeps failing is not also a missing failover`() throws {
+    @Test(arguments: ["App", "App:promoted", "VIP"])
+    func `A resource that keeps failing explains only its own missing failover`(service: String) throws {
         var gap = SurvivalView.Gap(.unready, "")
-        gap.add("App")
+        gap.add(service)
         let text = try verdict {
             $0.survival = SurvivalView(scenarios: [.init(.node, "a", gaps: [gap])])
             $0.resources[1].state = .starting
             $0.resources[1].failures = [ResourceView.Failure(node: "a", count: 8, reason: "exit code 1")]
         }
-        #expect(text == "2 resource App is running nowhere")
+        #expect(text.hasPrefix("2 resource App is running nowhere"))
+        #expect(text.contains("would not survive") == (service == "VIP"))
     }
 
     @Test

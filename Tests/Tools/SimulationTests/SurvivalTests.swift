@@ -65,6 +65,23 @@ struct SurvivalTests {
     }
 
     @Test
+    func `A resource that keeps failing does not count as running`() throws {
+        var cluster = try cluster(nodes: 2)
+        let holder = try #require(cluster.places(of: "solo").first)
+        cluster.change(.ban(resource: "solo", node: NodeID(3 - holder.rawValue), for: nil), on: holder)
+        func notRunning() throws -> [String] {
+            SurvivalCheck(core: try #require(cluster.leadingHost?.agent?.core)).view.notRunning
+        }
+        for _ in 0..<3 {
+            try cluster.run(for: .seconds(3))
+            #expect(try notRunning().isEmpty)
+            cluster.killProcess("solo")
+        }
+        try cluster.run(for: .milliseconds(300))
+        #expect(try notRunning() == ["solo"])
+    }
+
+    @Test
     func `A ban, a standby and a pin each have their own cause`() throws {
         var cluster = try cluster(nodes: 2)
         let holder = try #require(cluster.places(of: "solo").first)

@@ -20,7 +20,7 @@ enum SurvivalText {
             return row[2].isEmpty ? cells[0] + row[1] : cells.joined() + row[2]
         }
         if !view.notRunning.isEmpty {
-            lines.append("Not running now, and so not checked: \(view.notRunning.joined(separator: ", "))")
+            lines.append("Not running now, even without a loss: \(view.notRunning.joined(separator: ", "))")
         }
         return TerminalText.joined(lines)
     }

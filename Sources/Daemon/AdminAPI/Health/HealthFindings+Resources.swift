@@ -113,14 +113,16 @@ extension HealthFindings {
     }
 }
 
-extension ResourceView {
-    /// One failure is usually cured by the restart that follows it.
-    private static let leastRepeatedFailures: Int = 2
+extension ResourceView.Failure {
+    /// The fail count from which a starting resource counts as down; one failure is usually cured by the restart.
+    public static let repeatedCount: Int = 2
+}
 
+extension ResourceView {
     /// The failures on the node where it is starting, if there are too many to expect that start to last.
     fileprivate var repeatedFailure: Failure? {
         guard state == .starting, enabled else { return nil }
-        return failures.first { $0.node == node && $0.count >= Self.leastRepeatedFailures && $0.response != .ignored }
+        return failures.first { $0.node == node && $0.count >= Failure.repeatedCount && $0.response != .ignored }
     }
 
     fileprivate var keepsFailing: Bool { repeatedFailure != nil }

@@ -84,7 +84,7 @@ public struct SurvivalView: Hashable, Codable, Sendable {
 
     /// Single nodes first.
     public let scenarios: [Scenario]
-    /// The first enabled resources that run nowhere now, and pools without a server; they are in no scenario.
+    /// The first enabled resources that run nowhere now, and pools without a server.
     public let notRunning: [String]
 
     /// Bundles the results.

@@ -81,7 +81,8 @@ public struct SurvivalCheck {
             )
         }
         let running: Set<ResourceName> = Set(
-            core.state.assignments.filter { online.contains($1.node) }.keys.map(UnitName.configured)
+            core.state.assignments.filter { online.contains($1.node) && !keepsFailing($0, on: $1.node) }.keys
+                .map(UnitName.configured)
         )
         let stopped: [ResourceName] = configuration.resources.filter { $0.enabled && !running.contains($0.name) }.map(
             \.name
@@ -91,6 +92,13 @@ public struct SurvivalCheck {
             scenarios: single + withBMC + networks.map(scenario) + alone,
             notRunning: Array((stopped + unserved).prefix(SurvivalView.Gap.mostServices))
         )
+    }
+
+    private func keepsFailing(_ unit: ResourceName, on node: NodeID) -> Bool {
+        guard let record: FailureRecord = core.state.failures[unit]?[node], record.response != .ignored,
+            record.count >= ResourceView.Failure.repeatedCount
+        else { return false }
+        return core.reports[node]?.resources.first { $0.resource == unit }?.state != .running
     }
 
     private func scenario(
