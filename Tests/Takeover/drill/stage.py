@@ -10,8 +10,8 @@ from endure import probes
 from endure.lab import Lab, SetupError, execute, must, wait_for
 
 from .disks import Disk
-from .sites import Site
-from .stacks import Haven, Stack, old_stack
+from .sites import HOLDER, Site
+from .stacks import COMMAND_TIMEOUT, Haven, Stack, old_stack
 
 HERE: Path = Path(__file__).parent
 # Seconds.
@@ -63,6 +63,12 @@ class Stage:
         self._await_site()
         if (actual := self.stack.leader()) not in (None, leader):
             raise SetupError(f"{actual} leads instead of {leader}")
+
+    def await_monitor(self) -> None:
+        """Returns when the holder's next monitor of the service has ended."""
+        runs = f"pgrep -f '[/]{self.site.agent} monitor' >/dev/null"
+        script = f"until {runs}; do sleep 0.01; done; while {runs}; do sleep 0.01; done"
+        must(self.lab.on(HOLDER, script, COMMAND_TIMEOUT))
 
     def _await_site(self) -> None:
         def has_addresses() -> bool:

@@ -14,7 +14,7 @@ from .faults import Injection
 from .harm import Harm, longest_outage, time_with_two_owners, time_with_two_writers
 from .plan import OVERLAP_DELAY, Cell
 from .prediction import has_continued, scenario
-from .sites import VIP
+from .sites import HOLDER, VIP
 from .stacks import Haven
 from .stage import Stage
 
@@ -29,6 +29,8 @@ RECOVERY_TIMEOUT: float = 50
 BOOT_DELAY: float = 5
 # Seconds without an answer that interrupt a steady service.
 LONGEST_GAP: float = 1
+# The faults that only a resource agent's monitor notices.
+MONITORED_FAULTS: tuple[str, ...] = ("service/dies", "service/hangs", "service/cannot-start")
 
 
 class Observation:
@@ -147,6 +149,9 @@ def run_cell(stage: Stage, cell: Cell) -> Harm:
         observation.boots |= injections[index].boots
 
     def disturb() -> None:
+        # Otherwise the outage would depend on where the fault falls in the monitor's interval.
+        if stage.site.agent and cell.events[0].fault.name in MONITORED_FAULTS and HOLDER in cell.events[0].hosts:
+            stage.await_monitor()
         with ThreadPoolExecutor(len(injections)) as pool:
             list(pool.map(inject, range(len(injections))))
 
