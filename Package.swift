@@ -116,7 +116,7 @@ targets += group(
         shell("Certificates", ["Bytes", "CTLS", "Primitives"]),
         // TLS for clients outside the proxy's event loops.
         shell("TLSClient", ["CTLS"]),
-        shell("Store", ["Bytes", "CLinux", "LinuxIO", grdb]),
+        shell("Store", ["Bytes", "CLinux", "LinuxIO", "Primitives", grdb]),
         shell("Netlink", ["CLinux", "LinuxIO", "Primitives"]),
         shell("Processes", ["CLinux", "LinuxIO", "Primitives"]),
         shell("Supervision", ["CLinux", "LinuxIO", "Primitives", "Processes"]),

@@ -1,5 +1,7 @@
 internal import Foundation
 internal import GRDB
+internal import LinuxIO
+internal import Primitives
 import Synchronization
 
 /// What the consensus core must never forget: vote, log, snapshot, incarnation.
@@ -87,7 +89,12 @@ public final class DurableStore: Sendable {
 
     /// Makes the batches durable in order, with one sync: all of them or none.
     public func write(_ batches: [DurableBatch]) throws(StoreError) {
+        try write(batches, slowCommit: Checkpoints.slowCommit)
+    }
+
+    func write(_ batches: [DurableBatch], slowCommit: Duration) throws(StoreError) {
         if batches.allSatisfy(\.isEmpty) { return }
+        let start: Instant = Clock.monotonic()
         try transaction { database in
             for batch in batches {
                 if let vote = batch.vote { try database.replaceVote(vote) }
@@ -97,6 +104,9 @@ public final class DurableStore: Sendable {
                 for (name, value) in batch.facts { try database.replaceFact(name, value) }
             }
         }
+        guard Clock.monotonic() - start < slowCommit, Checkpoints.isDue(at: path) else { return }
+        // The batches are durable. After a failed sync, the next write throws.
+        try? access(Checkpoints.run)
     }
 
     private func transaction<Result>(_ body: (Database) throws -> Result) throws(StoreError) -> Result {

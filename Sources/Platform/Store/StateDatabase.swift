@@ -2,9 +2,6 @@ internal import GRDB
 
 /// Opens SQLite files the way this product needs them and turns their failures into `StoreError`.
 enum StateDatabase {
-    /// Bytes that the write-ahead log keeps once it was copied into the file.
-    private static let walLimit = 8 << 20
-
     static func open(_ path: String, format: StoreFormat) throws(StoreError) -> DatabaseQueue {
         var configuration = Configuration()
         configuration.busyMode = .immediateError
@@ -17,8 +14,7 @@ enum StateDatabase {
             try database.execute(sql: "PRAGMA journal_mode = WAL")
             try database.execute(sql: "PRAGMA synchronous = FULL")
             try database.execute(sql: "PRAGMA cell_size_check = ON")
-            // One large snapshot must not keep its room in the log for ever.
-            try database.execute(sql: "PRAGMA journal_size_limit = \(walLimit)")
+            try Checkpoints.configure(database)
         }
         return try translating(path) {
             let queue = try DatabaseQueue(path: path, configuration: configuration)
