@@ -15,6 +15,8 @@ extension Trial {
     private static let quietTime = Duration.seconds(5)
     /// The most writes in a row that work under way may still need.
     private static let settlingWrites: Int = 20
+    /// When a lost leadership transfer has been repeated: after the leader's pause and settle time, on a slow clock.
+    private static let transferRetry: Duration = .seconds(13)
 
     func checkRecovery(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         var random = SeededGenerator(seed: seed ^ 0x11FE)
@@ -30,9 +32,13 @@ extension Trial {
         try KeepingCheck(simulator)?.run(&simulator)
     }
 
-    /// Between two voters, leadership follows the resources only once the leader no longer watches for flaps.
+    /// A transfer of leadership waits for its retry after a loss, and between two voters for the leader's watch for flaps.
     private func awaitDeferredTransfer(_ simulator: inout ClusterSimulator, writes: Duration) throws(SimulationFailure)
     {
+        if let lost: TrueTime = simulator.leadingHost?.agent?.lostTransferAt {
+            let rest: Duration = Self.transferRetry - .nanoseconds(simulator.now - lost)
+            if rest > .zero { try simulator.run(for: rest + writes) }
+        }
         guard let host: SimulatedHost = simulator.leadingHost, host.agent?.core.consensus.voters.count == 2,
             let end: Instant = host.agent?.core.recoveryProgress?.watchesFlapsUntil
         else { return }

@@ -197,6 +197,8 @@ enum RegressionSeeds {
         8_000_005_262, 8_000_007_073,
         // An instance of an ordered clone whose node had no lease to start it kept the other instances from stopping.
         12_345_670_661,
+        // A partition dropped a leadership transfer, and L4 did not wait for its retry.
+        13_000_001_098,
     ]
 
     private static let pairs: [UInt64] = [

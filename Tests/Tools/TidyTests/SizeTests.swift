@@ -23,7 +23,7 @@ struct SizeTests {
         "Recovery.NodeExecutor": 1671,
         "Recovery.RecoveryCore": 2263,
         "ReplicatedState.ClusterState": 1310,
-        "Simulation.ClusterSimulator": 2349,
+        "Simulation.ClusterSimulator": 2346,
     ]
 
     @Test

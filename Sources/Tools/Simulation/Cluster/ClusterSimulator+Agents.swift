@@ -250,6 +250,7 @@ extension ClusterSimulator {
         let from = hosts[index].id
         if options.machines.isVerbose { note(index, "> n\(to.rawValue) \(ClusterText.describe(message))") }
         let copies = network.copies(from: from, to: to, random: &random)
+        if copies.first == nil, case .consensus(.standNow) = message { hosts[index].agent?.lostTransferAt = now }
         guard let first = copies.first, let message = carried(message, from: index, to: target) else { return }
         let event = Happening.message(
             to: target,
@@ -258,11 +259,7 @@ extension ClusterSimulator {
             fromSession: hosts[index].disk.incarnation,
             message
         )
-        if let second = copies.second {
-            queue.insert(event, at: now + first)
-            queue.insert(event, at: now + second)
-        } else {
-            queue.insert(event, at: now + first)
-        }
+        queue.insert(event, at: now + first)
+        if let second = copies.second { queue.insert(event, at: now + second) }
     }
 }

@@ -35,6 +35,8 @@ final class SimulatedHost {
         /// The newest drain that its proxy has begun, and when that ends.
         var drained: UInt64 = 0
         var drainsEndAt: TrueTime = 0
+        /// When the network last dropped its request that another node take over as leader.
+        var lostTransferAt: TrueTime?
 
         init(_ core: NodeCore, nodes: Int) {
             self.core = core
