@@ -220,7 +220,9 @@ extension IntegrationTests {
             }
             _ = try cluster.run("client", ["haven", "cluster", "start"])
             try cluster.wait("the copy ends and says why") {
-                try cluster.run("client", ["grep", "-q", "join again", "/var/log/haven/havend.log"]).isSuccess
+                // Any ARP request of the real node takes the address back, and the copy then hears nothing.
+                _ = try cluster.run("client", ["arping", "-c", "1", "-U", "-I", "eth0", "10.99.0.13"])
+                return try cluster.run("client", ["grep", "-q", "join again", "/var/log/haven/havend.log"]).isSuccess
             }
             let said = try cluster.run("client", ["haven", "cluster", "start"]).errors.text
             #expect(said.contains("must join again"), "\(said)")
