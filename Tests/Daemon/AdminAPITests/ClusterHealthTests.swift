@@ -283,8 +283,11 @@ struct ClusterHealthTests {
             $0.resources[1].state = .starting
             $0.resources[1].failures = [ResourceView.Failure(node: "a", count: 8, reason: "exit code 1")]
         }
-        #expect(text.hasPrefix("2 resource App is running nowhere"))
-        #expect(text.contains("would not survive") == (service == "VIP"))
+        if service == "VIP" {
+            #expect(text.hasPrefix("2 resource App is running nowhere") && text.contains("would not survive"))
+        } else {
+            #expect(text == "2 resource App is running nowhere")
+        }
     }
 
     @Test
