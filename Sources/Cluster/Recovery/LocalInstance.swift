@@ -57,6 +57,14 @@ struct LocalInstance {
         }
     }
 
+    /// Whether a `RecoveryRecheck` comes before the stop or demotion that the leader has permitted.
+    func needsRecheck(now: Instant) -> Bool {
+        guard let instance: ResourceCell = executor.cells[instanceName], let from: Instant = instance.recheckFrom
+        else { return false }
+        return now >= from && permit?.operation == action(.stop) && executor.lease.isHeld && cell.awaitsRestart
+            && instance.awaitsRestart
+    }
+
     /// Whether a unit has only failed its probe, and no other node replaces it unless this one is fenced.
     private func isProtectedProbe(_ unit: ResourceCell) -> Bool {
         guard unit.isOnlyProbed, let graph: ColocationGraph = executor.graph else { return false }

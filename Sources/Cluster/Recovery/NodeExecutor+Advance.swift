@@ -305,8 +305,8 @@ extension NodeExecutor {
         if cell.wasFound, !cell.resource.isAddress, !isStopUrgent(cell), let graph, awaitsEarlierStop(name, graph) {
             return
         }
-        if !isRequested, awaitsPermit(cell, now: now) { return }
-        run(.stop, &cell, now, isRequested: isRequested, into: &effects)
+        guard isRequested else { return stopIfPermitted(&cell, now: now, into: &effects) }
+        run(.stop, &cell, now, isRequested: true, into: &effects)
     }
 
     mutating func check(
@@ -340,23 +340,26 @@ extension NodeExecutor {
         operation.resumes = kind == .start && cell.isSuspended
         if kind == .stop, isRequested, !operation.leavesRunning { operation.drainTimeout = drainTimeout(of: cell) }
         LocalInstance(cell, self)?.describe(&operation)
-        if kind == .monitor { operation.mayLead = mayLead(cell.resource) }
+        if kind == .monitor { (operation.mayLead, operation.isRecheck) = (mayLead(cell.resource), cell.isStopping) }
         if kind == .reload, let offered = cell.offered {
             operation.changed = cell.resource.kind.changedParameters(to: offered.kind) ?? []
             operation.resource = offered
         }
         nextOperation += 1
-        let until: Instant = now + operation.longestWait
-        cell.operation = ResourceCell.RunningOperation(id: operation.id, kind: kind, until: until)
-        cell.operation?.drains = operation.drainTimeout != nil
-        let isRequestedProbe: Bool = kind == .probe && exchange(&cell.isProbeDue, with: false)
-        cell.operation?.isRequestedProbe = isRequestedProbe
-        if kind == .stop { cell.operation?.stopBegan = now }
+        cell.begin(operation, now: now)
         effects.append(.run(operation))
     }
 }
 
 extension ResourceCell {
+    fileprivate mutating func begin(_ new: Operation, now: Instant) {
+        var running: RunningOperation = RunningOperation(id: new.id, kind: new.kind, until: now + new.longestWait)
+        (running.drains, running.isRecheck) = (new.drainTimeout != nil, new.isRecheck)
+        running.isRequestedProbe = new.kind == .probe && exchange(&isProbeDue, with: false)
+        if new.kind == .stop { running.stopBegan = now }
+        operation = running
+    }
+
     fileprivate func timeout(of kind: OperationKind, _ settings: OperationSettings) -> Duration {
         switch kind {
         case .start, .reload: settings.startTimeout.duration
@@ -364,6 +367,7 @@ extension ResourceCell {
         case .stop: settings.stopTimeout.duration
         case .probe where isDown && !isProbeDue:
             (settings.stoppedMonitor?.timeout ?? settings.monitorTimeout).duration
+        case .monitor where isStopping: min(settings.monitorTimeout.duration, RecoveryRecheck.time)
         case .probe, .monitor: settings.monitorTimeout.duration
         case .kill: ExecutorLimits.killTimeout
         }

@@ -9,7 +9,7 @@ extension NodeExecutor {
         let isPromoted: Bool = if case .failedPromoted = outcome { true } else { false }
         let own: OperationOutcome = isPromoted ? .failed(outcome.sentence) : outcome
         guard let cell: ResourceCell = cells[name], takeEnd(of: id, name, own, now: now) else { return false }
-        guard let copy: ResourceCopy = cell.resource.copy, copy.promoted != nil, let configuration else { return true }
+        guard let copy: ResourceCopy = cell.resource.copy, let configuration else { return true }
         let recovery: RoleRecovery = RoleRecovery(
             before: cell,
             instance: instanceName(of: name),
@@ -17,7 +17,8 @@ extension NodeExecutor {
             isPromoted: isPromoted,
             onFail: configuration.onFail(of: cell.resource)
         )
-        recovery.apply(to: &cells)
+        if copy.promoted != nil { recovery.apply(to: &cells) }
+        RecoveryRecheck.record(outcome, of: cell, instance: recovery.instance, in: &cells, now: now)
         return true
     }
 

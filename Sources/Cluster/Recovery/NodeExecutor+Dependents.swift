@@ -56,8 +56,8 @@ extension NodeExecutor {
                     dependent.operation?.isCancelled = true
                     effects.append(.cancel(operation: operation.id))
                 }
-            } else if dependent.phase == .stopping(.restart), !awaitsPermit(dependent, now: now) {
-                run(.stop, &dependent, now, into: &effects)
+            } else if dependent.phase == .stopping(.restart) {
+                stopIfPermitted(&dependent, now: now, into: &effects)
             }
             cells[other] = dependent
             return true

@@ -29,6 +29,13 @@ extension NodeExecutor {
         return waits
     }
 
+    /// Runs a stop that this node has decided on, once it is permitted.
+    mutating func stopIfPermitted(_ cell: inout ResourceCell, now: Instant, into effects: inout [ExecutorEffect]) {
+        if awaitsPermit(cell, now: now) { return }
+        let isRecheck: Bool = LocalInstance(cell, self)?.needsRecheck(now: now) == true
+        run(isRecheck ? .monitor : .stop, &cell, now, into: &effects)
+    }
+
     /// Whether a unit's stop may begin, so that checks and notifications yield to it.
     func isStopDue(_ cell: ResourceCell) -> Bool {
         // A role that awaits adoption would cancel the instance's monitor for ever, and starve the other roles' probes.

@@ -218,7 +218,7 @@ extension NodeExecutor {
         if cell.isReviewed {
             // This failure was counted before it was cleaned up.
             cell.isReviewed = false
-            noteRun(&cell, now: now)
+            cell.noteRun(now: now)
             cell.phase = .stopping(.restart)
             return
         }
@@ -229,20 +229,12 @@ extension NodeExecutor {
         case .ignore: cell.nextMonitorAt = now + cell.resource.operations.monitorInterval.duration
         case .block: cell.nextMonitorAt = nil
         case .restart, .demote:
-            noteRun(&cell, now: now)
+            cell.noteRun(now: now)
             cell.phase = .stopping(.restart)
         case .stop, .standby, .fence:
-            noteRun(&cell, now: now)
+            cell.noteRun(now: now)
             cell.phase = .stopping(.fail)
         }
-    }
-
-    /// Counts a run that ended by itself; one that was long and good starts the count anew.
-    private func noteRun(_ cell: inout ResourceCell, now: Instant) {
-        if let since = cell.runningSince, now >= since + ExecutorLimits.stableTime { cell.repetition = 0 }
-        cell.repetition += 1
-        cell.runningSince = nil
-        cell.nextMonitorAt = nil
     }
 }
 

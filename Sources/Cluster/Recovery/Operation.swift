@@ -32,6 +32,8 @@ public struct Operation: Hashable, Sendable {
     public var leavesRunning: Bool = false
     /// Whether a probe or stop verifies the kill after a failed stop.
     public var followsKill: Bool = false
+    /// Whether a monitor's success calls off the restart of a failed clone instance.
+    public var isRecheck: Bool = false
 
     /// States what every operation has.
     public init(id: UInt64, kind: OperationKind, resource: Resource, timeout: Duration) {

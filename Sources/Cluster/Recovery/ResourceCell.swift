@@ -56,6 +56,8 @@ struct ResourceCell: Sendable {
     var nextMonitorAt: Instant?
     /// Which of its newest monitors took too long; a bit for each, the newest lowest.
     var lateMonitors: UInt32 = 0
+    /// From when the restart of this clone instance begins with a `RecoveryRecheck`; nil for never.
+    var recheckFrom: Instant?
     /// Stops that failed in a row.
     var failedStops = 0
     /// Whether it is a promoted role whose probe has failed without reporting that role.
@@ -132,6 +134,8 @@ struct ResourceCell: Sendable {
         var isAborted: Bool = false
         /// Whether it is a probe that starts wait for, unlike the monitor of the stopped role.
         var isRequestedProbe: Bool = false
+        /// Whether it is the monitor of a `RecoveryRecheck`.
+        var isRecheck: Bool = false
     }
 
     /// Whether it may run under an epoch that is ordered and valid.
@@ -193,6 +197,14 @@ struct ResourceCell: Sendable {
         repetition = 0
         if case .pausing = phase { phase = .pausing(until: now) }
         if case .unknown = phase, isOnlyProbed { phase = .unknown(retryAt: now) }
+    }
+
+    /// Counts a run that ended by itself; one that was long and good starts the count again.
+    mutating func noteRun(now: Instant) {
+        if let since = runningSince, now >= since + ExecutorLimits.stableTime { repetition = 0 }
+        repetition += 1
+        runningSince = nil
+        nextMonitorAt = nil
     }
 
     /// Stops what the former definition left, and then starts without a back-off.

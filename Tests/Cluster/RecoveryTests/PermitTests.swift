@@ -19,14 +19,59 @@ struct PermitTests {
         return script
     }
 
-    private static func crashed(seenBy unit: ResourceName = "db:n1") -> ExecutorScript {
+    private static func crashed(
+        seenBy unit: ResourceName = "db:n1",
+        _ failure: OperationOutcome = .failedPromoted("crashed")
+    ) -> ExecutorScript {
         var script: ExecutorScript = probed(.notRunning)
         script.lease(for: 10_000_000)
         script.order(assignments, 1)
         for unit in ["db:n1", "db:promoted"] { script.end("start \(unit)") }
         script.give(.check(unit))
-        script.end("monitor \(unit)", .failedPromoted("crashed"))
+        script.end("monitor \(unit)", failure)
         return script
+    }
+
+    /// The monitor fails, and the demotion is permitted so many milliseconds later.
+    private static func permitted(
+        after milliseconds: Int64,
+        _ failure: OperationOutcome = .timedOut,
+        seenBy unit: ResourceName = "db:n1"
+    ) -> ExecutorScript {
+        var script: ExecutorScript = crashed(seenBy: unit, failure)
+        // The first timeout is tolerated.
+        if failure == .timedOut { script.end("monitor \(unit)", failure) }
+        script.wait(milliseconds)
+        let permit: CloneNotification = CloneNotification(number: 0, resource: "db", phase: .pre, operation: .demote)
+        script.order(assignments, 2, permits: [permit])
+        return script
+    }
+
+    @Test(arguments: ["db:n1", "db:promoted"])
+    func `A primary that answers again when its permit comes keeps running, and its failure counts`(unit: String) {
+        var script: ExecutorScript = Self.permitted(after: 5000, seenBy: unit)
+        #expect(script.open["monitor db:promoted"]?.timeout == .seconds(2))
+        script.end("monitor db:promoted")
+        #expect(script.pending.isEmpty)
+        #expect(script.report?.resources.map(\.state) == [.running, .running])
+        #expect(script.report?.resources.map(\.failures).reduce(0, +) == 1)
+    }
+
+    /// The role is not running if the notification has made the database read-only.
+    @Test(arguments: [OperationOutcome.timedOut, .notRunning, .failedPromoted("crashed")])
+    func `A primary that fails that monitor is demoted`(outcome: OperationOutcome) {
+        var script: ExecutorScript = Self.permitted(after: 5000)
+        script.end("monitor db:promoted", outcome)
+        #expect(script.pending == ["stop db:promoted"])
+        script.end("stop db:promoted")
+        script.order(Self.assignments, 3, permits: [.init(number: 0, resource: "db", phase: .pre, operation: .stop)])
+        #expect(script.pending == ["stop db:n1"])
+    }
+
+    @Test
+    func `A prompt permit or a failure other than a timeout leads to no further monitor`() {
+        #expect(Self.permitted(after: 500).pending == ["stop db:promoted"])
+        #expect(Self.permitted(after: 5000, .failedPromoted("crashed")).pending == ["stop db:promoted"])
     }
 
     @Test(arguments: ["db:n1", "db:promoted"])

@@ -43,6 +43,8 @@ struct ResourceEvents {
         case killed
         case suspended
         case resumed
+        /// A failed unit works again, and its restart is called off.
+        case recovered
     }
 
     private static let ocfError: Int = 1
@@ -62,6 +64,8 @@ struct ResourceEvents {
             case (.killed, true): (.resourceDemoted, "was killed", "demote")
             case (.suspended, _): (.resourceSuspended, "suspended", nil)
             case (.resumed, _): (.resourceResumed, "answers again", nil)
+            case (.recovered, let isRole):
+                (isRole ? .resourcePromoted : .resourceStarted, "recovered without a restart", "monitor")
             }
         let cause: String = transition == .suspended ? ": the node's lease ended" : ""
         var event: TimelineEvent = event(unit, occurrence, time, kind, "\(unit.label) \(verb) on \(node)\(cause)")

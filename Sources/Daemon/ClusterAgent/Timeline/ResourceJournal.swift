@@ -40,6 +40,7 @@ struct ResourceJournal {
             // Only the agent's next stop shows whether the kill of an OCF resource has worked.
             if case .ocf = operation.resource.kind { return }
             transition = .killed
+        case .monitor where operation.isRecheck: transition = .recovered
         case .probe, .monitor, .notify, .reload: return
         }
         let unit: ResourceEvents.Unit = ResourceEvents.Unit(operation.resource.name, operation.resource)
@@ -63,7 +64,7 @@ struct ResourceJournal {
         guard begun.isKill ? outcome == .notRunning : id == operation else { return nil }
         // It never ran here.
         if begun.transition == .killed, !begun.isKill, outcome == .notRunning { return nil }
-        let isStart: Bool = begun.transition == .started || begun.transition == .resumed
+        let isStart: Bool = [.started, .resumed, .recovered].contains(begun.transition)
         guard outcome == .succeeded || outcome == .notRunning && !isStart else { return nil }
         if isStart, begun.unit.isVirtualIP { answering.insert(begun.unit) } else { answering.remove(begun.unit) }
         var event: TimelineEvent = events.changed(begun.unit, begun.transition, occurrence: next(time), time: time)

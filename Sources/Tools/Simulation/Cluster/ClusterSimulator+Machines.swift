@@ -27,29 +27,19 @@ extension ClusterSimulator {
         if operation.kind == .stop, !operation.leavesRunning { stopsOf[name, default: 0] += 1 }
         if operation.kind == .start || operation.kind == .stop { host.moves += 1 }
         let isAddress = if case .virtualIP = operation.resource.kind { true } else { false }
-        if !isAddress, host.runner.hangs.hits(at: now, &random) {
-            let patience = min(operation.timeout, Self.longestHang)
+        let frozen: Int64 = max(0, (host.runner.frozen[operation.resource.instance] ?? now) - now)
+        let patience = min(operation.timeout, Self.longestHang)
+        if frozen > patience.nanoseconds || !isAddress && host.runner.hangs.hits(at: now, &random) {
             hangsEndAt = max(hangsEndAt, now + patience.nanoseconds)
             let end = Happening.operationEnds(index, host.disk.incarnation, operation.id, .timedOut)
             return queue.insert(end, at: now + patience.nanoseconds)
         }
-        var delay = Int64.random(in: duration(of: operation), using: &random) * Self.millisecond
+        var delay = frozen + Int64.random(in: operation.simulatedDuration, using: &random) * Self.millisecond
         if operation.kind == .probe, let slow = host.runner.probes[operation.resource.instance] {
             delay += slow.delay.nanoseconds
             hangsEndAt = max(hangsEndAt, now + delay)
         }
         queue.insert(.operationEnds(index, host.disk.incarnation, operation.id, .done), at: now + delay)
-    }
-
-    private func duration(of operation: Operation) -> ClosedRange<Int64> {
-        if operation.drainTimeout != nil { return 0...300 }
-        if case .virtualIP = operation.resource.kind { return 0...3 }
-        return switch operation.kind {
-        case .probe, .monitor, .notify, .reload: 1...5
-        case .start: 5...60
-        case .stop: 1...40
-        case .kill: 1...5
-        }
     }
 
     mutating func cancel(_ operation: UInt64, _ index: Int) {
@@ -114,5 +104,19 @@ extension ClusterSimulator {
         guard hosts[index].agent?.core.incarnation == activity.incarnation else { return }
         let input = NodeInput.processExited(name, startedBy: activity.startedBy, reason: "signal 9")
         queue.insert(.tell(index, activity.incarnation, input), at: now)
+    }
+}
+
+extension Operation {
+    /// In milliseconds.
+    fileprivate var simulatedDuration: ClosedRange<Int64> {
+        if drainTimeout != nil { return 0...300 }
+        if case .virtualIP = resource.kind { return 0...3 }
+        return switch kind {
+        case .probe, .monitor, .notify, .reload: 1...5
+        case .start: 5...60
+        case .stop: 1...40
+        case .kill: 1...5
+        }
     }
 }

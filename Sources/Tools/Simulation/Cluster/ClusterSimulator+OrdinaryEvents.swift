@@ -40,6 +40,14 @@ extension ClusterSimulator {
         for time in [now, now + duration.nanoseconds] { queue.insert(.carrierChanges(index), at: time) }
     }
 
+    /// Makes a resource's service hang on a node: its operations end when it resumes, or time out.
+    public mutating func freeze(_ resource: ResourceName, on node: NodeID, for duration: Duration) {
+        guard let index: Int = index(of: node) else { return }
+        hosts[index].runner.frozen[resource] = now + duration.nanoseconds
+        hangsEndAt = max(hangsEndAt, now + duration.nanoseconds)
+        note(index, "\(resource) hangs for \(duration.milliseconds) ms")
+    }
+
     /// Fills a node's disk until `endFaults`.
     ///
     /// The node notices at its next write.

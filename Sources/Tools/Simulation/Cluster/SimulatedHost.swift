@@ -241,6 +241,8 @@ final class SimulatedHost {
         func answer(at now: TrueTime) -> RunEvidence.Answer? { broken.flatMap { $0.until > now ? $0.answer : nil } }
 
         var hangs = Rate()
+        /// Until when every operation on a resource waits.
+        var frozen: [ResourceName: TrueTime] = [:]
         var failedStarts = Rate()
         var failedStops = Rate()
         var lies = Rate()

@@ -100,6 +100,17 @@ struct TimelineEventTests {
         #expect(messages(changes) == ["db failed to start on ctl1: x", "anna on ctl1 cleaned up the failures of db"])
     }
 
+    @Test(arguments: [OperationOutcome.succeeded, .notRunning, .timedOut])
+    func `A monitor that calls off a restart ends the failure`(outcome: OperationOutcome) {
+        var journal = ResourceJournal(node: "ctl1", incarnation: 1)
+        var operation = Operation(id: 1, kind: .monitor, resource: Self.database, timeout: .zero)
+        operation.isRecheck = true
+        journal.began(operation, time: 1)
+        let event = journal.ended(1, of: "db", outcome, exitCode: nil, time: 2)
+        #expect(event?.kind == (outcome == .succeeded ? .resourceStarted : nil))
+        #expect(event?.message == (outcome == .succeeded ? "db recovered without a restart on ctl1" : nil))
+    }
+
     @Test
     func `Operations become events with their names and exit codes, and a failure is reported once`() {
         var journal = ResourceJournal(node: "ctl1", incarnation: 1)
