@@ -8,6 +8,7 @@ struct ActiveServerWatchTests {
     @Test(arguments: [
         ("uuu ouu", [0, 2]), ("ouu buu", [1, 2]), ("duu dou", [0, 1]), ("dou dbu", [0, 2]), ("udd odd oud", [0, 2]),
         ("uuu duu", []), ("duu uuu", []), ("uuu uou", []), ("uou ubu", []), ("udd odd bdd", []), ("ouu", []),
+        ("uoo doo dbo duo uuo", [0, 2, 1, 2]), ("duu dou uou dou uou", [0, 1, 1, 2]),
     ])
     func `Sessions end only when the cluster changes the active server`(states: String, expected: [Int]) {
         var watch = ActiveServerWatch()

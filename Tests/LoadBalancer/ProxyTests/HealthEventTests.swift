@@ -287,6 +287,30 @@ struct HealthEventTests {
         #expect(try later.get("/")["x-server"] == "s2")
     }
 
+    @Test
+    func `Sessions leave a backup for a server that starts later than the proxy`() throws {
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1)
+        let listener = Listener.test(endpoint, origins, mode: .tcp) {
+            for index in $0.servers.indices { $0.servers[index].cookie = nil }
+            $0.httpCheck = HTTPCheck(method: "GET", uri: "/health", host: "h")
+            $0.servers[0].check = ServerCheck()
+            $0.servers[0].check?.inter = 50
+            $0.servers[1].isBackup = true
+        }
+        func sessionFromOutage() throws -> TestClient {
+            origins[0].setHealthy(false)
+            try proxy.apply([PlannedListener(listener)])
+            #expect(try proxy.eventually { $0.listeners[0].servers[0].status == .down })
+            let session = try TestClient(endpoint)
+            #expect(try session.get("/")["x-server"] == "s2")
+            origins[0].setHealthy(true)
+            #expect(try proxy.eventually { $0.listeners[0].servers[0].status == .up })
+            return session
+        }
+        #expect(try sessionFromOutage().isClosed())
+        #expect(try sessionFromOutage().get("/")["x-server"] == "s2")
+    }
+
     @Test(arguments: [NodeCondition.standby, .lost, .stopped])
     func `Sessions follow the active server when the cluster changes it`(condition: NodeCondition) throws {
         let agent = try ScriptedServer { $0.send("up\n") }

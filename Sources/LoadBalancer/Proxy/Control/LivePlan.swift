@@ -47,7 +47,12 @@ final class LiveListener {
         guard isActiveBackup else { return }
         let members: [ActiveServerWatch.Member] = servers.map {
             let candidate: ActiveServers.Candidate = .init($0.condition, isBackup: $0.configuration.isBackup)
-            return .init($0.configuration.name, candidate, wasTakenOut: $0.wasTakenOut || $0.isTakenOut)
+            return .init(
+                $0.configuration.name,
+                candidate,
+                wasTakenOut: $0.wasTakenOut || $0.isTakenOut,
+                hasBeenUp: $0.hasPassedCheck || $0.configuration.check == nil
+            )
         }
         for index in writer.update(members) { servers[index].sessions &+= 1 }
         for (index, server) in servers.enumerated() {

@@ -19,6 +19,8 @@ struct LiveServer {
     var isLastResort: Bool = false
     /// See `ActiveServerWatch.Member`; set only in a pool with one server and backups.
     var wasTakenOut: Bool = false
+    /// Whether its checks have ever found it up.
+    private(set) var hasPassedCheck: Bool = false
     /// Whether its checks want no new clients for it.
     var isStopping = false
     /// Whether its service was started and its checks have not brought it up yet.
@@ -214,6 +216,7 @@ struct LiveServer {
     /// Believes what another process found out.
     mutating func recall(_ memory: HealthMemory) {
         health.restore(isUp: memory.isUp)
+        if memory.isUp { hasPassedCheck = true }
         isStopping = memory.isStopping
         agent = memory.agent
         since = memory.since
@@ -249,6 +252,7 @@ struct LiveServer {
         isKnown = true
         _ = health.receive(passed: report.result.isPass)
         if health.isUp { isStarting = false }
+        if health.isUp, report.result.isPass { hasPassedCheck = true }
         if report.result.isPass || !health.isUp { isStopping = report.result == .conditionallyPassed }
     }
 
