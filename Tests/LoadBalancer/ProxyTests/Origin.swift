@@ -54,6 +54,20 @@ final class Origin: Sendable {
         open.withLock { for number in $0 { _ = haven_shutdown(number, Int32(SHUT_RDWR)) } }
     }
 
+    /// Makes its open connections ignore every packet, as on a host that has become unreachable.
+    func dropPackets() throws {
+        // A `sock_fprog` with the one `sock_filter` "return 0".
+        let instruction: [UInt16] = [0x06, 0, 0, 0]
+        try instruction.withUnsafeBytes { code in
+            let program: [UInt] = [1, UInt(bitPattern: code.baseAddress)]
+            for number in open.withLock({ $0 }) {
+                try SystemError.check("setsockopt", "SO_ATTACH_FILTER") {
+                    Int(setsockopt(number, SOL_SOCKET, SO_ATTACH_FILTER, program, 16))
+                }
+            }
+        }
+    }
+
     /// Stops listening and closes everything.
     func stop() {
         guard !stopped.exchange(true, ordering: .relaxed) else { return }

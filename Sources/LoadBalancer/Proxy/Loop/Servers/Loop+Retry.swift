@@ -15,7 +15,7 @@ extension Loop {
         // Source ports run out per destination, so that shortage alone can be avoided at another server.
         if reason.isLocalShortage, reason != .noSourcePort { return retryAfterShortage(stream, reason) }
         if !reason.isLocalShortage { health.noteConnectFailure(stream.pointee.server, routes) }
-        let step: RetryPolicy.Step = nextStep(stream, after: .connectionFailure)
+        let step: RetryPolicy.Step = routes.nextStep(stream, after: .connectionFailure)
         if step != .giveUp { stream.pointee.attempts &+= 1 }
         if step == .sameServer { counters.traffic.add(.retries, for: stream) }
         switch step {
@@ -88,7 +88,7 @@ extension Loop {
     /// Sends the request again if `retry-on` names the cause; false if the caller must answer.
     mutating func retry(_ stream: StreamPointer, _ upstream: SlotPointer, after cause: RetryCauses) -> Bool {
         guard stream.pointee.canReplay else { return false }
-        let step: RetryPolicy.Step = nextStep(stream, after: cause)
+        let step: RetryPolicy.Step = routes.nextStep(stream, after: cause)
         guard step != .giveUp else { return false }
         counters.add(.retries, server: stream.pointee.server)
         if step == .sameServer { counters.traffic.add(.retries, for: stream) }
@@ -143,33 +143,7 @@ extension Loop {
             attempt: Int(stream.pointee.attempts),
             timeout: routes.pool(of: stream).pointee.connect,
             usual: health.usualConnectTime(stream.pointee.server),
-            next: hasOtherServer(stream) ? nextStep(stream, after: .connectionFailure) : .sameServer
+            next: routes.stepAfterTimeout(stream)
         )
-    }
-
-    /// What follows if the current attempt fails for this cause.
-    private mutating func nextStep(_ stream: StreamPointer, after cause: RetryCauses) -> RetryPolicy.Step {
-        let pool: PoolPointer = routes.pool(of: stream)
-        guard pool.pointee.retryOn.contains(cause) else { return .giveUp }
-        let policy: RetryPolicy = RetryPolicy(
-            retries: Int(pool.pointee.retries),
-            redispatches: pool.pointee.redispatches && !routes.isPinned(stream),
-            interval: Int(pool.pointee.redispatchInterval)
-        )
-        return policy.step(
-            attempt: Int(stream.pointee.attempts),
-            // A hash or a stick table binds a client to its server as a cookie does.
-            followsCookie: stream.has(.followsCookie) || stream.has(.stuck) || pool.pointee.method.isByHash,
-            isUsable: routes.server(of: stream).pointee.isUsable,
-            eligible: Int(pool.pointee.eligible)
-        )
-    }
-
-    /// Whether a server other than the stream's takes new clients.
-    private mutating func hasOtherServer(_ stream: StreamPointer) -> Bool {
-        let pool: PoolPointer = routes.pool(of: stream)
-        if pool.pointee.eligible != 1 { return pool.pointee.eligible > 1 }
-        let row: Int = routes.row(of: stream.pointee.server, in: pool)
-        return row < 0 || !routes.rows(pool)[row].isEligible
     }
 }

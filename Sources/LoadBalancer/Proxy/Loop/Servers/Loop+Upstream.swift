@@ -131,7 +131,7 @@ extension Loop {
         if upstream.has(.readable) { runQueue.append(upstream) }
         if stream.has(.requestDone) {
             stream.client.pointee.deadline = .max
-            wheel.set(upstream, now + routes.serverTimeout(of: stream))
+            wheel.set(upstream, now + DeliveryCheck.begin(stream, upstream, timeout: routes.serverTimeout(of: stream)))
         } else {
             upstream.pointee.deadline = .max
             pumpRequest(stream, upstream)

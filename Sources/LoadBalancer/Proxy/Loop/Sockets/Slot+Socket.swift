@@ -103,21 +103,12 @@ extension UnsafeMutablePointer<Slot> {
     }
 
     /// Whether the kernel holds bytes that the peer has not acknowledged.
-    func hasUndeliveredBytes() -> Bool { tcpBacklog().map { $0.unacknowledged > 0 || $0.notSent > 0 } ?? false }
+    func hasUndeliveredBytes() -> Bool {
+        TCPBacklog(pointee.fd).map { $0.unacknowledged > 0 || $0.notSent > 0 } ?? false
+    }
 
     /// Whether the kernel holds bytes that the peer has had no space for.
-    func hasUnsentBytes() -> Bool { tcpBacklog().map { $0.notSent > 0 } ?? false }
-
-    private func tcpBacklog() -> (unacknowledged: UInt32, notSent: UInt32)? {
-        // `struct tcp_info` as 32-bit words. The C library's version ends before `tcpi_notsent_bytes`.
-        let (unacknowledged, notSent): (Int, Int) = (6, 36)
-        var info: InlineArray<37, UInt32> = InlineArray(repeating: 0)
-        let result: Int32 = withUnsafeMutableBytes(of: &info) { raw in
-            var length: socklen_t = socklen_t(raw.count)
-            return getsockopt(pointee.fd, Int32(IPPROTO_TCP), TCP_INFO, raw.baseAddress, &length)
-        }
-        return result == 0 ? (info[unacknowledged], info[notSent]) : nil
-    }
+    func hasUnsentBytes() -> Bool { TCPBacklog(pointee.fd).map { $0.notSent > 0 } ?? false }
 
     /// Whether the TLS handshake has selected HTTP/2.
     var hasNegotiatedHTTP2: Bool { pointee.tls.map { SessionProperties(session: $0).selectedHTTP2 } ?? false }

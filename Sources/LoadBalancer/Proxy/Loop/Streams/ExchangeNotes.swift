@@ -42,6 +42,9 @@ struct ExchangeNotes {
 
     init(begun: Int64) { self.begun = begun }
 
+    /// When the request was sent to the current server.
+    var connectedAt: Int64 { begun + Int64(connected) }
+
     mutating func noteConnected(_ now: Int64) { connected = Int32(clamping: now - begun) }
 
     mutating func noteAnswered(_ now: Int64, status: Int) {

@@ -24,6 +24,11 @@ extension Loop {
         if stream.pointee.phase == .tunnel { return expireTunnel(stream, .serverTimeout) }
         if stream.has(.acceptedEarly), stream.pointee.responseBody.isComplete { return stopRequest(stream, upstream) }
         if stream.pointee.hasResponded { return cut(stream.client, .serverTimeout) }
+        switch DeliveryCheck.run(stream, upstream, routes, now: now) {
+        case .undelivered: return failAttempt(stream, .connectTimeout)
+        case .waiting(let deadline): return wheel.set(upstream, deadline)
+        case .timedOut: break
+        }
         health.noteBadResponse(stream.pointee.server, routes)
         if !retry(stream, upstream, after: .responseTimeout) { answer(stream, .serverTimeout) }
     }

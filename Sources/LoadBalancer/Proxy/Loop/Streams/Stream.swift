@@ -72,6 +72,8 @@ struct Stream {
         static let refused: Flags = Flags(rawValue: 1 << 18)
         /// Its next attempt must not join an existing HTTP/2 connection.
         static let needsNewConnection: Flags = Flags(rawValue: 1 << 19)
+        /// The server connection's timer fires before the response is due, for `DeliveryCheck`.
+        static let awaitsDelivery: Flags = Flags(rawValue: 1 << 20)
         /// `use-server` has set its server, or `ignore-persist` applies.
         static let steered: Flags = Flags(rawValue: 1 << 28)
         /// Its request's cookie does not count, and its response gets none.
