@@ -119,6 +119,17 @@ public struct ColocationGraph: Sendable {
         edges(primaries, of: resource) { $0.score == .infinity }.map { names[$0.with] }
     }
 
+    /// The positions of the resources whose promoted role a resource must run with and influences, also indirectly.
+    func promotedPrimaries(of resource: ResourceName, in configuration: ClusterConfiguration) -> [Int] {
+        if promoted.isEmpty { return [] }
+        let reached: Set<ResourceName> = Precedence.reached(from: [resource]) { name in
+            guard let dependent: Resource = configuration.resource(named: name), dependent.enabled else { return [] }
+            return edges(primaries, of: name) { $0.score == .infinity && $0.influence ?? dependent.critical ?? true }
+                .map { names[$0.with] }
+        }
+        return reached.compactMap { name in positions[name].flatMap { promoted[$0] } }
+    }
+
     /// What a unit must run with on a node and is started after, directly: of what is cloned, the copy there.
     ///
     /// - Parameters:

@@ -34,6 +34,8 @@ public struct ReadinessRanking {
     private let nodes: [NodeID: NodeReadiness]
     /// The virtual IPs, while a proxy is starting.
     private let addresses: Set<ResourceName>
+    /// What moves together; nil unless an operator moves something to a node with faults.
+    private let groups: EffectiveGroups?
 
     /// Nil while nothing counts against any node.
     public init?(_ input: PlacementInput) {
@@ -48,6 +50,8 @@ public struct ReadinessRanking {
         }
         let isStarting: Bool = readiness.values.contains { $0.version == nil }
         addresses = isStarting ? Set(input.configuration.resources.filter(\.isAddress).map(\.name)) : []
+        let overrulesFaults: Bool = input.moves.values.contains { readiness[$0]?.isImpaired == true }
+        groups = overrulesFaults ? ColocationGraph(input.configuration).groups : nil
     }
 
     /// Whether a unit is better off on one node than on another.
@@ -58,7 +62,8 @@ public struct ReadinessRanking {
     /// What counts against a node, for `haven why`; nil for nothing.
     public func shortfall(of node: NodeID, for unit: ResourceName) -> String? {
         guard let readiness: NodeReadiness = nodes[node] else { return nil }
-        let checks: Faults = readiness.checks.only(input.configuration.nodeChecks(of: UnitName.configured(unit)))
+        let configured: [NodeCheck] = input.configuration.nodeChecks(of: UnitName.configured(unit))
+        let checks: Faults = readiness.checks.only(configured)
         let listeners: Faults = readiness.listeners[unit] ?? Faults()
         var parts: [String] = readiness.isStalled == true ? ["a thread of its agent is blocked"] : []
         if readiness.network(of: unit).failed.contains(unit) { parts.append("is cut off from the address's network") }
@@ -70,6 +75,9 @@ public struct ReadinessRanking {
         }
         if !parts.isEmpty { return parts.joined(separator: "; ") }
         if readiness.networks?.recovering.contains(unit) == true { return "was cut off from the network recently" }
+        if let held: NodeCheck = configured.first(where: { $0.failOn != nil && checks.recovering.contains($0.name) }) {
+            return "\(held.name) failed there earlier (haven resource move fails back)"
+        }
         let recent: Set<String> = checks.recovering.union(listeners.recovering)
         return recent.isEmpty ? nil : "\(recent.sorted().listed()) failed there recently"
     }
@@ -208,7 +216,8 @@ public struct ReadinessRanking {
         guard from != to, let source: NodeReadiness = nodes[from],
             let target: NodeReadiness = nodes[to] ?? (to == holder ? NodeReadiness() : nil)
         else { return 0 }
-        let isTrusted: Bool = from == holder || input.moves[unit] == from
+        let isTrusted: Bool =
+            from == holder || input.moves.contains { $1 == from && groups?.areColocated($0, unit) ?? ($0 == unit) }
         func gain(_ old: Faults, _ new: Faults) -> Int {
             let risks: Set<String> = to == holder ? new.failed : new.failed.union(new.uncertain)
             let doubts: Set<String> =

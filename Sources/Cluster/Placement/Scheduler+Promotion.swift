@@ -52,14 +52,11 @@ extension Scheduler {
         for copy in copies { items[copy].wish = items[copy].promotion }
         weighPromotions(of: clone, copies)
         let ranked = sorted(copies, in: clone) { copy in
-            let present = primitives(of: copy).map { items[$0].presentRole }.max() ?? .stopped
-            // Where a constraint makes all of them worth INFINITY, their agents still differ.
+            let parts: [SchedulerItem] = primitives(of: copy).map { items[$0] }
             let isAnchored: Bool = anchors.contains {
                 $0.clone == clone && $0.isPromoted && $0.node == items[copy].node
             }
-            return [
-                isAnchored ? 0 : 1, -Int(items[copy].promotion.value), -present.rawValue, -Int(items[copy].wish.value),
-            ]
+            return [isAnchored ? 0 : 1] + items[copy].promotionRank(parts: parts, input.resources)
         }
         items[clone].members = ranked
         var promoted = 0
@@ -171,5 +168,17 @@ extension Scheduler {
         for copy in copies where items[copy].promotion.value >= 0 && items[copy].promotion != .infinity {
             if let node = items[copy].node { items[copy].promotion = Score(Int(row[node])) }
         }
+    }
+}
+
+extension SchedulerItem {
+    /// The sort key of a clone instance for its promotion; the lowest is promoted first.
+    fileprivate func promotionRank(parts: [SchedulerItem], _ resources: [SchedulerResource]) -> [Int] {
+        let present: ResourceRole = parts.map(\.presentRole).max() ?? .stopped
+        // Dependents lower a score to no less than 1, which is also what a MySQL replica has.
+        let obstructed: [Int] = parts.flatMap { resources[$0.resource].obstructedPromotions }
+        let yields: Bool = promotion.value == 1 && node.map(obstructed.contains) == true
+        // Where a constraint makes all of them worth INFINITY, their agents still differ.
+        return [-Int(promotion.value), yields ? 1 : 0, -present.rawValue, -Int(wish.value)]
     }
 }

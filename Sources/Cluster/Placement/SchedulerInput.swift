@@ -72,6 +72,8 @@ public struct SchedulerResource: Hashable, Sendable {
     public var orderedTo: Int?
     /// How much its agent wants to be promoted, by node.
     public var promotionScores: [PromotionScore] = []
+    /// The nodes on which a mandatory dependent of its promoted role is obstructed or not ready.
+    var obstructedPromotions: Set<Int> = []
     /// How much room it needs on its node, by position in `roomNames`; empty for none.
     public var room: [Int] = []
     /// Whether it may run on nodes however ill they are.

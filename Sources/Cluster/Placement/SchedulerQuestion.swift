@@ -72,7 +72,7 @@ struct SchedulerQuestion: Sendable {
         addExclusions(situation)
         addLocationRules(configuration, situation.dates)
         addBans(situation.standingOrders, numbers)
-        addObstacles(situation.obstacles ?? [:], numbers)
+        addObstacles(situation, numbers)
         addMembers(configuration)
         addCheckWeights(situation, numbers)
         spreads = Set((configuration.colocationSets ?? []).filter(\.isSpread).map(\.id))
@@ -143,12 +143,14 @@ struct SchedulerQuestion: Sendable {
         }
     }
 
-    private mutating func addObstacles(_ all: [ResourceName: [NodeID: String]], _ numbers: [NodeID: Int]) {
-        for (resource, reasons) in all.sorted(by: { $0.key < $1.key }) {
+    private mutating func addObstacles(_ situation: PlacementInput, _ numbers: [NodeID: Int]) {
+        for (resource, reasons) in (situation.obstacles ?? [:]).sorted(by: { $0.key < $1.key }) {
+            let promoted: [Int] = graph.promotedPrimaries(of: resource, in: situation.configuration)
             for (id, reason) in reasons.sorted(by: { $0.key < $1.key }) {
                 guard let position = graph.positions[resource], let node = numbers[id] else { continue }
                 obstacles[input.locations.count] = .obstructed(reason)
                 addLocation(position, .node(node), .minusInfinity)
+                for primary in promoted { input.resources[places[primary]].obstructedPromotions.insert(node) }
             }
         }
     }

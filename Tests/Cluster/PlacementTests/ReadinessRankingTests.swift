@@ -119,6 +119,30 @@ struct ReadinessRankingTests {
         #expect(node() == example.1)
     }
 
+    @Test(arguments: ["a", "b"])
+    mutating func `An operator's move to a recovered node takes colocated resources along`(moved: ResourceName) {
+        input.configuration.colocations = [ColocationConstraint(id: "tie", resource: "b", with: "a", score: .infinity)]
+        input.configuration.checks = [NodeCheck(name: "c", resources: ["a", "b"])]
+        report("|~c|", for: nil)
+        input.moves[moved] = ids[1]
+        #expect(node("a") == 2 && node("b") == 2)
+    }
+
+    @Test(arguments: [true, false])
+    mutating func `An unready dependent with influence moves the promoted role to a replica with score 1`(
+        influence: Bool
+    ) {
+        input.configuration.clones = [ResourceClone(of: "b", promoted: 1)]
+        input.current["b:promoted"] = input.current.removeValue(forKey: "b")
+        for id in ids { input.current["b:n\(id.rawValue)"] = CurrentPlace(node: id, active: true) }
+        input.promotionScores["b"] = [ids[0]: Score(influence ? 2 : 1), ids[1]: Score(1)]
+        var tie = ColocationConstraint(id: "tie", resource: "a", with: "b", score: .infinity)
+        (tie.withRole, tie.influence) = (.promoted, influence)
+        input.configuration.colocations = [tie]
+        report("x||", for: "a")
+        #expect(node("b:promoted") == (influence ? 2 : 1) && node("a") == node("b:promoted"))
+    }
+
     @Test
     mutating func `An operator may choose a node that has just recovered, and why names the others' faults`() {
         report("|~x|x", for: "a")

@@ -62,13 +62,13 @@ struct ReadinessFailoverTests {
         #expect(try site.takeover(of: "vip") < 1)
     }
 
-    @Test(arguments: [false, true])
-    func `Only a lasting loss of the uplink demotes an instance`(roleFollowsAddress: Bool) throws {
-        var site = try Site { options in
+    /// Every instance has the same promotion score, which is one less than `preference`.
+    private static func database(preference: Int, roleFollowsAddress: Bool = false) throws -> Site {
+        try Site { options in
             options.reportsReadiness = true
             options.configuration.resources.append(Resource(name: "db", kind: .process(.init(command: ["/bin/db"]))))
             options.configuration.clones = [ResourceClone(of: "db", promoted: 1)]
-            var score = LocationRule(id: "score", resource: "db", rule: .defined("#uname"), score: Score(9))
+            var score = LocationRule(id: "score", resource: "db", rule: .defined("#uname"), score: Score(preference))
             score.role = .promoted
             options.configuration.locationRules = [score]
             var tie = ColocationConstraint(id: "tie", resource: "vip", with: "db", score: .infinity)
@@ -76,6 +76,22 @@ struct ReadinessFailoverTests {
             if roleFollowsAddress { (tie.resource, tie.role, tie.with, tie.withRole) = ("db", .promoted, "vip", nil) }
             options.configuration.colocations.append(tie)
         }
+    }
+
+    @Test(arguments: [2, 9])
+    func `The promoted role leaves with an address that has no carrier, for any positive score`(preference: Int) throws
+    {
+        var site = try Self.database(preference: preference)
+        let primary = try #require(site.cluster.places(of: "db:promoted").first)
+        site.cluster.cutCarrier(of: primary, for: .seconds(20))
+        try site.run(5)
+        let holders = site.cluster.places(of: "vip")
+        #expect(holders.count == 1 && holders != [primary] && holders == site.cluster.places(of: "db:promoted"))
+    }
+
+    @Test(arguments: [false, true], [2, 9])
+    func `Only a lasting loss of the uplink demotes an instance`(roleFollowsAddress: Bool, preference: Int) throws {
+        var site = try Self.database(preference: preference, roleFollowsAddress: roleFollowsAddress)
         try #require(site.cluster.places(of: "db:promoted") == [site.holder])
         // Each fault gets the whole delay.
         for _ in 0..<2 {

@@ -18,12 +18,12 @@ struct SizeTests {
         "HavenCommands.ResourceCommand": 1458,
         "NodeCore.NodeCore": 1334,
         "PacemakerCIB.CIBImport": 1955,
-        "Placement.Scheduler": 1674,
-        "Proxy.Loop": 3439,
-        "Recovery.NodeExecutor": 1671,
+        "Placement.Scheduler": 1671,
+        "Proxy.Loop": 3418,
+        "Recovery.NodeExecutor": 1666,
         "Recovery.RecoveryCore": 2263,
         "ReplicatedState.ClusterState": 1310,
-        "Simulation.ClusterSimulator": 2346,
+        "Simulation.ClusterSimulator": 2344,
     ]
 
     @Test
