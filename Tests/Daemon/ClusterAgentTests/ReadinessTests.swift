@@ -1,6 +1,7 @@
 import Balancing
 import ClusterModel
 import LoadBalancerModel
+import NodeChecks
 import Primitives
 import ProxyControl
 import ReplicatedState
@@ -110,6 +111,24 @@ struct ReadinessTests {
         #expect(faults(unreachable, at: 10)["v4"]?.failed == ["api"])
         #expect([11, 100].map { faults(.uncertain, at: $0)["v4"]?.recovering } == [["api"], ["api"]])
         #expect([111, 140, 142].map { faults(nil, at: $0)["v4"]?.recovering } == [["api"], ["api"], nil])
+    }
+
+    @Test(arguments: [true, false])
+    func `After a script has stopped keepalived, the node takes nothing back until it has served`(resigns: Bool) {
+        var (tracker, configuration) = (ReadinessTracker(), ClusterConfiguration(name: "site", nodes: []))
+        configuration.resources = [Resource(name: "web", kind: .process(.init(command: ["/bin/web"])))]
+        configuration.checks = [NodeCheck(name: "nginx", resources: ["web"])]
+        func faults(_ state: NodeCheckState, at seconds: Int, serves: Bool = false) -> NodeReadiness.Faults {
+            tracker.noteChecks(["nginx": state], in: configuration) { serves && $0 == "web" }
+            let now: Instant = .zero + .seconds(seconds)
+            return tracker.readiness(.unknown, checks: ["nginx": state], planned: [], resources: [], now: now).checks
+        }
+        #expect(faults(resigns ? .resigned : .failed("exit code 1"), at: 0, serves: true).failed == ["nginx"])
+        #expect(faults(.passing, at: 10).recovering == ["nginx"])
+        let later = faults(.passing, at: 86_400)
+        #expect(later.recovering == (resigns ? ["nginx"] : []) && later.failed.isEmpty && later.uncertain.isEmpty)
+        #expect(faults(.passing, at: 86_401, serves: true).all.isEmpty)
+        #expect(faults(.passing, at: 86_402).all.isEmpty)
     }
 
     @Test

@@ -59,6 +59,8 @@ extension AgentLoop {
         var report: HealthReport = HealthReport()
         report.findings = localFindings
         report.boundAddresses = addresses.present(among: core.state.unlistedBindAddresses)
+        let (state, node): (ClusterState, NodeID) = (core.state, core.id)
+        health.tracker.noteChecks(checks, in: state.configuration) { state.assignments[$0]?.node == node }
         report.readiness = health.tracker.readiness(
             condition,
             checks: checks,

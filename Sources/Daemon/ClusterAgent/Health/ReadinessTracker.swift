@@ -1,5 +1,6 @@
 import ClusterModel
 import LoadBalancerModel
+import NodeChecks
 import Primitives
 import ProxyControl
 import ReplicatedState
@@ -42,6 +43,7 @@ struct ReadinessTracker {
 
     private var listeners: RecentFailures = RecentFailures()
     private var checks: RecentFailures = RecentFailures()
+    private var failback: FailbackHold = FailbackHold()
     private var isolatedAt: Instant?
     /// When each virtual IP last had an obstacle here, such as a missing carrier.
     private var obstructedAt: [ResourceName: Instant] = [:]
@@ -62,6 +64,22 @@ struct ReadinessTracker {
         return planned.map(\.listener).filter {
             if case .noServer? = faults[$0.name] { now < since + ListenerWatch.checkRound(of: $0) } else { false }
         }.map(\.name)
+    }
+
+    /// Updates the holds on a failback; `runs` returns whether a resource is assigned to this node.
+    mutating func noteChecks(
+        _ states: [String: NodeCheckState],
+        in configuration: ClusterConfiguration,
+        runs: (ResourceName) -> Bool
+    ) {
+        failback.update(states) { name in
+            let targets: [ResourceName] = configuration.checks?.first { $0.name == name }?.resources ?? []
+            let units: [ResourceName] = targets.flatMap(configuration.members(of:)).flatMap(
+                configuration.unitNames(of:)
+            )
+            // A clone instance never left the node.
+            return units.contains { runs($0) && (UnitName.resource(ofCopy: $0) == nil || UnitName.isPromotion($0)) }
+        }
     }
 
     /// Notes that this node is cut off, so that its proxy has healthy servers marked down.
@@ -90,6 +108,7 @@ struct ReadinessTracker {
         for case (let name, .failed) in states { result.checks.failed.insert(name) }
         result.checks.uncertain = Set(states.filter { $0.value == .uncertain }.keys)
         checks.update(&result.checks, now: now)
+        result.checks.recovering.formUnion(failback.checks.subtracting(result.checks.failed))
         guard !planned.isEmpty else { return result }
 
         switch proxy {
