@@ -1,7 +1,7 @@
 """Usage: clients.py KIND:ADDRESS:PORT...   Runs on the lab's client, beside a copy of endure/probes.py.
 
-Each endpoint gets requests on new connections, and sessions. The kinds are http, tls, postgresql, and writer: a pool
-of which only one server may be in use.
+Each endpoint gets requests on new connections, and sessions. The kinds are http, tls, postgresql, browser: HTTP with
+idle sessions too, and writer: a pool of which only one server may be in use.
 """
 
 import http.client
@@ -20,6 +20,10 @@ PAUSE: float = 0.15
 # Long enough for one retransmission of a SYN.
 REQUEST_TIMEOUT: int = 2
 SESSION_TIMEOUT: int = 10
+# A busy session is in TCP's back-off from the start of an outage, and can miss a short move of the address by chance.
+# Idle sessions pause for this time, and begin at these offsets.
+IDLE_PAUSE: float = 2
+IDLE_OFFSETS: tuple[float, ...] = (0, 1)
 DATABASE_HOSTS: tuple[str, ...] = ("10.99.0.11", "10.99.0.12")
 # A TLS session stays on one server. Each gets one, so that chance does not decide whether a fault cuts any.
 TLS_SERVERS: tuple[str, ...] = ("ctl1", "ctl2", "ctl3")
@@ -86,6 +90,8 @@ class Client:
         background(load, self._name, self._request, PAUSE)
         for server in TLS_SERVERS if self._kind == "tls" else ("",):
             background(self._keep_session, server)
+        for offset in IDLE_OFFSETS if self._kind == "browser" else ():
+            background(self._keep_session, "", IDLE_PAUSE, offset)
         for address in DATABASE_HOSTS if self._kind == "postgresql" else ():
             background(self._watch_role, address)
 
@@ -97,7 +103,8 @@ class Client:
             return "ok" if connection.use() else "failed"
         return "failed"
 
-    def _keep_session(self, first_server: str) -> None:
+    def _keep_session(self, first_server: str, pause: float = PAUSE, offset: float = 0) -> None:
+        time.sleep(offset)
         while True:
             was_open = False
             try:
@@ -106,10 +113,11 @@ class Client:
                         if isinstance(connection, Web) and first_server not in ("", connection.server):
                             break
                         was_open, first_server = True, ""
-                        time.sleep(PAUSE)
+                        time.sleep(pause)
             except FAILURES as error:
                 # An HTTP server may close an idle connection.
-                if was_open and not (self._kind == "http" and isinstance(error, http.client.RemoteDisconnected)):
+                is_idle_close = self._kind in ("http", "browser") and isinstance(error, http.client.RemoteDisconnected)
+                if was_open and not is_idle_close:
                     record("cuts", self._name, type(error).__name__)
             time.sleep(PAUSE)
 

@@ -53,6 +53,6 @@ SITES: tuple[Site, ...] = (
     Site("postgresql", 2, PACEMAKER, (f"postgresql:{VIP}:5432",), POSTGRES, "pgsqlms", is_fenced=True),
     Site("kubeadm", 3, ("keepalived", "haproxy"), (f"tls:{VIP}:8443",), NGINX),
     Site("apache", 2, PACEMAKER, (f"http:{VIP}:80",), "/usr/sbin/apache2", "apache"),
-    Site("nginx", 2, ("keepalived",), tuple(f"http:{address}:80" for address in VIPS), NGINX),
+    Site("nginx", 2, ("keepalived",), tuple(f"browser:{address}:80" for address in VIPS), NGINX),
     Site("pair", 2, ("keepalived", "haproxy"), (f"http:{VIP}:80",)),
 )
