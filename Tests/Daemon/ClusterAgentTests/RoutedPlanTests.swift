@@ -43,6 +43,22 @@ struct RoutedPlanTests {
     }
 
     @Test
+    func `The writer on a node that this one is cut off from counts as taken out`() throws {
+        var configuration = configuration
+        let other = Node(id: NodeID(9), name: "far", addresses: [])
+        var database = Listener(name: "database", binds: [], mode: .tcp)
+        database.servers = try [("far", "192.0.2.1"), ("spare", "192.0.2.2")].map {
+            Server(name: $0, endpoint: Endpoint(address: try #require(IPAddress($1)), port: 3306))
+        }
+        database.servers[1].isBackup = true
+        configuration.nodes.append(other)
+        configuration.listeners = [database]
+        let core = try #require(NodeCore.first(of: configuration, now: .zero))
+        #expect(ProxyView(core: core).listeners[0].departed == nil)
+        #expect(ProxyView(core: core, excused: [other.id]).listeners[0].departed == ["far"])
+    }
+
+    @Test
     func `A node's plan lacks the log targets of other nodes`() throws {
         var configuration = configuration
         configuration.listeners[0].logTargets = [

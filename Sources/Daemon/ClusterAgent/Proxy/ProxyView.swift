@@ -68,7 +68,7 @@ struct ProxyView: Equatable, Sendable {
             var planned = PlannedListener(listener.logging(on: ownName), virtualBinds: binds, nodes: nodes)
             planned.lossesDue = due.isEmpty ? nil : due
             planned.silent = silent.isEmpty ? nil : silent
-            planned.departed = Self.departedServers(of: listener, core: core)
+            planned.departed = Self.departedServers(of: listener, core: core, cutOff: excused)
             planned.starts = starts.isEmpty ? nil : starts
             if !binds.isEmpty {
                 let away = binds.filter { holders.elsewhere.contains($0.address) }
@@ -93,10 +93,13 @@ struct ProxyView: Equatable, Sendable {
     }
 
     /// Only a pool with one active server needs to know them.
-    private static func departedServers(of listener: Listener, core: NodeCore) -> Set<String>? {
+    ///
+    /// Nodes that this one is cut off from count too, or sessions would stay on the local backup once they are back.
+    private static func departedServers(of listener: Listener, core: NodeCore, cutOff: Set<NodeID>) -> Set<String>? {
         guard listener.isActiveBackup else { return nil }
-        let servers: [Server] = listener.servers.filter {
-            $0.clusterNode(in: core.state).flatMap { core.consensus.peer($0.id)?.state } == .left
+        let servers: [Server] = listener.servers.filter { server in
+            guard let node: NodeID = server.clusterNode(in: core.state)?.id else { return false }
+            return core.hasDeparted(node) || cutOff.contains(node)
         }
         return servers.isEmpty ? nil : Set(servers.map(\.name))
     }
