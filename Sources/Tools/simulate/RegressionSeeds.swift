@@ -199,6 +199,8 @@ enum RegressionSeeds {
         12_345_670_661,
         // A partition dropped a leadership transfer, and L4 did not wait for its retry.
         13_000_001_098,
+        // Consensus refused a transfer of leadership, and the leader paused as after a lost one.
+        14_000_000_451, 14_000_002_122,
     ]
 
     private static let pairs: [UInt64] = [

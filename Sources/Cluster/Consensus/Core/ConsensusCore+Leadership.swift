@@ -1,4 +1,4 @@
-import Primitives
+public import Primitives
 
 /// What only a leader keeps.
 struct LeadershipState: Sendable {
@@ -87,19 +87,18 @@ extension ConsensusCore {
     // MARK: Hand-over
 
     mutating func transferLeadership(to target: NodeID?) {
-        guard currentRole == .leader, let leadership, leadership.transfer == nil else {
-            emit(.transferFailed(to: target))
-            return
+        guard let best = target ?? bestSuccessor(), acceptsTransfer(to: best), let slot = slot(of: best) else {
+            return emit(.transferFailed(to: target))
         }
-        // Until earlier leases are over this node's own right to act is not complete, so it has nothing to hand over.
-        guard clock >= leadership.earlierLeasesOver, let best = target ?? bestSuccessor(), let slot = slot(of: best),
-            isFit(records[slot])
-        else {
-            emit(.transferFailed(to: target))
-            return
-        }
-        self.leadership?.transfer = .init(target: best, deadline: clock + timing.electionTimeout)
+        leadership?.transfer = .init(target: best, deadline: clock + timing.electionTimeout)
         continueTransfer(slot)
+    }
+
+    /// Whether a transfer of leadership to that node would begin now.
+    public func acceptsTransfer(to target: NodeID) -> Bool {
+        guard currentRole == .leader, let leadership, let slot = slot(of: target) else { return false }
+        // Until earlier leases are over this node's own right to act is not complete, so it has nothing to hand over.
+        return leadership.transfer == nil && clock >= leadership.earlierLeasesOver && isFit(records[slot])
     }
 
     private func isFit(_ record: PeerRecord) -> Bool {

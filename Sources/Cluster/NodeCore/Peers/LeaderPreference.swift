@@ -62,16 +62,14 @@ struct LeaderPreference: Sendable {
         if consensus.leader == attempt?.target { attempt = nil }
         guard let recovery else { return nil }
         if exchange(&term, with: consensus.term) != consensus.term {
-            // Consensus refuses a transfer until the leases of earlier leaders have ended.
-            let ceiling: Duration = ConsensusTiming(state.configuration.properties.profile).leaseCeiling
-            let first: Instant = now + max(.zero, ceiling - Self.settleTime)
-            (candidate, nextReview) = (nil, max(first, attempt.map { $0.at + Self.lostElectionPause } ?? first))
+            (candidate, nextReview) = (nil, attempt.map { $0.at + Self.lostElectionPause })
         }
         guard now >= nextReview ?? now else { return nil }
         (nextReview, attempt) = (now + Self.reviewInterval, nil)
         let best: NodeID? = Self.betterLeader(state, consensus, reports)
         if best != candidate?.node { candidate = best.map { ($0, now) } }
-        guard let candidate, now >= candidate.since + Self.settleTime, Self.isCalm(state, consensus, recovery, reports)
+        guard let candidate, now >= candidate.since + Self.settleTime, consensus.acceptsTransfer(to: candidate.node),
+            Self.isCalm(state, consensus, recovery, reports)
         else { return nil }
         // A successor would not know which nodes flap, and would move resources back to them.
         if ServingAbility.acceptsResources(consensus.id, in: state), recovery.progress.watchesFlapsUntil ?? now > now {
