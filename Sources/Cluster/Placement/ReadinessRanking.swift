@@ -127,7 +127,7 @@ public struct ReadinessRanking {
     /// The plan, changed for as long as that serves more and stops nothing.
     func improve(_ first: PlacementPlan, schedule: (PlacementInput) -> PlacementPlan) -> PlacementPlan {
         let units: [ResourceName] = first.decisions.map(\.resource).filter { unit in
-            let isMovable: Bool = UnitName.resource(ofCopy: unit) == nil || UnitName.isPromotion(unit)
+            let isMovable: Bool = UnitName.isMovable(unit)
             return isMovable
                 && (addresses.contains(unit)
                     || nodes.values.contains { $0.listeners[unit] != nil || $0.isStalled == true }

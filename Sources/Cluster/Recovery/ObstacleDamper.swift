@@ -65,7 +65,7 @@ struct ObstacleDamper: Sendable {
             (graph.mandatoryPrimaries(of: unit, on: node, in: state) + graph.mandatoryFollowers(of: unit, on: node))
                 .filter { state.assignments[$0]?.node == node }
                 // A clone instance stays on its node.
-                .filter { UnitName.resource(ofCopy: $0) == nil || UnitName.isPromotion($0) }
+                .filter(UnitName.isMovable)
         }
         return moving.contains(where: UnitName.isPromotion)
     }

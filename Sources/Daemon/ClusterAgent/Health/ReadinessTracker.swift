@@ -1,6 +1,7 @@
 import ClusterModel
 import LoadBalancerModel
 import NodeChecks
+import Placement
 import Primitives
 import ProxyControl
 import ReplicatedState
@@ -78,7 +79,7 @@ struct ReadinessTracker {
                 configuration.unitNames(of:)
             )
             // A clone instance never left the node.
-            return units.contains { runs($0) && (UnitName.resource(ofCopy: $0) == nil || UnitName.isPromotion($0)) }
+            return units.contains { runs($0) && UnitName.isMovable($0) }
         }
     }
 
