@@ -39,6 +39,10 @@ extension NodeExecutor {
         suspendAddresses(since: end, now: now, into: &effects)
         for name in names where cells[name]?.phase == .found { cells[name]?.adoptableUntil = end + lease.retention }
         voidUnlessKept(into: &effects)
+        guard lease.hasOverrun, configuration?.properties.withoutQuorum != .freeze else { return }
+        for name in names where !isFrozen(name) && (needsLease(name) || cells[name]?.resource.copy?.promoted != nil) {
+            cells[name]?.reviewAfterGuard()
+        }
     }
 
     mutating func take(_ new: Claims, into effects: inout [ExecutorEffect]) -> Bool {

@@ -27,10 +27,10 @@ extension NodeExecutor {
         case (.stopped, .probe), (.failed, .probe), (.pausing, .probe), (.running, .probe):
             endRepeatedProbe(&cell, outcome, running, now: now)
         case (.running, .start): endResume(&cell, outcome, isCancelled: running.isCancelled, now: now)
-        case (.running, .monitor) where cell.isSuspended: break
+        case (.running, .monitor) where cell.isSuspended || cell.isReviewed && running.isCancelled: break
         case (.starting, _): endStart(&cell, outcome, now: now)
         case (.running, .monitor):
-            if isForgiven(&cell, outcome) {
+            if cell.toleratesTimeout(outcome) {
                 // It is asked again at once: what hangs will not be better in an interval.
                 cell.nextMonitorAt = now
             } else if !demotes(&cell, outcome, now: now) {
@@ -95,6 +95,8 @@ extension NodeExecutor {
             cell.operation?.isCancelled = true
             effects.append(.cancel(operation: operation.id))
         }
+        // It has to stop anyway, and the guard may have been faster.
+        if cell.isVoid { cell.isReviewed = true }
         failRunning(&cell, OperationFailure(exit: reason), now: now)
         cells[resource] = cell
         return true
@@ -160,17 +162,6 @@ extension NodeExecutor {
         }
     }
 
-    /// Whether a monitor was late, and so few of the newest ones were that nothing follows from it.
-    private func isForgiven(_ cell: inout ResourceCell, _ outcome: OperationOutcome) -> Bool {
-        if outcome == .cancelled { return false }
-        cell.lateMonitors = cell.lateMonitors << 1 | (outcome == .timedOut ? 1 : 0)
-        guard outcome == .timedOut else { return false }
-        let patience = cell.resource.operations.latePatience ?? .usual
-        guard patience.isOver(cell.lateMonitors) else { return true }
-        cell.lateMonitors = 0
-        return false
-    }
-
     private func endMonitor(_ cell: inout ResourceCell, _ outcome: OperationOutcome, now: Instant) {
         switch outcome {
         case .succeeded, .cancelled:
@@ -216,7 +207,7 @@ extension NodeExecutor {
     /// Does about a resource that ran and failed what `on-fail` says; the leader does the rest.
     private func failRunning(_ cell: inout ResourceCell, _ failure: OperationFailure, now: Instant) {
         if cell.isReviewed {
-            // This failure was counted before it was cleaned up.
+            // This failure has been counted already, or Haven has caused it.
             cell.isReviewed = false
             cell.noteRun(now: now)
             cell.phase = .stopping(.restart)

@@ -50,6 +50,8 @@ struct NodeLease: Sendable {
     var defersStops: Bool { times.stopDelay > .zero && stage == .deferred }
     /// Whether the guard kills them as soon as a lease ends.
     var killsAtOnce: Bool { times.killDelay == .zero }
+    /// Whether the agent noticed the end of the lease only after the guard had to act.
+    var hasOverrun: Bool { endedAt != nil && rejoinDeadline != nil }
     /// Whether no time is left to stop them in order.
     var areStopsUrgent: Bool { killsAtOnce || stage == .immediate }
 

@@ -44,7 +44,7 @@ struct ResourceCell: Sendable {
     var cause: FailureCause?
     /// What the newest of them led to; nil for the usual.
     var response: FailureResponse?
-    /// Whether it was left as it is after a failure and is looked at again, since an operator has cleaned up.
+    /// Whether a monitor is due whose failure does not count: after a cleanup, an adoption or a kill by the guard.
     var isReviewed = false
     /// Failures in a row that decide about the next pause.
     var repetition = 0
@@ -187,6 +187,24 @@ struct ResourceCell: Sendable {
         (isSuspended, nextMonitorAt) = (true, earliestResumption)
         // Its result is from before the suspension.
         operation?.isCancelled = true
+    }
+
+    /// Has it monitored at once, and restarted without a failure if the guard has killed it.
+    mutating func reviewAfterGuard() {
+        guard phase == .running, !resource.isAddress, response != .blocked else { return }
+        isReviewed = true
+        // Its result may be from before the kill.
+        if operation?.kind == .monitor { operation?.isCancelled = true }
+    }
+
+    /// Records the outcome of a monitor, and returns whether it is a timeout that `late` tolerates.
+    mutating func toleratesTimeout(_ outcome: OperationOutcome) -> Bool {
+        if outcome == .cancelled { return false }
+        lateMonitors = lateMonitors << 1 | (outcome == .timedOut ? 1 : 0)
+        guard outcome == .timedOut else { return false }
+        guard (resource.operations.latePatience ?? .usual).isOver(lateMonitors) else { return true }
+        lateMonitors = 0
+        return false
     }
 
     /// Whether it may be running with another agent or other parameters than the configured ones.

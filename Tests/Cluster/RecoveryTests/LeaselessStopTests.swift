@@ -63,6 +63,16 @@ struct LeaselessStopTests {
     }
 
     @Test
+    func `A process that ends while it waits for its stop has not failed`() throws {
+        var script = leaseless(configuration("group"))
+        script.wait(15_000)
+        script.give(.processExited("disk", startedBy: try #require(script.starts["disk"]), reason: "signal 9"))
+        script.end("stop db")
+        script.end("stop disk")
+        #expect(script.pending.isEmpty && script.report?.resources.map(\.failures) == [0, 0])
+    }
+
+    @Test
     func `Without fencing the order holds until the guard kills`() {
         var script = leaseless(configuration("group", fencing: false))
         script.wait(5000)

@@ -198,4 +198,18 @@ struct GraceTests {
         try site.run(27)
         #expect(site.cluster.fences == 0 && site.stopped.contains("solo") == isCut)
     }
+
+    @Test(arguments: [(4, true), (20, false)])
+    func `What the guard kills during a stall restarts without a failure`(seconds: Int, isFailure: Bool) throws {
+        var site = try Site()
+        for node in site.others + [site.holder] { site.cluster.pause(node, for: .seconds(seconds)) }
+        try site.run(Double(seconds - 1))
+        site.cluster.killProcess("solo")
+        try site.run(8)
+        #expect(site.cluster.unfinished == nil && site.cluster.fences == 0)
+        #expect((site.cluster.state.failures["solo"] != nil) == isFailure)
+        site.cluster.killProcess("solo")
+        try site.run(3)
+        #expect(site.cluster.state.failures["solo"] != nil)
+    }
 }
