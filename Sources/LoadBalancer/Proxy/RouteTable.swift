@@ -154,6 +154,8 @@ struct PoolEntry {
     /// Whether all its clients go to one server.
     var sticksTogether: Bool = false
     var redispatches: Bool = false
+    /// Whether clients that have no server connection yet leave a server that has gone down.
+    var leavesDownServers: Bool = false
     var retries: Int32 = 0
     /// Which retry goes to another server; see `RetryPolicy`.
     var redispatchInterval: Int32 = -1

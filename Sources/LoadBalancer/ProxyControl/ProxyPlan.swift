@@ -45,7 +45,7 @@ public struct PlannedListener: Hashable, Codable, Sendable {
     ///
     /// `nodes` calls them lost, for an older proxy.
     public var silent: [String: NodeCondition]?
-    /// Servers whose node has left the cluster cleanly; nil for none.
+    /// Servers whose node has left the cluster cleanly, or is cut off without being declared lost; nil for none.
     public var departed: Set<String>?
     /// Whether another node holds its virtual IPs, so that `passiveCheckFactor` counts; nil: no.
     public var isPassive: Bool?

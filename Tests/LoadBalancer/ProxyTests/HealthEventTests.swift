@@ -288,6 +288,24 @@ struct HealthEventTests {
     }
 
     @Test
+    func `A retry follows the active server, also without redispatch`() throws {
+        let agent = try ScriptedServer { $0.send("up\n") }
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1)
+        let listener = Listener.test(endpoint, origins, mode: .tcp) {
+            for index in $0.servers.indices { $0.servers[index].cookie = nil }
+            ($0.redispatch, $0.retries) = (false, 30)
+            $0.servers[0].agent = AgentCheck(port: agent.endpoint.port, inter: 20)
+            $0.servers[1].isBackup = true
+        }
+        try proxy.apply([PlannedListener(listener)])
+        origins[0].stop()
+        let session = try TestClient(endpoint)
+        #expect(try proxy.eventually { $0.listeners[0].servers[0].connectFailures > 0 })
+        agent.say { $0.send("down\n") }
+        #expect(try session.get("/")["x-server"] == "s2")
+    }
+
+    @Test
     func `Sessions leave a backup for a server that starts later than the proxy`() throws {
         let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1)
         let listener = Listener.test(endpoint, origins, mode: .tcp) {

@@ -143,6 +143,20 @@ struct RetryTests {
         #expect(try setup.proxy.listener().servers[0].connectFailures == 1)
     }
 
+    @Test(arguments: [BalanceAlgorithm.roundRobin, .leastConnections])
+    func `The only retry goes to a server that has accepted connections`(method: BalanceAlgorithm) throws {
+        let (proxy, origins, endpoint) = try TestProxy.withOrigins("s0", "s1", "s2", threads: 1)
+        var listener = Listener.test(endpoint, origins, mode: .tcp) { $0.balance = method }
+        try proxy.apply([PlannedListener(listener)])
+        for origin in origins.dropFirst() { origin.stop() }
+        let session = try TestClient(endpoint)
+        #expect(try session.get("/")["x-server"] == "s0")
+        listener.retries = 1
+        try proxy.apply([PlannedListener(listener)])
+        for _ in 0..<6 { #expect(try TestClient(endpoint).get("/")["x-server"] == "s0") }
+        withExtendedLifetime((proxy, session)) {}
+    }
+
     @Test(arguments: [BalanceAlgorithm.leastConnections, .first, .random], 0..<3)
     func `Retries reach the one busy server that still accepts connections`(
         method: BalanceAlgorithm,

@@ -88,6 +88,8 @@ struct ListenerImage {
         sequence = RoundRobin.sequence(weights: shares)
         pool.sequenceCount = Int32(sequence.count)
         pool.eligible = Int32(shares.count { $0 > 0 })
+        // A late connection to the former active server would be a second writer.
+        pool.leavesDownServers = pool.redispatches || live.isActiveBackup && pool.eligible > 0
         pool.whyNobody = pool.eligible > 0 ? .noServer : Self.whyNobody(live.servers)
         if pool.method.isByHash { pool.usualPick = .hash }
         if pool.method == .sourceRing || pool.method == .pathRing {

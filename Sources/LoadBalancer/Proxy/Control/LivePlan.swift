@@ -12,7 +12,7 @@ import Rules
 final class LiveListener {
     let id: Int32
     let planned: PlannedListener
-    private let isActiveBackup: Bool
+    let isActiveBackup: Bool
     /// Where it listens.
     let places: [ListeningPlace]
     var servers: [LiveServer] { didSet { image = nil } }

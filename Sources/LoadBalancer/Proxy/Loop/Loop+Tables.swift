@@ -32,7 +32,7 @@ extension Loop {
         if stream.has(.awaitsVerdict), !routes.isSuspect(stream.pointee.server, at: now) { wheel.set(client, now) }
     }
 
-    /// A stream that waits for a server that is down moves only with `redispatch`, as in HAProxy.
+    /// A stream that waits for a server that is down moves if its pool allows that.
     ///
     /// It always moves if the server was removed or its node is lost.
     private mutating func updateQueued(_ stream: StreamPointer) {
@@ -44,7 +44,7 @@ extension Loop {
         }
         let server: ServerPointer = routes.server(wanted)
         let isGone: Bool = routes.row(of: wanted, in: pool) < 0 || server.pointee.isLost
-        guard isGone || (pool.pointee.redispatches && !server.pointee.isUsable) else { return }
+        guard isGone || (pool.pointee.leavesDownServers && !server.pointee.isUsable) else { return }
         if queues.withdraw(stream, &runQueue) { redispatch(stream) }
     }
 
@@ -77,7 +77,7 @@ extension Loop {
         // An attempt that must not be redispatched continues: tables may change faster than connections open.
         let mustLeave: Bool =
             server.pointee.isLost(to: stream) || (stream.pointee.phase == .tunnel && server.pointee.cutsTunnels)
-            || (stream.pointee.phase == .connecting && routes.pool(of: stream).pointee.redispatches)
+            || (stream.pointee.phase == .connecting && routes.pool(of: stream).pointee.leavesDownServers)
         if mustLeave, !moveOrCut(stream, upstream) { handleLostResponse(stream, upstream) }
     }
 

@@ -88,7 +88,7 @@ struct Loop {
         queues = WaitQueues(places: places, thread: thread)
         health = PassiveHealth(counters: counters)
         let allCounters: UnsafeBufferPointer<Counters> = UnsafeBufferPointer(start: everyCounters, count: threads)
-        picker = ServerPicker(thread: thread, seed: now, counters: allCounters, queues: queues, log: log)
+        picker = ServerPicker(thread: thread, seed: now, counters: allCounters, queues: queues, log: log, health)
         emptyTable = TableBuilder(listenerCount: 0, serverCount: 0, alarm: -1, isLeaving: false).build(serial: 0)
         routes = Routes(emptyTable)
     }

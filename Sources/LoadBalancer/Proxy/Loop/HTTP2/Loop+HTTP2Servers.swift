@@ -76,7 +76,7 @@ extension Loop {
             failAttempt(stream, .noMemory)
             return true
         }
-        health.noteConnected(socket.pointee.server, after: now - socket.pointee.started, routes)
+        health.noteConnected(socket.pointee.server, begun: socket.pointee.started, now: now, routes)
         if reuseMode(stream) == .never {
             idle.reserve(socket, for: stream.client.socket)
         } else {

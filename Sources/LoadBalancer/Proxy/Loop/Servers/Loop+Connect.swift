@@ -132,7 +132,7 @@ extension Loop {
     private mutating func connected(_ stream: StreamPointer, _ upstream: SlotPointer) {
         if stream.has(.http), startServerConnection(stream, upstream) { return }
         if stream.pointee.held.base != nil { return sendHeld(stream, upstream) }
-        health.noteConnected(upstream.pointee.server, after: now - upstream.pointee.started, routes)
+        health.noteConnected(upstream.pointee.server, begun: upstream.pointee.started, now: now, routes)
         startTunnel(stream, upstream)
     }
 
@@ -158,7 +158,7 @@ extension Loop {
             return upstream.pointee.tls != nil
                 ? failAttempt(stream, .handshakeFailed) : failAttempt(stream, error: -sent)
         }
-        health.noteConnected(upstream.pointee.server, after: now - upstream.pointee.started, routes)
+        health.noteConnected(upstream.pointee.server, begun: upstream.pointee.started, now: now, routes)
         if sent < count {
             upstream.pointee.output = transport.buffer(copying: base + sent, count - sent)
             poller.register(upstream)

@@ -61,7 +61,7 @@ extension Loop {
         // The number of a server that has left the pool may be reassigned.
         let mustMove: Bool =
             server.pointee.isLost || routes.row(of: stream.pointee.server, in: pool) < 0
-            || (pool.pointee.redispatches && !server.pointee.isUsable)
+            || (pool.pointee.leavesDownServers && !server.pointee.isUsable)
             || StickEntry(stream, routes, now: now)?.hasSharedServerMoved == true
         if mustMove { return redispatch(stream) }
         if wasSuspect { forwardHeld(stream) } else { connect(stream) }

@@ -2,31 +2,50 @@ import Balancing
 import CLinux
 import Synchronization
 
-/// What clients' traffic shows of servers: consecutive errors, for `observe`, and the usual time to connect.
+/// What clients' traffic shows of servers: consecutive errors, for `observe`, and how they accept connections.
 struct PassiveHealth {
     private typealias ErrorCount = UnsafeMutablePointer<Atomic<UInt32>>
 
     private let counters: Counters
     /// Smoothed by `ConnectPatience`, by server number.
     private let connectTimes: UnsafeMutablePointer<UInt32> = .allocate(capacity: ProxyLimits.serverIDs)
+    /// When each server last accepted a connection; 0 if it never has, or an attempt has failed since.
+    private let acceptedAt: UnsafeMutablePointer<Int64>
 
     init(counters: Counters) {
         self.counters = counters
         connectTimes.initialize(repeating: 0, count: ProxyLimits.serverIDs)
+        // Unused pages then take no memory.
+        acceptedAt = calloc(ProxyLimits.serverIDs, MemoryLayout<Int64>.stride).assumingMemoryBound(to: Int64.self)
     }
 
-    func destroy() { connectTimes.deallocate() }
+    func destroy() {
+        connectTimes.deallocate()
+        free(acceptedAt)
+    }
+
+    /// The row of the eligible server that was the last to accept a connection.
+    func lastAcceptingRow(of pool: PoolPointer, avoiding avoided: Int, _ routes: Routes) -> Int? {
+        var best: (row: Int?, at: Int64) = (nil, 0)
+        for (row, weight) in routes.weights(pool).enumerated() where weight > 0 && row != avoided {
+            let time: Int64 = acceptedAt[Int(routes.serverNumber(pool, row: row))]
+            if time > best.at { best = (row, time) }
+        }
+        return best.row
+    }
 
     func usualConnectTime(_ server: Int32) -> UInt32 { connectTimes[Int(server)] }
 
     @inline(__always)
-    func noteConnected(_ server: Int32, after milliseconds: Int64, _ routes: Routes) {
-        connectTimes[Int(server)] = ConnectPatience.smoothed(connectTimes[Int(server)], sample: milliseconds)
+    func noteConnected(_ server: Int32, begun: Int64, now: Int64, _ routes: Routes) {
+        acceptedAt[Int(server)] = now
+        connectTimes[Int(server)] = ConnectPatience.smoothed(connectTimes[Int(server)], sample: now - begun)
         let entry: ServerPointer = routes.server(server)
         if let errors = entry.pointee.errors, !entry.pointee.observesAnswers { Self.reset(errors) }
     }
 
     func noteConnectFailure(_ server: Int32, _ routes: Routes) {
+        acceptedAt[Int(server)] = 0
         counters.add(.connectFailures, server: server)
         Self.countError(routes.server(server), routes)
     }

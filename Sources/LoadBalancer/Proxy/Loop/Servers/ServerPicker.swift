@@ -14,8 +14,17 @@ struct ServerPicker {
     private let counters: UnsafeBufferPointer<Counters>
     private let queues: WaitQueues
     private let log: ExchangeLog
+    private let health: PassiveHealth
 
-    init(thread: Int, seed: Int64, counters: UnsafeBufferPointer<Counters>, queues: WaitQueues, log: ExchangeLog) {
+    init(
+        thread: Int,
+        seed: Int64,
+        counters: UnsafeBufferPointer<Counters>,
+        queues: WaitQueues,
+        log: ExchangeLog,
+        _ health: PassiveHealth
+    ) {
+        self.health = health
         self.counters = counters
         self.queues = queues
         self.log = log
@@ -135,6 +144,13 @@ struct ServerPicker {
         // Servers that refuse connections have the least load, so two of them would use up all retries.
         if avoided >= 0, stream.pointee.attempts > 1, !pool.pointee.method.isByHash {
             row = Self.eligibleRow(after: avoided, routes.weights(pool)) ?? row
+        }
+        // Several servers may have died together. With other retry causes, one that accepts may have been tried already.
+        if avoided >= 0, Int32(stream.pointee.attempts) >= max(1, pool.pointee.retries),
+            pool.pointee.method.isIndifferent,
+            pool.pointee.retryOn == .connectionFailure
+        {
+            row = health.lastAcceptingRow(of: pool, avoiding: avoided, routes) ?? row
         }
         // A stream that is bound to no server need not wait for a suspect one.
         if pool.pointee.method.isIndifferent, routes.isSuspect(routes.serverNumber(pool, row: row), at: now) {
