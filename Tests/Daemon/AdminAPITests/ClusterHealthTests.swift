@@ -100,6 +100,23 @@ struct ClusterHealthTests {
         #expect(backup == "1 listener web has 1 of 2 servers down (a) and uses a backup")
     }
 
+    @Test(arguments: [
+        ("balanced", "a", false), ("balanced", "a, b", true), ("backup", "a", true), ("backup", "b", false),
+        ("writer", "a", false), ("writer", "b", true),
+    ])
+    func `A failed check warns if clients get no other server`(pool: String, failing: String, warns: Bool) throws {
+        let result = try verdict {
+            $0.listeners[0].servers[1].isBackup = pool == "backup"
+            $0.listeners[0].servers[1].isWriter = pool == "writer"
+            for (index, name) in ["a", "b"].enumerated() {
+                $0.listeners[0].servers[index].isGoingDown = failing.contains(name)
+            }
+        }
+        #expect(
+            result == (warns ? "1 listener web uses only servers that failed their latest check (\(failing))" : "0 ")
+        )
+    }
+
     @Test
     func `An outage is critical, and comes first`() throws {
         let minority = try verdict {

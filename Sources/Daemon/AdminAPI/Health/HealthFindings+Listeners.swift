@@ -47,6 +47,16 @@ extension HealthFindings {
                 cause: Self.causes(down),
                 sharing: Self.hosts(of: down)
             )
+        } else if case let failing = listener.failingActiveServers, !failing.isEmpty {
+            let text: String = "\(title) uses only servers that failed their latest check (\(Self.names(failing)))"
+            add(
+                .checksFailing,
+                .warning,
+                listener.name,
+                text,
+                cause: Self.causes(failing),
+                sharing: Self.hosts(of: failing)
+            )
         }
         let drained: [ServerView] = servers.filter { $0.state != .ready }
         if !drained.isEmpty { notes.append("\(Self.names(drained)) of \(listener.name) out of rotation") }

@@ -69,6 +69,8 @@ enum SharedCause: Hashable {
             let nodes: [NodeName] = Set(parts.compactMap(\.node)).sorted()
             return nodes.isEmpty ? finding.message : "\(nodes.listed()): \(finding.message)"
         case .hosts where parts[0].code == .noServerUp: return "no server is up for \(subjects)"
+        case .hosts where parts[0].code == .checksFailing:
+            return "\(subjects) use only servers that failed their latest check"
         case .hosts(let hosts, _): return "the servers on \(hosts.listed()) are down for \(subjects)"
         case .port: return nil
         case .lostPeer: return parts.map(\.message).joined(separator: "; ")

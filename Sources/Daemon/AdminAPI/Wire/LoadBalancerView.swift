@@ -157,6 +157,8 @@ public struct ServerView: Hashable, Codable, Sendable {
     public var isWithdrawn: Bool?
     /// Whether it is down because its node is lost; nil for no.
     public var isNodeLost: Bool?
+    /// Whether it is still up although its latest check has failed; nil for no.
+    public var isGoingDown: Bool?
 
     /// Whether it takes new clients, or would as a backup.
     public var isServing: Bool {

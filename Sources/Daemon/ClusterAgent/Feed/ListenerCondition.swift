@@ -8,6 +8,11 @@ struct ListenerCondition: Hashable, Codable, Sendable {
     struct Server: Hashable, Codable, Sendable {
         let health: ServerView.Health
         let isWithdrawn: Bool?
+        let isGoingDown: Bool?
+
+        init(_ view: ServerView) {
+            (health, isWithdrawn, isGoingDown) = (view.health, view.isWithdrawn, view.isGoingDown)
+        }
     }
 
     let name: String
@@ -17,12 +22,12 @@ struct ListenerCondition: Hashable, Codable, Sendable {
     /// Nil if nothing is wrong.
     init?(_ view: ListenerView) {
         let impaired: [ServerView] = view.servers.filter {
-            $0.health == .down || $0.health == .stopping || $0.isWithdrawn == true
+            $0.health == .down || $0.health == .stopping || $0.isWithdrawn == true || $0.isGoingDown == true
         }
         guard view.failure != nil || !impaired.isEmpty else { return nil }
         name = view.name
         failure = view.failure
-        servers = Dictionary(impaired.map { ($0.name, Server(health: $0.health, isWithdrawn: $0.isWithdrawn)) }) { $1 }
+        servers = Dictionary(impaired.map { ($0.name, Server($0)) }) { $1 }
     }
 }
 
@@ -49,9 +54,12 @@ extension ListenerView {
         view.failure = condition?.failure
         for index in servers.indices {
             let server: ListenerCondition.Server? = condition?.servers[servers[index].name]
-            if servers[index].health != server?.health ?? .up { view.servers[index].reason = "" }
+            if servers[index].health != server?.health ?? .up || servers[index].isGoingDown != server?.isGoingDown {
+                view.servers[index].reason = ""
+            }
             view.servers[index].health = server?.health ?? .up
             view.servers[index].isWithdrawn = server?.isWithdrawn
+            view.servers[index].isGoingDown = server?.isGoingDown
         }
         return view
     }

@@ -28,6 +28,7 @@ extension ServerView {
         reason = report.node.reason(for: report.status) ?? Self.reason(server, report)
         isWithdrawn = report.status != .up && [.standby, .draining, .stopped].contains(report.node) ? true : nil
         isNodeLost = report.node == .lost ? true : nil
+        isGoingDown = isServing && server.activeCheck != nil && report.lastCheck?.result.isPass == false ? true : nil
         since = Milliseconds(max(0, now - report.since))
         connections = report.connections
         totalConnections = report.requests

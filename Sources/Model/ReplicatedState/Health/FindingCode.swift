@@ -58,6 +58,8 @@ extension Finding.Code {
     public static let portUnserved: Self = Self(rawValue: "port-unserved")
     /// The loss of one node would end a service that is meant to fail over.
     public static let noFailover: Self = Self(rawValue: "no-failover")
+    /// Every server that gets clients has failed its latest check, but is not down yet.
+    public static let checksFailing: Self = Self(rawValue: "checks-failing")
     /// Some servers on online nodes, or outside the cluster, are down.
     public static let serversDown: Self = Self(rawValue: "servers-down")
     /// A node could not serve listeners that the holder of their virtual IP serves.
@@ -148,6 +150,7 @@ extension Finding.Code {
         .serverFailing: (.listener, "see haven lb why NAME"),
         .portUnserved: (.node, "check the service behind NAME"),
         .noFailover: (.node, "see haven failover check"),
+        .checksFailing: (.listener, "see haven lb status NAME"),
         .serversDown: (.listener, "see haven lb status NAME"),
         .nodeNotReady: (.node, "see haven lb status --node NAME"),
         .nodeCheckFailing: (.node, "repair what NAME checks"),
