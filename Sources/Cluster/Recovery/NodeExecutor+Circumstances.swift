@@ -14,6 +14,10 @@ extension NodeExecutor {
         for name in names where isManagedElsewhere(name) && new.managers[UnitName.configured(name)] == nil {
             cells[name]?.isProbeDue = true
         }
+        // Services often share the disk that has failed.
+        for name in names where new.storageFault != nil && circumstances.storageFault == nil {
+            cells[name]?.hastenMonitor(now: now)
+        }
         circumstances = new
         return true
     }

@@ -16,7 +16,7 @@ extension NodeExecutor {
         guard var cell = cells[resource], let running = cell.operation, running.id == operation else { return false }
         (cell.operation, cell.hasExited) = (nil, false)
         switch (cell.phase, running.kind) {
-        case (_, .notify): endNotification(&cell, outcome)
+        case (_, .notify): cell.endNotification(outcome)
         case (_, .reload): endReload(&cell, outcome)
         case (.found, _):
             if outcome == .notRunning {
@@ -195,13 +195,6 @@ extension NodeExecutor {
         cells[name] = role
         cell.nextMonitorAt = now + cell.resource.operations.monitorInterval.duration
         return true
-    }
-
-    /// Whatever the agent says of it, the cluster goes on; one that was cut short is given again while it holds.
-    private func endNotification(_ cell: inout ResourceCell, _ outcome: OperationOutcome) {
-        guard let told = cell.told, outcome != .cancelled else { return }
-        let failure = outcome == .succeeded ? nil : String(outcome.sentence.prefix(RecoveryLimits.longestReason))
-        cell.heard = .init(number: told.number, epoch: told.epoch, failure: failure)
     }
 
     /// Does about a resource that ran and failed what `on-fail` says; the leader does the rest.

@@ -197,6 +197,18 @@ struct ResourceCell: Sendable {
         if operation?.kind == .monitor { operation?.isCancelled = true }
     }
 
+    /// A failed notification blocks nothing, and a cancelled one is repeated while it applies.
+    mutating func endNotification(_ outcome: OperationOutcome) {
+        guard let told, outcome != .cancelled else { return }
+        let failure = outcome == .succeeded ? nil : String(outcome.sentence.prefix(RecoveryLimits.longestReason))
+        heard = .init(number: told.number, epoch: told.epoch, failure: failure)
+    }
+
+    /// Makes its next recurring monitor due.
+    mutating func hastenMonitor(now: Instant) {
+        if isRunning, nextMonitorAt != nil { nextMonitorAt = now }
+    }
+
     /// Records the outcome of a monitor, and returns whether it is a timeout that `late` tolerates.
     mutating func toleratesTimeout(_ outcome: OperationOutcome) -> Bool {
         if outcome == .cancelled { return false }

@@ -73,6 +73,18 @@ struct LeaselessStopTests {
     }
 
     @Test
+    func `A failed disk makes the monitors due`() {
+        var script = leaseless(configuration("group").changed { $0.resources[1].operations.monitorInterval = 60_000 })
+        var circumstances = NodeCircumstances()
+        circumstances.storageFault = "read-only"
+        script.lease()
+        script.order(["disk": 1, "db": 2], 2)
+        #expect(script.pending.isEmpty)
+        script.give(.circumstances(circumstances))
+        #expect(script.pending == ["monitor db"])
+    }
+
+    @Test
     func `Without fencing the order holds until the guard kills`() {
         var script = leaseless(configuration("group", fencing: false))
         script.wait(5000)

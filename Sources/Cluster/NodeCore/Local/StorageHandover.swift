@@ -18,13 +18,23 @@ public struct StorageHandover: Sendable {
 
     /// How long a fault must last, which leaves time for a local restart.
     private static let delay: Duration = .seconds(3)
+    /// How long the leader may take to react to a fault. Its reaction is often the first write that fails.
+    private static let reactionTime: Duration = .seconds(30)
 
-    /// The faults from before the disk failed, for which the leader had moved nothing.
-    private var tolerated: Set<Fault>?
+    /// When each present fault began.
+    private var onsets: [Fault: Instant] = [:]
+    /// When the first write failed; nil while the disk works.
+    private var failedAt: Instant?
     private var since: Instant?
 
     /// For a disk that works.
     public init() {}
+
+    /// Takes the node's state periodically, to know the faults for which the leader has moved nothing.
+    public mutating func observe(_ core: NodeCore, now: Instant) { observe(Self.faults(of: core), now: now) }
+
+    /// A write has succeeded.
+    public mutating func written() { (failedAt, since) = (nil, nil) }
 
     /// Takes the node's state after a failed write.
     public mutating func isDue(on core: NodeCore, now: Instant) -> Bool {
@@ -35,17 +45,24 @@ public struct StorageHandover: Sendable {
                 core.consensus.peer($0)?.wantsLease == true && core.isHeard($0)
                     && ServingAbility.acceptsResources($0, in: core.state)
             }
-        let faults: Set<Fault> = core.reports[core.id].map { Self.faults(in: $0, core.state) } ?? []
-        return isDue(faults, isPeerFit: isPeerFit, now: now)
+        return isDue(Self.faults(of: core), isPeerFit: isPeerFit, now: now)
+    }
+
+    mutating func observe(_ faults: Set<Fault>, now: Instant) {
+        onsets = Dictionary(uniqueKeysWithValues: faults.map { ($0, onsets[$0] ?? now) })
     }
 
     mutating func isDue(_ faults: Set<Fault>, isPeerFit: Bool, now: Instant) -> Bool {
-        tolerated = faults.intersection(tolerated ?? faults)
-        since = isPeerFit && faults != tolerated ? since ?? now : nil
+        observe(faults, now: now)
+        let failure: Instant = failedAt ?? now
+        failedAt = failure
+        since = isPeerFit && onsets.values.contains { $0 + Self.reactionTime > failure } ? since ?? now : nil
         return now - (since ?? now) >= Self.delay
     }
 
-    private static func faults(in report: NodeReport, _ state: ClusterState) -> Set<Fault> {
+    private static func faults(of core: NodeCore) -> Set<Fault> {
+        guard core.consensus.voters.count == 2, let report: NodeReport = core.reports[core.id] else { return [] }
+        let state: ClusterState = core.state
         let readiness: NodeReadiness = report.health?.readiness ?? NodeReadiness()
         var faults: Set<Fault> = []
         for entry in report.resources where state.assignments[entry.resource]?.node == report.node {

@@ -208,7 +208,7 @@ final class AgentLoop {
         case .stopRecorded(let uid, let reply): stopAllAgents(uid: uid, reply: reply)
         case .peerResponse(let response, let id, let peer): respond(response, id: id, to: peer)
         case .disk(.written(let receipt)):
-            storage.handover = StorageHandover()
+            storage.handover.written()
             feed(.persisted(receipt))
         case .snapshot(let index, let data): feed(.snapshot(upTo: index, data: data))
         case .disk(.failing(let reason)):
