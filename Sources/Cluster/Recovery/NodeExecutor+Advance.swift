@@ -141,7 +141,6 @@ extension NodeExecutor {
         cell.repetition = 0
         cell.reason = ""
         cell.response = nil
-        cell.isReviewed = false
         if exchange(&cell.restartsDependents, with: false), hasRunningDependents(cell) {
             cell.phase = .stopping(.restart)
             return stop(&cell, name, pass.now, into: &effects)
@@ -172,7 +171,7 @@ extension NodeExecutor {
     ) {
         pass.countStart(isOnAddressPath: addressPath.starts.contains(cell.resource.name))
         cell.phase = .starting
-        (cell.wasFound, cell.isNew) = (false, false)
+        (cell.wasFound, cell.isNew, cell.isReviewed) = (false, false, false)
         cell.offered = nil
         cell.startedBy = nextOperation
         cell.heard?.epoch = 0

@@ -26,7 +26,7 @@ struct LeaselessStopTests {
         }
     }
 
-    private func leaseless(_ configuration: ClusterConfiguration) -> ExecutorScript {
+    private func leaseless(_ configuration: ClusterConfiguration, stall: Int64 = 0) -> ExecutorScript {
         var script = ExecutorScript(configuration)
         let times = GraceTimes(fence: .seconds(5), isFencing: configuration.properties.stonithEnabled)
         script.executor.prepare(times, retainsAddresses: true, now: .zero)
@@ -34,8 +34,8 @@ struct LeaselessStopTests {
         script.order(["disk": 1, "db": 2], 1)
         script.end("start disk")
         script.end("start db")
-        script.wait(480)
-        #expect(script.pending.isEmpty)
+        script.wait(480 + stall)
+        #expect(script.pending == (stall == 0 ? [] : ["monitor db", "monitor disk"]))
         return script
     }
 
@@ -69,6 +69,17 @@ struct LeaselessStopTests {
         script.give(.processExited("disk", startedBy: try #require(script.starts["disk"]), reason: "signal 9"))
         script.end("stop db")
         script.end("stop disk")
+        #expect(script.pending.isEmpty && script.report?.resources.map(\.failures) == [0, 0])
+    }
+
+    @Test
+    func `A restart replaces the monitor that a long stall has made due`() {
+        var script = leaseless(configuration("group"), stall: 20_000)
+        script.lease()
+        script.order(["disk": 1, "db": 2], 2)
+        script.end("monitor disk", .notRunning)
+        script.end("monitor db", .cancelled)
+        for operation in ["stop db", "stop disk", "start disk", "start db"] { script.end(operation) }
         #expect(script.pending.isEmpty && script.report?.resources.map(\.failures) == [0, 0])
     }
 

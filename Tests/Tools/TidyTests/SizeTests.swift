@@ -20,7 +20,7 @@ struct SizeTests {
         "PacemakerCIB.CIBImport": 1955,
         "Placement.Scheduler": 1671,
         "Proxy.Loop": 3418,
-        "Recovery.NodeExecutor": 1658,
+        "Recovery.NodeExecutor": 1657,
         "Recovery.RecoveryCore": 2263,
         "ReplicatedState.ClusterState": 1310,
         "Simulation.ClusterSimulator": 2344,
