@@ -10,6 +10,7 @@ import sys
 import time
 import uuid
 from contextlib import closing, suppress
+from pathlib import Path
 from typing import Any
 
 import psycopg2  # type: ignore[import-untyped]
@@ -24,6 +25,8 @@ SESSION_TIMEOUT: int = 10
 # Idle sessions pause for this time, and begin at these offsets.
 IDLE_PAUSE: float = 2
 IDLE_OFFSETS: tuple[float, ...] = (0, 1)
+# HTTP sessions send nothing while this file exists.
+SESSION_HOLD: Path = Path(__file__).with_name("hold-sessions")
 DATABASE_HOSTS: tuple[str, ...] = ("10.99.0.11", "10.99.0.12")
 # A TLS session stays on one server. Each gets one, so that chance does not decide whether a fault cuts any.
 TLS_SERVERS: tuple[str, ...] = ("ctl1", "ctl2", "ctl3")
@@ -114,6 +117,8 @@ class Client:
                             break
                         was_open, first_server = True, ""
                         time.sleep(pause)
+                        while self._kind == "http" and SESSION_HOLD.exists():
+                            time.sleep(PAUSE)
             except FAILURES as error:
                 # An HTTP server may close an idle connection.
                 is_idle_close = self._kind in ("http", "browser") and isinstance(error, http.client.RemoteDisconnected)

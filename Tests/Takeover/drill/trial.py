@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import replace
+from threading import Timer
 
 from endure.lab import Lab, Sample, SetupError, clock, must, pause, wait_for
 from endure.probes import VERDICT_INTERVAL
@@ -29,6 +30,8 @@ RECOVERY_TIMEOUT: float = 50
 BOOT_DELAY: float = 5
 # Seconds without an answer that interrupt a steady service.
 LONGEST_GAP: float = 1
+# Seconds for which HTTP sessions idle before a server behind the proxy hangs, and afterwards.
+SESSION_HOLD: tuple[float, float] = (0.3, 1.5)
 # The faults that only a resource agent's monitor notices.
 MONITORED_FAULTS: tuple[str, ...] = ("service/dies", "service/hangs", "service/cannot-start")
 
@@ -135,6 +138,14 @@ class Observation:
         return None if stored.returncode else len(acknowledged - set(stored.stdout.split()))
 
 
+def hold_sessions(lab: Lab) -> None:
+    """With leastconn, one stuck request keeps all others from a hung server. This makes it a new client's."""
+    marker = lab.directory / "hold-sessions"
+    marker.touch()
+    time.sleep(SESSION_HOLD[0])
+    Timer(SESSION_HOLD[1], marker.unlink).start()
+
+
 def run_cell(stage: Stage, cell: Cell) -> Harm:
     stage.lab.append("report.log", f"{clock(time.time())} {cell.name}")
     stage.reset(cell.leader)
@@ -152,6 +163,8 @@ def run_cell(stage: Stage, cell: Cell) -> Harm:
         # Otherwise the outage would depend on where the fault falls in the monitor's interval.
         if stage.site.agent and cell.events[0].fault.name in MONITORED_FAULTS and HOLDER in cell.events[0].hosts:
             stage.await_monitor()
+        if stage.site.has_proxy and cell.events[0].fault.name == "service/hangs":
+            hold_sessions(stage.lab)
         with ThreadPoolExecutor(len(injections)) as pool:
             list(pool.map(inject, range(len(injections))))
 
