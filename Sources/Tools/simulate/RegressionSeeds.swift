@@ -201,6 +201,8 @@ enum RegressionSeeds {
         13_000_001_098,
         // Consensus refused a transfer of leadership, and the leader paused as after a lost one.
         14_000_000_451, 14_000_002_122,
+        // After a failed fence that was no longer needed, followers still denied its node their pledges.
+        15_000_002_887,
     ]
 
     private static let pairs: [UInt64] = [

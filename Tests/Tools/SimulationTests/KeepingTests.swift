@@ -27,6 +27,11 @@ struct KeepingTests {
     }
 
     @Test
+    func `A fence that failed earlier does not cost the holder its pledges`() {
+        #expect(Trial(seed: 15_000_002_887).run().failure?.reason == nil)
+    }
+
+    @Test
     func `Voters with full disks keep the holder serving`() throws {
         var site = try Site(onLeader: true)
         for node in site.others { site.cluster.fillDisk(of: node) }

@@ -215,7 +215,7 @@ extension NodeCore {
         // Only now does the leader know when the leases of lost nodes end.
         if beganLeading { updateAllLiveness(now: now, into: &effects) }
         if !leadership.isElected {
-            denyLeases(to: state.nodesBeingFenced, now: now, into: &effects)
+            denyLeases(to: state.nodesDeniedLeases, now: now, into: &effects)
         } else if isLeading {
             recover(.applied(state), now: now, into: &effects)
         }
@@ -283,7 +283,10 @@ private struct ConfigurationRevision: Equatable {
 }
 
 extension ClusterState {
-    /// The nodes whose current incarnation has a pending fence.
+    /// As the leader decides it. A failed fence can stay on record for good, and must not keep pledges from its node.
+    var nodesDeniedLeases: Set<NodeID> { nodesBeingFenced.filter { fences[$0]?.outcome == .ordered } }
+
+    /// The nodes whose current incarnation has a pending or failed fence.
     var nodesBeingFenced: Set<NodeID> {
         var nodes: Set<NodeID> = []
         for (node, fence) in fences where fence.outcome != .verified {
