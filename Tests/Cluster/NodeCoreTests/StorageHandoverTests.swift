@@ -7,7 +7,7 @@ import Testing
 
 @Suite
 struct StorageHandoverTests {
-    /// Each second has no fault, that of a check, or that of a resource too. The check has been failing for a minute.
+    /// Each second has no fault, that of a check, or that of a resource too; the check began to fail a minute ago.
     @Test(arguments: [("ccccccc", nil), ("crrrr", 4), ("-rrr-rrr", nil), ("c-cccc", 5), ("rrrr", 3)], [true, false])
     func `Only a new and lasting fault hands over, and only to a fit peer`(run: (String, Int?), isPeerFit: Bool) {
         let faults: [Character: Set<StorageHandover.Fault>] = ["c": [.check("c")], "r": [.check("c"), .resource("r")]]

@@ -18,7 +18,7 @@ public struct StorageHandover: Sendable {
 
     /// How long a fault must last, which leaves time for a local restart.
     private static let delay: Duration = .seconds(3)
-    /// How long the leader may take to react to a fault. Its reaction is often the first write that fails.
+    /// How long the leader may take to react to a fault; its reaction is often the first write that fails.
     private static let reactionTime: Duration = .seconds(30)
 
     /// When each present fault began.

@@ -283,7 +283,7 @@ private struct ConfigurationRevision: Equatable {
 }
 
 extension ClusterState {
-    /// As the leader decides it. A failed fence can stay on record for good, and must not keep pledges from its node.
+    /// The same as on the leader: a failed fence can stay on record for good, and must not prevent pledges.
     var nodesDeniedLeases: Set<NodeID> { nodesBeingFenced.filter { fences[$0]?.outcome == .ordered } }
 
     /// The nodes whose current incarnation has a pending or failed fence.
