@@ -215,7 +215,7 @@ extension NodeCore {
         // Only now does the leader know when the leases of lost nodes end.
         if beganLeading { updateAllLiveness(now: now, into: &effects) }
         if !leadership.isElected {
-            denyLeases(to: state.nodesDeniedLeases, now: now, into: &effects)
+            denyLeases(to: nodesDeniedLeases(in: state), now: now, into: &effects)
         } else if isLeading {
             recover(.applied(state), now: now, into: &effects)
         }
@@ -283,9 +283,6 @@ private struct ConfigurationRevision: Equatable {
 }
 
 extension ClusterState {
-    /// The same as on the leader: a failed fence can stay on record for good, and must not prevent pledges.
-    var nodesDeniedLeases: Set<NodeID> { nodesBeingFenced.filter { fences[$0]?.outcome == .ordered } }
-
     /// The nodes whose current incarnation has a pending or failed fence.
     var nodesBeingFenced: Set<NodeID> {
         var nodes: Set<NodeID> = []
@@ -294,4 +291,9 @@ extension ClusterState {
         }
         return nodes
     }
+}
+
+/// The same as on the leader: a failed fence can stay on record for good, and must not prevent pledges.
+private func nodesDeniedLeases(in state: ClusterState) -> Set<NodeID> {
+    state.nodesBeingFenced.filter { state.fences[$0]?.outcome == .ordered }
 }
