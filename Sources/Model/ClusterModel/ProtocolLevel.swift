@@ -22,12 +22,12 @@
 /// Level 4 added `fence-grace` with the waits that derive from it, the entries ``Change/fenceCancelled(node:incarnation:reason:)``
 /// and ``Change/policyAcknowledged(_:)``, `FenceMeans.through`, `NodeReport.diskDelay` and `NodeProgress.log`.
 ///
-/// docs/internals/formats.md lists what level 5 added.
+/// docs/internals/formats.md lists what later levels added.
 public enum ProtocolLevel {
     /// The oldest level that this build speaks.
     public static let oldest: UInt8 = 1
     /// The newest level that this build speaks.
-    public static let newest: UInt8 = 5
+    public static let newest: UInt8 = 6
     /// The level of a cluster whose log says nothing of it.
     public static let first: UInt8 = 1
 }
