@@ -12,7 +12,27 @@ from endure.verdicts import longest_gap
 OUTAGE_TOLERANCE: float = 2
 # Seconds. One slot with two writers is a handover; two in a row are not.
 WRITER_SLOT: float = 0.5
-KINDS: tuple[str, ...] = ("failed", "cut", "lost", "owners", "writers", "fenced", "operator")
+# The kinds of harm, and by how much their amounts may differ and count as equal if both stacks have some.
+KINDS: dict[str, float] = {
+    # What two clients send within the tolerance of outages.
+    "failed": 27,
+    "cut": 0,
+    "lost": 0,
+    # VRRP ends an overlap with its next advertisement.
+    "owners": 1,
+    "writers": WRITER_SLOT,
+    "fenced": 0,
+    "operator": 0,
+}
+# One run with more of these makes a cell worse.
+DATA_HARMS: frozenset[str] = frozenset({"lost", "writers"})
+
+
+def is_more(amount: float | None, other: float | None, tolerance: float) -> bool:
+    """An unknown amount may be of any size, so it exceeds every known one, and excuses none."""
+    if amount is None:
+        return other is not None
+    return amount > (other + tolerance if other else 0)
 
 
 @dataclass(frozen=True)
@@ -39,9 +59,7 @@ class Harm:
     mispredicted: bool = False
 
     def exceeds(self, other: "Harm") -> set[str]:
-        kinds = {kind for kind in KINDS if getattr(self, kind) != 0 and getattr(other, kind) == 0}
-        if self.lost and other.lost is None:
-            kinds.add("lost")
+        kinds = {kind for kind in KINDS if is_more(getattr(self, kind), getattr(other, kind), KINDS[kind])}
         return kinds | ({"outage"} if self.outage > other.outage + OUTAGE_TOLERANCE else set())
 
     def __str__(self) -> str:
@@ -56,7 +74,8 @@ class Harm:
 
 
 def needs_repeat(old: Harm, runs: Sequence[Harm]) -> bool:
-    return len(runs) == 1 and bool(runs[0].exceeds(old))
+    worse = runs[0].exceeds(old) if len(runs) == 1 else set()
+    return bool(worse) and not worse & DATA_HARMS
 
 
 def compare(old: Harm | None, runs: Sequence[Harm]) -> tuple[str, str]:
@@ -64,8 +83,9 @@ def compare(old: Harm | None, runs: Sequence[Harm]) -> tuple[str, str]:
     if old is None or not runs or needs_repeat(old, runs):
         return "not compared", ""
     worse = [run.exceeds(old) for run in runs]
-    if all(worse):
-        return "worse", ", ".join(sorted(set.intersection(*worse) or set.union(*worse)))
+    to_data = set.union(*worse) & DATA_HARMS
+    if to_data or all(worse):
+        return "worse", ", ".join(sorted((set.intersection(*worse) | to_data) or set.union(*worse)))
     if any(worse):
         return "same", "worse in one of two runs: " + ", ".join(sorted(set.union(*worse)))
     better = replace(old, lost=old.lost or 0).exceeds(runs[-1])

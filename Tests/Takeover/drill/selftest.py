@@ -22,16 +22,34 @@ class VerdictTests(unittest.TestCase):
             self.assertEqual(compare(Harm(3), [Harm(outage)] * 2)[0], verdict)
 
     def test_a_new_kind_of_harm_outweighs_a_shorter_outage(self) -> None:
-        self.assertEqual(compare(Harm(9, failed=9), [Harm(1, failed=99, cut=1)] * 2), ("worse", "cut"))
+        self.assertEqual(compare(Harm(9, failed=9), [Harm(1, failed=1, cut=1)] * 2), ("worse", "cut"))
 
     def test_a_worse_run_counts_only_if_it_repeats(self) -> None:
         for runs, code in (([Harm(9)], 2), ([Harm(9), Harm()], 0), ([Harm(9), Harm(fenced=1)], 1), ([], 2)):
             self.assertEqual(table([(CELL, Harm(), runs)])[1], code)
         self.assertEqual(table([(CELL, None, [Harm()])])[1], 2)
 
+    def test_one_run_with_lost_writes_or_two_writers_fails(self) -> None:
+        for kind, harm in (("lost", Harm(lost=1)), ("lost", Harm(lost=None)), ("writers", Harm(writers=1))):
+            for runs in ([harm], [harm, Harm()], [Harm(9), harm]):
+                self.assertEqual(compare(Harm(), runs), ("worse", kind))
+                self.assertEqual(table([(CELL, Harm(), runs)])[1], 1)
+
+    def test_amounts_count_in_both_directions(self) -> None:
+        some = Harm(failed=1, cut=1, lost=1, owners=1, writers=1, fenced=1)
+        similar = Harm(failed=28, cut=1, lost=1, owners=2, writers=1.5, fenced=1)
+        more = Harm(failed=29, cut=2, lost=2, owners=2.1, writers=2, fenced=2)
+        kinds = "cut, failed, fenced, lost, owners, writers"
+        self.assertEqual([compare(some, [similar]), compare(similar, [some])], [("same", "")] * 2)
+        self.assertEqual([compare(some, [more] * 2), compare(more, [some])], [("worse", kinds), ("better", kinds)])
+
+    def test_a_new_kind_of_harm_has_no_tolerance(self) -> None:
+        self.assertEqual(compare(Harm(), [Harm(failed=1, owners=0.03)] * 2), ("worse", "failed, owners"))
+
     def test_an_unreadable_database_is_never_in_favour_of_haven(self) -> None:
         self.assertEqual(compare(Harm(), [Harm(lost=None)] * 2), ("worse", "lost"))
         self.assertEqual(compare(Harm(lost=None), [Harm(lost=1)] * 2), ("worse", "lost"))
+        self.assertEqual(compare(Harm(lost=1), [Harm(lost=None)] * 2), ("worse", "lost"))
         self.assertEqual(compare(Harm(lost=None), [Harm()]), ("same", ""))
 
 
