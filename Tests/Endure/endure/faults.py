@@ -57,6 +57,8 @@ class Round:
         self.windows: list[Window] = []
         # The times of the harness's own power-off commands.
         self.power_cuts: list[Window] = []
+        # The times in which the service network was split too.
+        self.partitions: list[Window] = []
         self.signalled: Counter[tuple[str, str]] = Counter()
         # The hosts on which the proxy was kept from starting.
         self.broken_proxies: set[str] = set()
@@ -153,9 +155,11 @@ class Round:
             self._lab.power("on", hosts)
 
     def _partition(self, fault: Fault, groups: list[list[str]]) -> None:
+        began = time.time()
         must(self._lab.control("partition", "/".join(map(",".join, groups))))
         time.sleep(fault.length)
         must(self._lab.control("heal"))
+        self.partitions.append(Window(Effect.CUT, self._lab.hosts, began, time.time()))
 
     def _drop(self, fault: Fault, **matches: str) -> None:
         table = f"table inet fault{fault.seed}"

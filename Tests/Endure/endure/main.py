@@ -21,6 +21,9 @@ from .proof import prove
 from .scale import check_scale
 from .trial import running
 
+# One of so many rounds has `last-node-serves`, with which nodes send further probes during a fault.
+LAST_NODE_ROUNDS: int = 3
+
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
@@ -60,7 +63,9 @@ def endure(options: argparse.Namespace, directory: Path) -> bool:
             with running(lab, counts) as trial:
                 failed: set[str] = set()
                 # A cluster that does not recover is replaced.
-                while remaining > 0 and "health" not in failed:
+                while remaining > 0 and not any(name.startswith(("health", "idle")) for name in failed):
+                    last_node_serves = number % LAST_NODE_ROUNDS == 0
+                    trial.set_last_node_serves(last_node_serves)
                     began, random, status = (
                         time.monotonic(),
                         Random(f"{options.seed}/{number}"),
@@ -68,7 +73,8 @@ def endure(options: argparse.Namespace, directory: Path) -> bool:
                     )
                     faults = trial.new_round(plan.draw(random, kinds, lab.hosts, status))
                     leader = status["quorum"].get("leader")
-                    lab.report(f"round {number}, leader {leader}: " + "; ".join(map(str, faults.faults)))
+                    rule = ", last-node-serves" if last_node_serves else ""
+                    lab.report(f"round {number}, leader {leader}{rule}: " + "; ".join(map(str, faults.faults)))
                     faults.run(random)
                     failed = trial.judge(f"round-{number}", faults)
                     violations += [f"{name} in round {number}" for name in sorted(failed)]

@@ -1,6 +1,6 @@
 """Runs inside the lab's hosts, and appends to traces beside this script's copy, which all hosts share.
 
-probes.py host | client | writer NAME
+probes.py host | client | rates | writer NAME
 """
 
 import itertools
@@ -14,6 +14,7 @@ import subprocess
 import sys
 import threading
 import time
+from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
@@ -28,6 +29,9 @@ LINGERING = re.compile(r"haven-proxy.*restarted|stalled|not scheduled|resource .
 VERDICT_INTERVAL = 2.0
 # Seconds between two ARP probes for one address.
 ARP_INTERVAL: float = 0.025
+RATE_KINDS: tuple[str, ...] = ("heartbeats", "probes", "bmc", "wake-ups")
+# Seconds. Every window has the same number of health checks, which wake the agent.
+RATE_WINDOW: float = 2 * VERDICT_INTERVAL
 
 
 def record(name: str, *words: object, at: float = 0) -> None:
@@ -147,12 +151,59 @@ def probe_addresses() -> None:
         time.sleep(ARP_INTERVAL / len(VIPS))
 
 
+def packet_kind(interface: str, frame: bytes) -> str | None:
+    """The rate to which a sent frame counts; None for the load balancer's traffic and for replies to the client."""
+    if interface == "lo":
+        return None
+    ethertype = frame[12:14].hex()
+    if ethertype == "0806":
+        return None if frame[32:34] == b"\x02\xee" else "probes"
+    protocol = frame[23] if ethertype == "0800" else frame[20] if ethertype == "86dd" else None
+    if protocol not in (socket.IPPROTO_TCP, socket.IPPROTO_UDP):
+        return "probes"
+    if interface == "eth0":
+        return None if protocol == socket.IPPROTO_TCP else "probes"
+    return "bmc" if interface == "eth2" else "heartbeats"
+
+
+def wake_ups() -> Counter[str]:
+    """How often each thread of the agent and its guard has slept."""
+    counts: Counter[str] = Counter()
+    for process in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):
+            if (process / "comm").read_text().strip() in ("havend", "haven-guard"):
+                for thread in (process / "task").iterdir():
+                    with suppress(OSError):
+                        words = (thread / "status").read_text().split()
+                        counts[thread.name] = int(words[words.index("voluntary_ctxt_switches:") + 1])
+    return counts
+
+
+def probe_rates() -> None:
+    """Prints the packets that this host sends and the wake-ups, each per second of one window."""
+    all_protocols = socket.htons(3)
+    wire = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, all_protocols)
+    counts: Counter[str | None] = Counter()
+    began, before = time.monotonic(), wake_ups()
+    while (left := began + RATE_WINDOW - time.monotonic()) > 0:
+        wire.settimeout(left)
+        with suppress(TimeoutError):
+            frame, (interface, _, direction, *_) = wire.recvfrom(64)
+            if direction == socket.PACKET_OUTGOING:
+                counts[packet_kind(interface, frame)] += 1
+    seconds = time.monotonic() - began
+    counts["wake-ups"] = (wake_ups() - before).total()
+    print(json.dumps({kind: round(counts[kind] / seconds, 1) for kind in RATE_KINDS}))
+
+
 if __name__ == "__main__":
     match sys.argv[1:]:
         case ["host"]:
             probe_host()
         case ["client"]:
             probe_client()
+        case ["rates"]:
+            probe_rates()
         case ["writer", resource]:
             probe_writer(resource)
         case _:

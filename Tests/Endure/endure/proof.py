@@ -1,5 +1,6 @@
 """Shows that every checker can fail, by breaking each invariant on purpose."""
 
+import shlex
 import time
 
 from .cluster import probe
@@ -54,11 +55,37 @@ def break_invariants(lab: Lab) -> None:
     must(lab.haven("ctl1", "stonith fence ctl3"))
 
 
+def judge_restless_host(trial: Trial) -> set[str]:
+    """One host keeps up the activity of a fault, in each of the idle rates."""
+    lab = trial.lab
+    flag = lab.directory / "restless"
+    script = f"""if True:
+        import os, socket, time
+        udp, wire = socket.socket(type=socket.SOCK_DGRAM), socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+        wire.bind(("eth0", 0))
+        own = wire.getsockname()[4]
+        arp = bytes([255] * 6) + own + bytes.fromhex("0806 0001 0800 0604 0001") + own + bytes(10)
+        while os.path.exists("{flag}"):
+            wire.send(arp + socket.inet_aton("{VIPS[0]}"))
+            udp.sendto(b"", ("{lab.bmc_address("ctl2")}", 9))
+            for _ in range(10):
+                udp.sendto(b"", ("{lab.heartbeat_address("ctl2")}", 9))
+                with socket.socket(socket.AF_UNIX) as agent:
+                    agent.connect("/run/haven/agent.sock")
+                    time.sleep({0.012 / len(lab.hosts)})"""
+    flag.touch()
+    must(lab.on("ctl1", f"setsid -f /usr/bin/python3 -I -c {shlex.quote(script)} >{flag}.log 2>&1"))
+    noticed = trial.judge("restless", trial.new_round())
+    flag.unlink()
+    return noticed
+
+
 def prove(trial: Trial) -> bool:
     lab = trial.lab
+    noticed = judge_restless_host(trial)
     trial.ledger.expected[0] = True
     break_invariants(lab)
-    noticed = trial.judge("proof", trial.new_round([Fault("blip:one", "ctl1", "ctl2", delay=0, length=0)]))
+    noticed |= trial.judge("proof", trial.new_round([Fault("blip:one", "ctl1", "ctl2", delay=0, length=0)]))
     must(lab.haven("ctl1", "property set maintenance-mode=true"))
     must(lab.control("partition", "ctl1/" + ",".join(lab.others("ctl1"))))
     time.sleep(4)

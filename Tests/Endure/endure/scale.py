@@ -75,8 +75,8 @@ def check_killed_agent(trial: Trial) -> bool:
 
 def enlarge(trial: Trial, listeners: int, resources: int) -> None:
     lab = trial.lab
-    # A node's memory and descriptors follow the hundreds of resources that move here.
-    trial.checks_growth = False
+    # A node's memory, descriptors and wake-ups follow the hundreds of resources that move here.
+    trial.checks_growth, trial.idle_judge = False, None
     (lab.directory / "nginx.conf").write_text(SERVERS)
     (lab.directory / "large.yaml").write_text(cluster_file(listeners, resources))
     must(lab.on("client", f"nginx -c {lab.directory}/nginx.conf"))

@@ -1,11 +1,12 @@
-"""Tests the judges of fences and verdicts without a lab."""
+"""Tests the judges of fences, verdicts and idle rates without a lab."""
 
 import json
 import unittest
 
 from .fences import Effect, FenceJudge, Window
-from .lab import Sample
-from .probes import verdict_level
+from .idle import IdleJudge, Rates
+from .lab import Sample, SetupError
+from .probes import packet_kind, verdict_level
 from .verdicts import false_verdicts
 
 HOSTS = ["a", "b", "c"]
@@ -89,3 +90,51 @@ class VerdictTests(unittest.TestCase):
         self.assertEqual(level("warning", restarted, "node a is OFFLINE"), "warning")
         self.assertEqual(level("critical", restarted), "critical")
         self.assertEqual(verdict_level(b""), "unknown")
+
+
+IDLE: dict[str, float] = {"heartbeats": 30, "probes": 6, "bmc": 0, "wake-ups": 100}
+
+
+def rates(**changes: dict[str, float]) -> Rates:
+    return {host: IDLE | changes.get(host, {}) for host in HOSTS}
+
+
+def restless(*windows: Rates) -> list[str]:
+    judge = IdleJudge([rates(a=dict.fromkeys(IDLE, 999)), rates()])
+    return [kind for kind, found in judge.violations(windows).items() if found]
+
+
+class IdleTests(unittest.TestCase):
+    def test_one_host_that_stays_busy_is_a_violation(self) -> None:
+        for kind, rate in (("heartbeats", 70), ("probes", 26), ("bmc", 2), ("wake-ups", 250)):
+            self.assertEqual(restless(*[rates(b={kind: rate})] * 3), [kind])
+
+    def test_bursts_and_moved_roles_pass(self) -> None:
+        self.assertEqual(restless(rates(a={"bmc": 9}), rates(a={"wake-ups": 900})), [])
+        self.assertEqual(restless(rates(a={"probes": 14}, b={"probes": 2}, c={"probes": 2})), [])
+
+    def test_the_first_idle_window_ends_the_measurement(self) -> None:
+        windows = iter([rates()] * 3)
+        IdleJudge([rates()]).violations(windows)
+        self.assertEqual(len(list(windows)), 2)
+
+    def test_what_was_not_measured_is_not_idle(self) -> None:
+        self.assertEqual(restless(rates() | {"c": {}}), list(IDLE))
+        self.assertRaises(SetupError, IdleJudge, [rates() | {"c": {}}])
+        self.assertRaises(SetupError, IdleJudge, [dict.fromkeys(HOSTS, IDLE | {"wake-ups": 0})])
+
+    def test_packets_are_classified(self) -> None:
+        arp, ipv4, ipv6 = "0806" + "00" * 18, "0800" + "00" * 9, "86dd" + "00" * 6
+        for interface, content, kind in (
+            ("eth0", arp + "0000", "probes"),
+            ("eth0", arp + "02ee", None),
+            ("lo", arp + "0000", None),
+            ("eth0", ipv4 + "01", "probes"),
+            ("eth0", ipv6 + "3a", "probes"),
+            ("eth0", ipv4 + "11", "probes"),
+            ("eth0", ipv6 + "06", None),
+            ("eth1", ipv4 + "11", "heartbeats"),
+            ("eth2", ipv4 + "11", "bmc"),
+            ("eth2", ipv4 + "06", "bmc"),
+        ):
+            self.assertEqual(packet_kind(interface, bytes(12) + bytes.fromhex(content)), kind, content)

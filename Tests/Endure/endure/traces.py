@@ -10,6 +10,7 @@ from .faults import Round
 from .fences import Effect, FenceJudge, Window
 from .lab import Lab, Sample, clock
 from .plan import MILD
+from .probes import VIPS
 from .verdicts import false_verdicts, longest_gap
 
 # Seconds. A host whose probe has been silent for so long is off.
@@ -67,9 +68,12 @@ class Traces:
         for at, (instance,) in self.samples["baseless"][:1]:
             yield f"Member ({instance}) ran without the preceding group member at {clock(at)}"
 
-    def check_addresses(self) -> Iterator[str]:
+    def check_addresses(self, last_node_serves: bool) -> Iterator[str]:
         first: dict[str, str] = {}
         for at, (address, number, holder) in self.samples["arp"]:
+            # Nodes that cannot probe each other may each take the address that is not tied to fencing.
+            if last_node_serves and address == VIPS[0] and any(w.covers(at) for w in self._round.partitions):
+                continue
             if first.setdefault(number, holder) != holder:
                 yield f"{first[number]} and {holder} answered for {address} at {clock(at)}"
                 return

@@ -6,10 +6,10 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 
-from . import cluster
+from . import cluster, idle
 from .faults import Round
 from .inspection import Inspection
-from .lab import Lab, SetupError, clock
+from .lab import Lab, SetupError, clock, must
 from .ledger import Ledger
 from .plan import Fault
 from .traces import Traces
@@ -33,11 +33,20 @@ class Trial:
         self.inspection = Inspection(lab)
         self.traces = Traces(lab, self.new_round(), None)
         self.checks_growth = True
+        self.idle_judge: idle.IdleJudge | None = None
+        self._last_node_serves: bool = False
         # The names of all checkers that have run.
         self.checkers: set[str] = set()
 
     def new_round(self, faults: Sequence[Fault] = ()) -> Round:
         return Round(self.lab, self.ledger, faults, self.inspection.status.get("version", 0))
+
+    def set_last_node_serves(self, is_on: bool) -> None:
+        if is_on != self._last_node_serves:
+            must(self.lab.haven("ctl1", f"property set last-node-serves={str(is_on).lower()} --wait"))
+            self._last_node_serves = is_on
+            # A rollback returns to this version.
+            self.inspection.status |= self.lab.query("ctl1", "status")
 
     def judge(self, label: str, faults: Round) -> set[str]:
         """Prints each violation as it is found, and returns the names of the checkers that found any."""
@@ -67,12 +76,15 @@ class Trial:
             yield "timeline", eventually(self.inspection.check_timeline, CONVERGENCE_TIMEOUT)
             if self.checks_growth:
                 yield "growth", eventually(self.inspection.check_growth, CONVERGENCE_TIMEOUT)
+            if self.idle_judge:
+                found = self.idle_judge.violations(idle.measure(self.lab, idle.MOST_WINDOWS))
+                yield from ((f"idle-{kind}", violations) for kind, violations in found.items())
         yield "crash", self.inspection.check_crashes(faults.signalled, faults.broken_proxies)
         traces = self.traces = Traces(self.lab, faults, self.traces)
         yield "fence", traces.check_fences()
         yield "twice", traces.check_overlap(*cluster.WRITERS)
         yield "promoted", traces.check_overlap("promoted")
-        yield "address", traces.check_addresses()
+        yield "address", traces.check_addresses(self._last_node_serves)
         yield "answer", traces.check_answers()
         yield "verdict", traces.check_verdicts()
         yield "order", traces.check_order()
@@ -105,6 +117,7 @@ def running(lab: Lab, counts: Counter[str]) -> Iterator[Trial]:
         trial = Trial(lab, counts)
         if trial.judge("setup", trial.new_round()):
             raise SetupError("the cluster fails its checks before the first fault")
+        trial.idle_judge = idle.IdleJudge(list(idle.measure(lab, idle.BASELINE_WINDOWS)))
         yield trial
     finally:
         lab.remove()
