@@ -2,8 +2,11 @@ import ClusterModel
 import Primitives
 import Recovery
 import ReplicatedState
+import Testing
 
 /// One executor, driven by hand: operations end when the test says so.
+///
+/// The test fails if it ends an operation that is not pending, or if the executor begins one that already is.
 struct ExecutorScript {
     static let session = Random128(high: 1, low: 1)
     var executor = NodeExecutor(node: NodeID(1), incarnation: 1, session: session)
@@ -16,21 +19,25 @@ struct ExecutorScript {
     var report: NodeReport?
     private(set) var dropped = 0
 
-    /// An executor that knows a configuration and has probed, with nothing running.
+    /// An executor that knows a configuration and has probed, with nothing running; the probes of clones are pending.
     init(_ configuration: ClusterConfiguration) {
         give(.configuration(configuration, version: 1))
-        for resource in configuration.resources { end("probe \(resource.name)", .notRunning) }
+        for probe in configuration.resources.map({ "probe \($0.name)" }) where open[probe] != nil {
+            end(probe, .notRunning)
+        }
         dropped = 0
     }
 
     mutating func give(_ input: ExecutorInput) {
+        if case .operationEnded(_, let id, _) = input { open = open.filter { $0.value.id != id } }
         effects = []
         executor.receive(input, now: now, into: &effects)
         for effect in effects {
             switch effect {
             case .run(let operation):
                 if operation.kind == .start { starts[operation.resource.name] = operation.id }
-                open["\(operation.kind.rawValue) \(operation.resource.name)"] = operation
+                let step: String = "\(operation.kind.rawValue) \(operation.resource.name)"
+                if open.updateValue(operation, forKey: step) != nil { Issue.record("\(step) is already pending") }
             case .report(let report): self.report = report
             case .dropAllVirtualIPs: dropped += 1
             case .cancel, .abortStop, .suspendVirtualIPs: break
@@ -38,8 +45,15 @@ struct ExecutorScript {
         }
     }
 
-    mutating func end(_ words: String, _ outcome: OperationOutcome = .succeeded) {
-        guard let operation = open.removeValue(forKey: words) else { return }
+    mutating func end(
+        _ step: String,
+        _ outcome: OperationOutcome = .succeeded,
+        sourceLocation: SourceLocation = #_sourceLocation
+    ) {
+        guard let operation = open[step] else {
+            Issue.record("\(step) is not among the pending operations \(pending)", sourceLocation: sourceLocation)
+            return
+        }
         give(.operationEnded(operation.resource.name, operation: operation.id, outcome))
     }
 

@@ -63,8 +63,10 @@ struct FailurePolicyTests {
         #expect(script.pending == (isMended ? [] : ["stop app"]))
         // What was cleaned up is not counted a second time.
         #expect(script.states == [isMended ? "app@6 running" : "app@6 starting"])
-        script.end("stop app")
-        script.end("start app")
+        if !isMended {
+            script.end("stop app")
+            script.end("start app")
+        }
         script.wait(10_000)
         script.end("monitor app", .notRunning)
         #expect(script.states == ["app@6 running 1"])

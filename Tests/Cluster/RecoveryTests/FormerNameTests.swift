@@ -75,14 +75,16 @@ struct FormerNameTests {
         script.end("probe web:n1", .notRunning)
         script.lease(for: 100_000)
         script.order(["web:n1": 1], 1)
-        script.end("start web:n1")
         for _ in 0..<2 {
+            script.end("start web:n1")
             guard let start = script.starts["web:n1"] else { return #expect(Bool(false), "it was started") }
             script.give(.processExited("web:n1", startedBy: start, reason: "signal 9"))
             script.end("stop web:n1")
-            script.end("start web:n1")
         }
-        #expect(script.pending.isEmpty)
+        // The second restart waits for its back-off.
+        var unchanged = script
+        unchanged.wait(1000)
+        #expect(script.pending.isEmpty && unchanged.pending == ["start web:n1"])
         script.give(.configuration(Self.plain, version: 2))
         script.wait(1000)
         #expect(script.pending == ["probe web"])

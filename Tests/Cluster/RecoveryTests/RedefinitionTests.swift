@@ -52,8 +52,8 @@ struct RedefinitionTests {
         var script = ExecutorScript(Clusters.three())
         script.lease(for: 100_000)
         script.give(.configuration(Self.configuration("wrong"), version: 2))
-        for operation in ["probe db", "stop db", "kill db", "probe db"] { script.end(operation, .failed("invalid")) }
-        #expect(script.states == ["db@0 unknown 1"])
+        for operation in ["probe db", "stop db", "kill db"] { script.end(operation, .failed("invalid")) }
+        #expect(script.pending.isEmpty && script.states == ["db@0 unknown 1"])
         script.give(.configuration(corrected, version: 3))
         #expect(script.open["stop db"]?.resource.kind == corrected.resources[0].kind)
     }
@@ -86,8 +86,8 @@ struct RedefinitionTests {
         script.lease(for: 100_000)
         script.order([:], 1, version: leaderVersion)
         script.give(.configuration(corrected, version: 2))
-        for operation in ["probe db", "stop db", "kill db", "probe db"] { script.end(operation, .failed("invalid")) }
-        #expect(script.states == ["db@0 unknown 1"])
+        for operation in ["probe db", "stop db", "kill db"] { script.end(operation, .failed("invalid")) }
+        #expect(script.pending.isEmpty && script.states == ["db@0 unknown 1"])
         script.give(.configuration(Clusters.three(), version: 3))
         #expect(script.states == (leaderVersion == 1 ? [] : ["db@0 unknown 1"]))
     }
