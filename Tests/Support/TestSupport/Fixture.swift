@@ -5,6 +5,7 @@ package enum Fixture: String, CaseIterable, Sendable {
     case first = "aee1648"
     case second = "2f510368"
     case third = "fa9ad1b4"
+    case fourth = "f804b3f4"
 
     package var directory: String { "\(Checkout.root)/Tests/Fixtures/\(rawValue)" }
 
@@ -14,6 +15,7 @@ package enum Fixture: String, CaseIterable, Sendable {
         case .first: 2
         case .second: 3
         case .third: 4
+        case .fourth: 5
         }
     }
 

@@ -8,11 +8,12 @@ import Testing
 @Suite
 struct StoredTakeoverTests {
     /// An undo after an upgrade needs it.
-    @Test
-    func `The journal of a release's takeover is read`() throws {
-        let text: String = try Fixture.third.text("takeover-journal.json")
+    @Test(arguments: [Fixture.third, .fourth])
+    func `The journal of a release's takeover is read`(release: Fixture) throws {
+        let text: String = try release.text("takeover-journal.json")
         let journal: TakeoverJournal = try JSONDecoder().decode(TakeoverJournal.self, from: Data(text.utf8))
-        #expect(journal.isComplete && journal.nodes(running: .pacemaker) == ["ctl1", "ctl2"])
-        #expect(journal.loaded?.resources.count == 8)
+        let (program, resources): (FormerProgram, Int) = release == .third ? (.pacemaker, 8) : (.keepalived, 1)
+        #expect(journal.isComplete && journal.nodes(running: program) == ["ctl1", "ctl2"])
+        #expect(journal.loaded?.resources.count == resources)
     }
 }

@@ -64,6 +64,19 @@ struct BinaryFormatTests {
         ]
     }
 
+    /// The messages and fields that protocol level 5 added to the consensus.
+    private static var pledging: [(String, Message)] {
+        var (beat, ack) = (heartbeat, HeartbeatAck(term: 6, echo: 12, remaining: 480))
+        beat.wantsPledges = true
+        (ack.pledges.recent, ack.pledges.standing, ack.pledges.uptime) = ([NodeID(2)], [NodeID(4)], 71)
+        let listed = ListedVoters(index: 9, set: voters)
+        return [
+            ("heartbeat-for-pledges", .heartbeat(beat)), ("heartbeat-ack-with-pledges", .heartbeatAck(ack)),
+            ("pledge", .pledge(Pledge(echo: 12, length: .milliseconds(72), voters: listed))),
+            ("standing-pledge", .pledge(Pledge(echo: 12, length: nil, voters: listed))),
+        ]
+    }
+
     /// Exhaustive, so that a new kind of message does not compile before it is considered here.
     private static func name(_ envelope: PeerEnvelope) -> String {
         switch envelope {
@@ -79,7 +92,7 @@ struct BinaryFormatTests {
             case .appendAnswer: "append-answer"
             case .snapshotPart: "snapshot-part"
             case .snapshotAnswer: "snapshot-answer"
-            case .pledge: "pledge"  // Level 5: MessageTests has its bytes.
+            case .pledge: "pledge"  // Level 5.
             case .standNow: "stand-now"
             }
         case .core(.sheet): "actions"
@@ -134,10 +147,13 @@ struct BinaryFormatTests {
                 .sticksTaken("galera", upTo: 57), .stalled(58),
             ]
         if release.protocolLevel >= 3 { envelopes += [.timeline([59]), .alerts([60])] }
-        let rows = try envelopes.map { (Self.name($0), try $0.encoded(level: release.protocolLevel)) }
+        if release.protocolLevel >= 5 { envelopes.append(.core(.fence(try Self.smallest("peer-fence", release)))) }
+        var named: [(String, PeerEnvelope)] = envelopes.map { (Self.name($0), $0) }
+        if release.protocolLevel >= 5 { named += Self.pledging.map { ($0, .core(.consensus($1))) } }
+        let rows = try named.map { ($0, try $1.encoded(level: release.protocolLevel)) }
         let stored = try Self.table("peer-messages.txt", of: release, recording: rows)
         #expect(Set(stored.keys) == Set(rows.map(\.0)))
-        for (envelope, (name, written)) in zip(envelopes, rows) {
+        for (envelope, (name, written)) in zip(named.map(\.1), rows) {
             let bytes = try #require(stored[name])
             #expect(Hex.encode(written) == Hex.encode(bytes), "\(name)")
             #expect("\(try PeerEnvelope(parsing: bytes, level: release.protocolLevel))" == "\(envelope)")
@@ -151,6 +167,7 @@ struct BinaryFormatTests {
         writes.snapshot = Snapshot(lastIndex: 17, lastTerm: 5, data: [], voters: listed)
         (writes.committedVoters, writes.deaths, writes.endsNewcomer) = (9, Self.heartbeat.deaths, true)
         writes.branch = DurableBranch(mark: Self.mark)
+        if release.protocolLevel >= 5 { writes.pledges = Self.voters.voters }
         let written = VoterFacts.facts(in: writes).compactMapValues { $0 }
         let rows: [(String, [UInt8])] = written.sorted { $0.key < $1.key }.map { ($0, $1) }
         let stored = try Self.table("store-facts.txt", of: release, recording: rows)
@@ -158,6 +175,7 @@ struct BinaryFormatTests {
         let facts = try #require(VoterFacts(stored))
         #expect(facts.snapshotVoters == listed && facts.committedVoters == 9 && facts.wasListed)
         #expect(facts.deaths == Self.heartbeat.deaths && facts.branch?.mark == Self.mark)
+        #expect(facts.pledges == writes.pledges ?? [])
     }
 
     @Test(arguments: Fixture.allCases)
@@ -178,6 +196,7 @@ struct BinaryFormatTests {
             ]
         }
         if release.protocolLevel >= 4 { kinds += [("table-request", .tableRequest), ("table", .tablePage)] }
+        if release.protocolLevel >= 5 { kinds.append(("draining-sessions", .drainingSessions)) }
         let rows = try kinds.map { ($0, try ControlFrame($1, [7], descriptorCount: 2).encoded) }
         let stored = try Self.table("proxy-frames.txt", of: release, recording: rows)
         #expect(stored == Dictionary(uniqueKeysWithValues: rows))

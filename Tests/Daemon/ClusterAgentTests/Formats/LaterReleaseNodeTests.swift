@@ -50,6 +50,10 @@ final class LaterReleaseNodeTests {
             #expect(state.certificates?.count == 2 && state.configuration.sync != nil)
             #expect(state.configuration.notifyScripts?.count == 1 && state.configuration.properties.fenceGrace == 8000)
         }
+        if release.protocolLevel >= 5 {
+            let properties = state.configuration.properties
+            #expect(properties.lastNodeServes == true && properties.heartbeatFallback == true)
+        }
         #expect(state.assignments["Worker"]?.node == NodeID(1))
         #expect(state.fences[NodeID(3)]?.outcome == .verified)
         #expect(state.keptVersions?.entries.map(\.version).max() == status.version)
@@ -77,6 +81,7 @@ final class LaterReleaseNodeTests {
         let times: [Fixture: [Int]] = [
             .second: [2_446_058_882_898, 2_444_372_156_178, 2_456_058_882_898],
             .third: [2_381_792_947_271, 2_380_124_495_560, 2_399_792_947_271],
+            .fourth: [2_435_488_039_299, 2_433_233_147_158, 2_453_488_039_299],
         ]
         let stored: [Instant] = [lease.end, lease.lastPass, lease.retention].compactMap { $0 }
         #expect(stored.map { Int($0.nanoseconds) } == times[release])

@@ -10,6 +10,7 @@ struct StoredProcessTests {
         (Fixture.first, ProcessRecord.Identity(pid: 377, startTime: 130143)),
         (.second, ProcessRecord.Identity(pid: 315, startTime: 238894)),
         (.third, ProcessRecord.Identity(pid: 277, startTime: 233408)),
+        (.fourth, ProcessRecord.Identity(pid: 443, startTime: 238175)),
     ])
     func `The record of a process is read`(release: Fixture, process: ProcessRecord.Identity) throws {
         let root = try TemporaryDirectory()
