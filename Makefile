@@ -189,11 +189,10 @@ fuzz: ground
 	  .build-fuzz/corpus/$(PARSER) Tests/Tools/FuzzingTests/Corpus/$(PARSER)
 
 # Simulates whole clusters in virtual time under faults, on all CPUs; fails if an invariant is violated. SEEDS=A..+N
-# runs N seeds from A; without it, the regression seeds run, and 1,000 that follow from the commit.
+# runs N seeds from A; without it, it runs 1,000 that follow from the commit.
 # ARGS="--nodes 5 --mode safety --seconds 60 --verbose" passes options. See docs/internals/simulation.md.
 COMMIT_SEED = $(shell echo $$((10000000000 + 1000 * 0x0$$(git rev-parse HEAD 2>/dev/null | cut -c1-6))))
 simulate: simulator
-	$(if $(SEEDS),,.build-simulate/release/simulate regressions)
 	.build-simulate/release/simulate run --seeds $(or $(SEEDS),$(COMMIT_SEED)..+1000) $(ARGS)
 
 # Enables each planted bug in turn; the simulation must detect every one.

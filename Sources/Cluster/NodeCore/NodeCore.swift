@@ -251,7 +251,7 @@ public struct NodeCore: Sendable {
 
     private mutating func tick(now: Instant, into effects: inout [NodeEffect]) {
         if let deadline = consensus.nextDeadline, deadline <= now { step(.tick, now: now, into: &effects) }
-        if !faults.ignoreWhoServes { favorServingNode(now: now, into: &effects) }
+        favorServingNode(now: now, into: &effects)
         if let deadline = disk.deadline, deadline <= now {
             if disk.check(isOutpaced: consensus.isOutpaced, now: now) { step(.testWrite, now: now, into: &effects) }
             diskChanged(from: nil, now: now, into: &effects)

@@ -25,10 +25,10 @@ package struct NodeFaults: Hashable, Sendable {
     @Planted package var reportOnlyToOwnLeader: Bool
     /// A leader plans an edit again that an earlier leader has committed.
     @Planted package var forgetKnownAnswers: Bool
-    /// Leadership, fence races and merges disregard which node serves; in every build, because old seeds need it.
-    package var ignoreWhoServes: Bool = false
-    /// There are no pledges and no claims; in every build, because old seeds need it.
-    package var needsLeaderToKeep: Bool = false
+    /// A node keeps a claimed address although another host answers for it.
+    @Planted package var neverYield: Bool
+    /// The kernel serves claimed addresses without a time limit.
+    @Planted package var claimForever: Bool
 
     /// All off.
     package init() {}

@@ -12,6 +12,7 @@ struct KeepingCheck {
         case othersLeave
         case disksFill
         case othersLosePower
+        case pairSplits
     }
 
     /// A virtual IP without constraints, which no other resource can take along.
@@ -40,7 +41,7 @@ struct KeepingCheck {
 
     func run(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         // Lost requests and pledges can end a lease like lost heartbeats.
-        simulator.network.quality = NetworkQuality()
+        (simulator.network.quality, simulator.lostProbes) = (NetworkQuality(), 0)
         try simulator.run(for: .seconds(3))
         let isLastNode: Bool = state.configuration.properties.lastNodeServes == true
         switch disturbance {
@@ -58,6 +59,9 @@ struct KeepingCheck {
                 try simulator.run(for: Self.observation) { _ in host.agent == nil }
             }
             if isLastNode { try expectAddress(&simulator) } else { try expectLease(for: Self.observation, &simulator) }
+            simulator.pause(holder.id, for: .seconds(1))
+            try expectAddress(&simulator)
+        case .pairSplits: return try expectSurvivor(&simulator)
         case .othersLosePower:
             let readsPower: Bool =
                 Claims.usesPower(in: state) && simulator.options.reachesBMCs(holder.id)
@@ -78,6 +82,16 @@ struct KeepingCheck {
         try simulator.run(for: .seconds(10))
     }
 
+    /// Unless a site's own delays are shorter than its BMCs need, a fence race costs one node.
+    private func expectSurvivor(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        guard others.count == 1, state.configuration.fenceDevices.allSatisfy({ $0.longestDelay == nil }) else { return }
+        let start: TrueTime = simulator.now
+        simulator.partition([[holder.id], others.map(\.id)])
+        try simulator.run(for: Self.observation * 2)
+        guard (others + [holder]).allSatisfy({ !$0.isPowered || $0.poweredOnAt > start }) else { return }
+        throw simulator.failure("L7: both nodes of a split pair lose power")
+    }
+
     private func expectLease(for time: Duration, _ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         guard try simulator.run(for: time, until: { !holder.holdsLease(at: $0.now) }) else { return }
         throw simulator.failure("L7: \(holder.id) loses its lease (\(disturbance))")
@@ -93,11 +107,8 @@ struct KeepingCheck {
 }
 
 extension ClusterOptions {
-    /// Turns on pledges, claims and the preference for serving nodes, and in one run of four `last-node-serves`.
+    /// Adds the address of `KeepingCheck`, and in one run of four `last-node-serves`.
     mutating func drawKeeping(seed: UInt64, isMixed: Bool) {
-        keepsWithoutLeader = seed >= Trial.firstServingSeed
-        prefersServingNodes = keepsWithoutLeader
-        guard keepsWithoutLeader else { return }
         var random: SeededGenerator = SeededGenerator(seed: seed ^ 0x6400_0000)
         configuration.resources.append(Self.address(KeepingCheck.address, 120))
         if !isMixed, !configuration.properties.resetsWithoutQuorum, Int.random(in: 0..<4, using: &random) == 0 {

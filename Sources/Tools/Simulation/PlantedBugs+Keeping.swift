@@ -1,3 +1,4 @@
+import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
@@ -13,13 +14,34 @@ extension PlantedBug {
             expected: ["S1", "S2"]
         ),
         PlantedBug(
-            name: "4.3-e: keeping needs a leader",
+            name: "a claim never yields",
             seeds: 5,
-            mistake: .recovery { $0.needsLeaderToKeep = true },
-            world: .clusterStory(nodes: 3, fencing: false, othersLeaveAndBootUnheard),
-            expected: ["L7"]
+            mistake: .recovery { $0.neverYield = true },
+            world: .clusterStory(nodes: 3, fencing: false, claimantHangsAndMeetsQuorum),
+            expected: ["S16"]
+        ),
+        PlantedBug(
+            name: "a claim never expires",
+            seeds: 5,
+            mistake: .recovery { $0.claimForever = true },
+            world: .clusterStory(nodes: 3, fencing: false, claimantHangsAndMeetsQuorum),
+            expected: ["S16"]
         ),
     ]
+
+    private static func claimantHangsAndMeetsQuorum(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        try simulator.run(for: .seconds(4))
+        simulator.configure { $0.properties.lastNodeServes = true }
+        try simulator.run(for: .seconds(2))
+        simulator.partition(simulator.voters.map { [$0] })
+        try simulator.run(for: .seconds(5))
+        for node in simulator.answering(for: "vip") { simulator.pause(node, for: .seconds(8)) }
+        try simulator.run(for: .seconds(10))
+        let owners: [NodeID] = simulator.answering(for: "vip")
+        simulator.heal()
+        simulator.partition([owners, simulator.voters.filter { !owners.contains($0) }])
+        try simulator.run(for: .seconds(12))
+    }
 
     private static func othersLeaveAndBootUnheard(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         try simulator.run(for: .seconds(4))

@@ -1,16 +1,11 @@
 import ClusterModel
 import Primitives
 
-extension Trial {
-    /// Seeds below it have no OCF exit codes, and mix protocol level 3 instead of 4 with the newest.
-    public static let firstExitCodeSeed: UInt64 = 7_000_000_000
-}
-
 extension ClusterOptions {
     /// In three runs of four the resources have OCF agents, and then often any `on-fail` for each action.
     mutating func drawAgents(seed: UInt64, isMixed: Bool) {
         var random: SeededGenerator = SeededGenerator(seed: seed ^ 0x0CF0_C0DE)
-        guard seed >= Trial.firstExitCodeSeed, Int.random(in: 0..<4, using: &random) > 0 else { return }
+        guard Int.random(in: 0..<4, using: &random) > 0 else { return }
         SimulatedAgents.install(in: &configuration.resources)
         guard !isMixed, Bool.random(using: &random) else { return }
         for (index, resource) in configuration.resources.enumerated() {

@@ -4,8 +4,6 @@ import ReplicatedState
 
 /// After its recovery, a cluster must cope with resources that are started, stopped and promoted behind its back.
 extension Trial {
-    /// Seeds below it have no manual actions, and no probes that are slow or fail.
-    public static let firstManualSeed: UInt64 = 4_000_000_000
     private static let manualRounds: Int = 2
 
     func checkManualActions(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {

@@ -28,7 +28,8 @@ extension Trial {
         simulator.endFaultsForAll()
         simulator.upgrade(all: true, without: [])
         try waitUntilAllRuns(without: [], "L3", &simulator)
-        if seed >= Self.firstManualSeed { try checkManualActions(&simulator) }
+        try simulator.expectIdleRates()
+        try checkManualActions(&simulator)
         try KeepingCheck(simulator)?.run(&simulator)
     }
 
@@ -60,7 +61,9 @@ extension Trial {
         _ simulator: inout ClusterSimulator,
         isRepeated: Bool = false
     ) throws(SimulationFailure) {
-        let deadline = simulator.now + Self.bound.nanoseconds
+        // A node may boot, be fenced while it does, and boot again.
+        let bound: Duration = Self.bound + (options.hardware.bootTime + options.hardware.portDelay) * 3
+        let deadline = simulator.now + bound.nanoseconds
         var isClean = false
         var lastLed = simulator.now
         while simulator.unfinished(without: away) != nil || !isClean, simulator.now < deadline {
@@ -79,7 +82,7 @@ extension Trial {
         }
         if let unfinished = simulator.unfinished(without: away) {
             let names = simulator.members.filter { !away.contains($0) }.map(\.description).joined(separator: ", ")
-            throw simulator.failure("\(rule): \(Self.bound) after faults ended for \(names): \(unfinished)")
+            throw simulator.failure("\(rule): \(bound) after faults ended for \(names): \(unfinished)")
         }
         if !isClean {
             throw simulator.failure("\(rule): operators cannot complete what they began: \(simulator.begun)")
@@ -100,11 +103,11 @@ extension Trial {
         if !isRepeated, simulator.leadingHost?.agent?.core.notices.contains(where: Self.isFlapping) == true {
             return try waitUntilAllRuns(without: away, rule, &simulator, isRepeated: true)
         }
-        if options.prefersServingNodes { try awaitDeferredTransfer(&simulator, writes: writes) }
+        try awaitDeferredTransfer(&simulator, writes: writes)
         var before = (simulator.moves(without: away), simulator.leader)
         try simulator.run(for: Self.quietTime)
         // Leadership follows the resources once the voters have become a pair, or have listed a restarted node.
-        if options.prefersServingNodes, before.1 != simulator.leader, voters != Self.voters(of: simulator) {
+        if before.1 != simulator.leader, voters != Self.voters(of: simulator) {
             before.1 = simulator.leader
             try simulator.run(for: Self.quietTime)
         }

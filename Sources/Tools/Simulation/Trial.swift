@@ -33,12 +33,6 @@ public struct Trial: Sendable {
     /// How long faults go on, in milliseconds.
     public let milliseconds: Int64
 
-    /// Seeds below it are regression tests of clusters without `vary`, and stay what they were.
-    private static let firstVariedSeed: UInt64 = 60_000_000
-    /// Seeds below it have no drains, ordered clones, lost carriers or lasting full disks, and keep their schedules.
-    public static let firstOrdinaryEventsSeed: UInt64 = 1_000_000_000
-    /// Seeds below it have no order that overrides the stop order of a colocation, and no queried fence devices.
-    public static let firstLateStopSeed: UInt64 = 2_000_000_000
     /// How long a cluster starts up before the first fault.
     private static let prelude = Duration.seconds(2)
     /// How long faults go on where only what comes after them is looked at.
@@ -89,32 +83,28 @@ public struct Trial: Sendable {
             options.configuration.properties.arbiter = ClusterSimulator.arbiterAddress.map { [$0] }
         }
         options.plant(mistake)
-        // Drawn last, so that all other trials stay what they were.
         let drawnMixed = Int.random(in: 0..<3, using: &random) == 0
-        // Regression tests say what they are about, and stay what they were.
-        let mayHaveOrders = isMixed == nil || mistake != nil
-        let mayHaveClone = isMixed == nil && !drawnMixed && mistake == nil
         let isMixed = isMixed ?? drawnMixed
-        if isMixed { options.mixLevels(machines: count + options.spares, seed: seed, &random) }
+        if isMixed { options.mixLevels(machines: count + options.spares, &random) }
         if count > 2 { options.drawWatchdogs(seed: seed, isMixed: isMixed) }
-        if !isMixed, mayHaveOrders { options.drawOrders(seed: seed) }
-        if mayHaveClone { Self.drawClones(seed: seed, into: &options) }
-        if !isMixed, mayHaveOrders { options.drawChoice(seed: seed) }
-        if mayHaveClone { options.addPolicies(seed: seed) }
-        if mayHaveClone, seed >= Self.firstVariedSeed { options.vary(seed: seed) }
-        let hasOrdinaryEvents = seed >= Self.firstOrdinaryEventsSeed
-        if hasOrdinaryEvents, !isMixed { options.addOrdinaryEvents(seed: seed) }
-        if seed >= Self.firstLateStopSeed, !isMixed {
+        if !isMixed {
+            options.drawOrders(seed: seed)
+            Self.drawClones(seed: seed, into: &options)
+            options.drawChoice(seed: seed)
+            options.addPolicies(seed: seed)
+            options.vary(seed: seed)
+            options.addOrdinaryEvents(seed: seed)
             options.addLateStops(seed: seed)
             options.addQueriedDevices(seed: seed)
         }
         options.drawAddressGroup(seed: seed, isMixed: isMixed)
         options.drawGrace(seed: seed, isMixed: isMixed)
-        if seed >= Self.firstGraceSeed { options.drawSyncTimes(seed: seed) }
+        options.drawSyncTimes(seed: seed)
         options.drawRequests(seed: seed, isMixed: isMixed)
         options.drawAgents(seed: seed, isMixed: isMixed)
         options.drawBMCOutage(seed: seed)
         options.drawKeeping(seed: seed, isMixed: isMixed)
+        options.hardware = SimulatedHardware(seed: seed)
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/internals/safety.md,
         // docs/guide/quorum.md), and nothing that rests on one history would mean anything. So controllers lie only
@@ -128,7 +118,6 @@ public struct Trial: Sendable {
                 countsDeaths && $0.breaksPowerControl || !changesMembership && $0.changesMembership
                     || options.configuration.properties.arbiter == nil && $0 == .arbiterSilent
                     || !isMixed && $0 == .upgrade
-                    || !hasOrdinaryEvents && ($0 == .carrierLoss || $0 == .restartResource)
             }
         )
     }
@@ -136,11 +125,9 @@ public struct Trial: Sendable {
     /// Adds the clone or cloned group that a seed selects, if any.
     private static func drawClones(seed: UInt64, into options: inout ClusterOptions) {
         if [3, 5].contains(seed % 8) {
-            let promoted: Int = seed % 32 == 29 || seed % 32 == 21 && seed >= Self.firstAddressGroupSeed ? 2 : 1
+            let promoted: Int = seed % 32 == 29 || seed % 32 == 21 ? 2 : 1
             let relations: [ClusterOptions.RoleRelation] = ClusterOptions.RoleRelation.allCases
-            // Lower seeds are regression tests, whose clusters must not change.
-            let relation: ClusterOptions.RoleRelation =
-                seed < 30_000_000 ? .followsPromoted : relations[Int(seed / 64 % UInt64(relations.count))]
+            let relation: ClusterOptions.RoleRelation = relations[Int(seed / 64 % UInt64(relations.count))]
             options.addClone(promoted: seed % 8 == 5 ? promoted : nil, notifies: seed % 16 > 8, relation)
         }
         if [22, 24, 26, 31].contains(seed % 32) { options.addClonedGroup(notifies: seed % 64 > 32) }
@@ -175,10 +162,8 @@ public struct Trial: Sendable {
 
     private func run(_ simulator: inout ClusterSimulator, _ report: inout TrialReport) throws(SimulationFailure) {
         try simulator.run(for: Self.prelude)
-        if seed >= Self.firstManualSeed {
-            var random: SeededGenerator = SeededGenerator(seed: seed ^ 0x510E_9208)
-            simulator.disturbProbes(&random)
-        }
+        var random: SeededGenerator = SeededGenerator(seed: seed ^ 0x510E_9208)
+        simulator.disturbProbes(&random)
         let start = simulator.now
         for fault in schedule.faults {
             let due = start + fault.at * 1_000_000
@@ -279,8 +264,6 @@ extension ClusterOptions {
 
     /// In one trial of eight what runs goes on without a quorum, in others not even copies of clones do, or these start one after
     /// the other.
-    ///
-    /// Of seeds that are no tests.
     fileprivate mutating func addPolicies(seed: UInt64) {
         let properties = configuration.properties
         if [1, 4, 7, 8].contains(seed % 32), properties.stonithEnabled, properties.selfFence != .watchdog {
@@ -314,8 +297,8 @@ extension ClusterOptions {
     }
 
     /// Machines begin with one of the two versions each, in a cluster that was set up by the older one.
-    fileprivate mutating func mixLevels(machines: Int, seed: UInt64, _ random: inout SeededGenerator) {
-        if seed >= Trial.firstExitCodeSeed { olderLevel = 4 }
+    fileprivate mutating func mixLevels(machines: Int, _ random: inout SeededGenerator) {
+        olderLevel = UInt8.random(in: 3..<ProtocolLevel.newest, using: &random)
         clusterLevel = nil
         for machine in 1...UInt8(machines) {
             levels[NodeID(machine)] = UInt8.random(in: 0...1, using: &random) == 0 ? olderLevel : ProtocolLevel.newest

@@ -8,8 +8,7 @@ struct SimulateCommand: ParsableCommand {
         commandName: "simulate",
         abstract: "Runs whole clusters in virtual time, under faults, and checks every promise after every event.",
         subcommands: [
-            RunCommand.self, RegressionsCommand.self, ReplayCommand.self, PlantedBugsCommand.self,
-            PartitionsCommand.self,
+            RunCommand.self, ReplayCommand.self, PlantedBugsCommand.self, PartitionsCommand.self,
         ],
         defaultSubcommand: RunCommand.self
     )

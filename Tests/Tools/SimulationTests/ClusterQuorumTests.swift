@@ -83,7 +83,7 @@ struct ClusterQuorumTests {
         nodes: Int,
         seed: UInt64
     ) throws {
-        var site = try Site(nodes: nodes, onLeader: true, seed: seed) { $0.prefersServingNodes = true }
+        var site = try Site(nodes: nodes, onLeader: true, seed: seed)
         let (leading, other) = try halves(of: site.cluster)
         site.cluster.partition([leading, other])
         try site.run(5)

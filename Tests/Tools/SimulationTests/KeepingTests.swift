@@ -10,25 +10,12 @@ import Testing
 /// A healthy node keeps serving without a leader: by pledges, by the BMCs, and with `last-node-serves`.
 @Suite
 struct KeepingTests {
-    /// A site without fence devices, whose address is tied to nothing.
-    private func unfenced(nodes: Int, onLeader: Bool = false, lastNode: Bool? = nil) throws -> Site {
-        try Site(nodes: nodes, onLeader: onLeader) {
-            ($0.configuration.fenceDevices, $0.configuration.colocations) = ([], [])
-            $0.configuration.properties.lastNodeServes = lastNode
-        }
-    }
-
     @Test(arguments: [2, 3, 4, 5], [true, false])
     func `The death of an idle leader pauses nothing`(nodes: Int, fencing: Bool) throws {
         var site = try Site(nodes: nodes) { $0.configuration.properties.stonithEnabled = fencing }
         site.cluster.powerOff(try #require(site.cluster.leader))
         #expect(try site.serves(on: site.holder, for: 8))
         #expect(site.cluster.leader != nil && !site.stopped.contains("app"))
-    }
-
-    @Test
-    func `A fence that failed earlier does not cost the holder its pledges`() {
-        #expect(Trial(seed: 15_000_002_887).run().failure?.reason == nil)
     }
 
     @Test
@@ -44,7 +31,7 @@ struct KeepingTests {
     func `After a clean leave the last node serves, and voters that boot unheard need a confirmation`(
         secondCrashes: Bool
     ) throws {
-        var site = try unfenced(nodes: 3)
+        var site = try Site.unfenced(nodes: 3)
         site.cluster.leave(site.others[0])
         #expect(try site.serves(on: site.holder, for: 3))
         if secondCrashes { site.cluster.killAgent(site.others[1]) } else { site.cluster.leave(site.others[1]) }
@@ -60,7 +47,7 @@ struct KeepingTests {
 
     @Test
     func `A voter that has returned delays no failover`() throws {
-        var site = try unfenced(nodes: 3)
+        var site = try Site.unfenced(nodes: 3)
         site.cluster.leave(site.others[0])
         try site.run(3)
         site.cluster.startAgent(site.others[0])
@@ -96,7 +83,7 @@ struct KeepingTests {
     func `The last node of two takes over within a second, and keeps the address when its peer returns`(
         onLeader: Bool
     ) throws {
-        var site = try unfenced(nodes: 2, onLeader: onLeader, lastNode: true)
+        var site = try Site.unfenced(nodes: 2, onLeader: onLeader, lastNode: true)
         site.cluster.powerOff(site.holder)
         #expect(try site.takeover(of: "vip") < 1)
         #expect(try site.serves(on: site.others[0], for: 20))
@@ -108,7 +95,7 @@ struct KeepingTests {
 
     @Test(arguments: [true, false])
     func `A node that boots alone serves from its stored configuration, unless it is in standby`(standby: Bool) throws {
-        var site = try unfenced(nodes: 3)
+        var site = try Site.unfenced(nodes: 3)
         let last = site.others[1]
         site.cluster.configure {
             ($0.properties.lastNodeServes, $0.nodes[Int(last.rawValue) - 1].standby) = (true, standby)
@@ -122,7 +109,7 @@ struct KeepingTests {
 
     @Test
     func `Isolated nodes have one owner, which is replaced when it hangs and yields to a quorum`() throws {
-        var site = try unfenced(nodes: 3, lastNode: true)
+        var site = try Site.unfenced(nodes: 3, lastNode: true)
         site.isolateAll()
         try site.run(1)
         #expect(try site.serves(on: site.holder, for: 18))
@@ -189,7 +176,7 @@ struct KeepingTests {
         var site = try Site(nodes: 2, onLeader: true) {
             ($0.configuration.fenceDevices, $0.configuration.colocations) = ([], [])
             $0.configuration.resources.removeAll { !$0.isAddress }
-            ($0.configuration.orders, $0.prefersServingNodes) = (nil, true)
+            $0.configuration.orders = nil
             $0.configuration.properties.lastNodeServes = true
         }
         site.isolateAll()
@@ -234,7 +221,7 @@ struct KeepingTests {
             ($0.configuration.fenceDevices, $0.configuration.colocations) = ([], [])
             $0.configuration.resources.removeAll { !$0.isAddress }
             $0.configuration.resources[0].stickiness = .infinity
-            ($0.configuration.orders, $0.prefersServingNodes) = (nil, true)
+            $0.configuration.orders = nil
             $0.configuration.properties.lastNodeServes = true
         }
         if hangs {
@@ -251,7 +238,7 @@ struct KeepingTests {
 
     @Test
     func `Notify scripts see a claimed address only once it is there, and see its restart`() throws {
-        var site = try unfenced(nodes: 2, lastNode: true)
+        var site = try Site.unfenced(nodes: 2, lastNode: true)
         func state(_ cluster: ClusterSimulator, _ node: NodeID) -> NotifyState? {
             cluster.hosts.first { $0.id == node }?.agent?.core.notifyState(of: "vip", now: .zero)
         }
@@ -264,12 +251,5 @@ struct KeepingTests {
         #expect(try site.cluster.run(for: .seconds(3)) { state($0, other) == .master })
         let executor = try #require(site.cluster.hosts.first { $0.id == other }?.agent?.core.executor)
         #expect(LocalPresence(executor).suspended.contains("vip"))
-    }
-}
-
-extension Site {
-    /// Whether only this node, or none, answers for `vip` after every event of that many seconds.
-    fileprivate mutating func serves(on node: NodeID?, for seconds: Double) throws -> Bool {
-        try !cluster.run(for: .seconds(seconds)) { $0.answering(for: "vip") != [node].compactMap(\.self) }
     }
 }

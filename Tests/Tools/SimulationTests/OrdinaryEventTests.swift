@@ -79,11 +79,10 @@ struct OrdinaryEventTests {
     }
 
     @Test(arguments: [2, 3, 5], 1...2 as ClosedRange<UInt64>)
-    func `Without pledges, the death of an idle leader stops nothing`(nodes: Int, seed: UInt64) throws {
+    func `At protocol level 4, the death of an idle leader stops nothing`(nodes: Int, seed: UInt64) throws {
         var options: ClusterOptions = options(nodes: nodes)
-        // In a pair, the leader is otherwise idle only until leadership has followed the resources.
-        options.prefersServingNodes = false
-        options.keepsWithoutLeader = false
+        options.clusterLevel = 4
+        for node in options.configuration.nodes { options.levels[node.id] = 4 }
         var simulator = try started(options, seed: seed)
         let holder = try gather(&simulator, onLeader: false)
         let before = (stops(simulator), simulator.state.assignments["vip"])

@@ -10,7 +10,7 @@ struct ServingNodeTests {
     @Test(arguments: [true, false])
     func `In a pair leadership follows the resources once, and the address never pauses`(fencing: Bool) throws {
         var site: Site = try Site(nodes: 2, onLeader: true) {
-            ($0.prefersServingNodes, $0.configuration.properties.stonithEnabled) = (true, fencing)
+            $0.configuration.properties.stonithEnabled = fencing
         }
         try site.run(3)
         let other: NodeID = site.others[0]
@@ -27,7 +27,7 @@ struct ServingNodeTests {
 
     @Test(arguments: [true, false])
     func `Leadership leaves a witness or a standby node, unless only that node reaches all`(isWitness: Bool) throws {
-        var site: Site = try Site { $0.prefersServingNodes = true }
+        var site: Site = try Site()
         let idle: NodeID = try #require(site.cluster.leader)
         let index: Int = Int(idle.rawValue) - 1
         site.cluster.configure {
@@ -44,8 +44,8 @@ struct ServingNodeTests {
 
     /// Splits a pair just after its leader has become unable to serve.
     private func split(fencing: Bool, byStandby: Bool, leader: UInt8) throws -> (Site, survivor: NodeID) {
-        var site: Site = try Site(nodes: 2) {
-            ($0.prefersServingNodes, $0.configuration.properties.stonithEnabled) = (true, fencing)
+        var site: Site = try Site(nodes: 2, onLeader: true) {
+            $0.configuration.properties.stonithEnabled = fencing
         }
         for name in ["vip", "solo"] {
             try site.run(3)

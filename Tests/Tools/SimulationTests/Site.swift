@@ -22,7 +22,8 @@ struct Site {
         options.configuration.orders = [OrderConstraint(id: "after", first: "solo", then: "client")]
         options.fenceDelay = 1_000_000_000...1_000_000_000
         options.machines.clockErrorPercent = 0
-        options.prefersServingNodes = false
+        // Between two voters leadership follows the resources with the highest priority.
+        if nodes == 2, !onLeader { options.configuration.resources[1].priority = Score(1) }
         edit(&options)
         var cluster = ClusterSimulator(options: options, seed: seed)
         let writes = (options.syncTimes.values.max() ?? .zero) * 20
@@ -30,10 +31,10 @@ struct Site {
         let leader = try #require(cluster.leader)
         let holder = try #require(cluster.voters.first { ($0 == leader) == onLeader })
         let other = try #require(cluster.voters.last { $0 != holder })
-        for (name, node) in [("vip", holder), ("solo", holder), ("client", other)] {
+        for (name, node) in [("client", other), ("vip", holder), ("solo", holder)] {
             cluster.change(.move(resource: name, to: node), on: leader)
-            try cluster.run(for: .seconds(1) + writes)
         }
+        try cluster.run(for: .seconds(3) + writes * 3)
         (self.cluster, self.holder) = (cluster, holder)
         for name in ["vip", "app", "solo", "client"] { stopsBefore[name] = cluster.stops(of: name) }
     }
@@ -56,5 +57,20 @@ struct Site {
         let (start, holder) = (cluster.now, holder)
         try cluster.run(for: .seconds(40)) { $0.places(of: name).contains { $0 != holder } }
         return Double(cluster.now - start) / 1e9
+    }
+}
+
+extension Site {
+    /// A site without fence devices, whose address is tied to nothing.
+    static func unfenced(nodes: Int, onLeader: Bool = false, lastNode: Bool? = nil) throws -> Site {
+        try Site(nodes: nodes, onLeader: onLeader) {
+            ($0.configuration.fenceDevices, $0.configuration.colocations) = ([], [])
+            $0.configuration.properties.lastNodeServes = lastNode
+        }
+    }
+
+    /// Whether only this node, or none, answers for `vip` after every event of that many seconds.
+    mutating func serves(on node: NodeID?, for seconds: Double) throws -> Bool {
+        try !cluster.run(for: .seconds(seconds)) { $0.answering(for: "vip") != [node].compactMap(\.self) }
     }
 }

@@ -52,7 +52,7 @@ struct SlowDiskTests {
 
     @Test(arguments: [false, true])
     func `One slow write does not keep a pair's leadership on its idle node`(onLeader: Bool) throws {
-        var site = try Site(nodes: 2, onLeader: true) { $0.prefersServingNodes = true }
+        var site = try Site(nodes: 2, onLeader: true)
         try site.run(3)
         let (former, other) = (site.holder, site.others[0])
         site.cluster.change(.move(resource: "vip", to: other), on: former)
@@ -63,10 +63,5 @@ struct SlowDiskTests {
         try site.run(4)
         #expect(site.cluster.leader == former)
         #expect(try site.cluster.run(for: .seconds(6)) { $0.leader == other })
-    }
-
-    @Test
-    func `A start that a full disk prevents does not hold up an ordered clone`() {
-        #expect(Trial(seed: 12_345_670_661).run().failure?.reason == nil)
     }
 }

@@ -18,19 +18,19 @@ struct TrialTests {
         "an upgrade": { $0.schedule.faults.contains { $0.kind == .upgrade } },
         "a fenced pair": { $0.nodes == 2 && $0.options.configuration.properties.stonithEnabled },
         "an arbiter": { $0.options.configuration.properties.arbiter != nil },
+        "last-node-serves": { $0.options.configuration.properties.lastNodeServes == true },
         "five nodes": { $0.nodes == 5 },
     ]
 
     @Test(arguments: features.keys.sorted())
     func `The invariants hold under faults, and everything runs again afterwards`(feature: String) throws {
         let hasFeature = try #require(Self.features[feature])
-        let trials = (0..<2000).lazy.map { Trial(seed: Trial.firstCompleteSeed + $0, seconds: 15) }
+        let trials = (0..<2000).lazy.map { Trial(seed: $0, seconds: 15) }
         let report = try #require(trials.first { $0.nodes > 1 && hasFeature($0) }).run()
         #expect(report.failure == nil, "\(report.failure?.description ?? "")")
         #expect(report.starts >= 4)
     }
 
-    /// Regression tests say so of their seeds, and so do all trials that are not mixed.
     @Test
     func `Whether machines begin mixed changes nothing else that is drawn`() {
         for seed in 1...30 as ClosedRange<UInt64> {
@@ -45,7 +45,7 @@ struct TrialTests {
 
     @Test
     func `A seed repeats a run event for event`() {
-        let trial = Trial(seed: Trial.firstCompleteSeed, nodes: 3, seconds: 15)
+        let trial = Trial(seed: 1, nodes: 3, seconds: 15)
         let (first, second) = (trial.run(lines: 5000), trial.run(lines: 5000))
         #expect(first.story == second.story)
         #expect(first.story.count > 50)
@@ -59,7 +59,7 @@ struct TrialTests {
         var injected: [FaultKind: Int] = [:]
         for seed in 1...120 as ClosedRange<UInt64> where Set(injected.keys).count < FaultKind.allCases.count {
             let nodes = seed.isMultiple(of: 3) ? 2 : 3
-            let report = Trial(seed: Trial.firstOrdinaryEventsSeed + seed, nodes: nodes, mode: .safety, seconds: 15)
+            let report = Trial(seed: seed, nodes: nodes, mode: .safety, seconds: 15)
                 .run()
             injected.merge(report.injected) { $0 + $1 }
         }

@@ -60,7 +60,7 @@ struct AddressClaims: Sendable {
     private var nextOperation: UInt64 = Claims.firstOperation
 
     static func arePossible(on core: NodeCore) -> Bool {
-        core.retainsAddresses && !core.faults.needsLeaderToKeep
+        core.retainsAddresses
             && (core.state.configuration.properties.lastNodeServes == true
                 || core.consensus.leaseEnd == nil && core.consensus.leaseTerm > 0 && Claims.usesPower(in: core.state))
     }

@@ -89,7 +89,7 @@ struct ConsensusSettings: Sendable {
 extension QuorumSettings {
     init(_ core: NodeCore) {
         self = core.settings.quorum(for: core.state, contacts: core.contacts.nodes, arbiters: core.arbitersToAsk)
-        usesPledges = core.state.protocolLevel >= Pledge.protocolLevel && !core.faults.needsLeaderToKeep
+        usesPledges = core.state.protocolLevel >= Pledge.protocolLevel
         // Without a leader, only the end of its lease stops the resources of a node that leaves.
         extendsLease = usesPledges && !core.departure.hasBegun
         // Claims serve such a site without making a later quorum wait for a confirmation.

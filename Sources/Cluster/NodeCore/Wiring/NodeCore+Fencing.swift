@@ -57,7 +57,7 @@ extension NodeCore {
     }
 
     mutating func updateAbsences(now: Instant) {
-        let leased: Set<NodeID>? = faults.needsLeaderToKeep ? nil : Set(consensus.leaseHolders.nodes)
+        let leased: Set<NodeID>? = Set(consensus.leaseHolders.nodes)
         absences.update(heard: Set(consensus.hears.nodes + [id]), leased: leased, voters: consensus.voters, at: now)
         recovery?.absences = absences
     }

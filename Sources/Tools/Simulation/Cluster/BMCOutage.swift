@@ -15,7 +15,7 @@ extension ClusterOptions {
     /// Adds an outage to two runs of three in which the voter set stays odd, because fences for quorum are not delegated.
     mutating func drawBMCOutage(seed: UInt64) {
         var random: SeededGenerator = SeededGenerator(seed: seed ^ 0xDE1E_6A7E)
-        guard seed >= Trial.firstExitCodeSeed, spares == 0, levels.isEmpty, !checksDevices,
+        guard spares == 0, levels.isEmpty, !checksDevices,
             [3, 5].contains(configuration.nodes.count), Int.random(in: 0..<3, using: &random) > 0,
             let node: Node = configuration.nodes.randomElement(using: &random)
         else { return }

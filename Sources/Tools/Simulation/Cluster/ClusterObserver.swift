@@ -20,6 +20,7 @@ struct ClusterObserver: Sendable {
     private var rivalry = (changes: 0, exists: false)
     /// How many requests of operators were answered.
     private(set) var responses: Int = 0
+    var owners: OwnerWatch = OwnerWatch()
     @Indirect private var initial: ClusterState
     private let addresses: Set<ResourceName>
     private var configuration: ClusterConfiguration { initial.configuration }
@@ -153,13 +154,14 @@ struct ClusterObserver: Sendable {
 
     // MARK: What must hold
 
-    /// S1, S2 and S5, after every event.
+    /// S1, S2, S5 and S16, after every event.
     mutating func check(_ hosts: [SimulatedHost], at time: TrueTime) {
         let changes = Self.changes(hosts)
         for index in histories.indices {
             histories[index].checkLeases(hosts, at: time)
             histories[index].noteRunning(hosts, index, changes: changes, at: time)
         }
+        if let violation: String = owners.check(hosts, at: time) { fail(violation) }
         guard needsActivityCheck else { return }
         needsActivityCheck = false
         if rivalry.changes != changes { rivalry = (changes, Self.hasRivals(hosts)) }

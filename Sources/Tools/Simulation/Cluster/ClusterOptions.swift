@@ -39,16 +39,8 @@ public struct ClusterOptions: Sendable {
     var losesUplinks: Bool = false
     /// Whether operators send their commands to any node, as requests.
     var sendsRequests: Bool = false
-    /// Whether the node that serves leads and wins splits, as in production; off for scenarios that place the leader.
-    public var prefersServingNodes: Bool {
-        get { !faults.ignoreWhoServes }
-        set { faults.ignoreWhoServes = !newValue }
-    }
-    /// Whether nodes use pledges and claims, as in production; off for scenarios about the end of a lease.
-    public var keepsWithoutLeader: Bool {
-        get { !faults.needsLeaderToKeep }
-        set { faults.needsLeaderToKeep = !newValue }
-    }
+    /// How slow and lossy the hardware is.
+    public var hardware: SimulatedHardware = SimulatedHardware()
     /// Mistakes to be found.
     package var faults: NodeFaults = NodeFaults()
     var agentFaults: RunEvidence.Faults = RunEvidence.Faults()

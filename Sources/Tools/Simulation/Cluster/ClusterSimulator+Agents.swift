@@ -9,7 +9,7 @@ import ReplicatedState
 extension ClusterSimulator {
     mutating func start(_ index: Int) {
         let host = hosts[index]
-        guard host.isPowered, host.isMember, host.agent == nil, !host.isTooOld else { return }
+        guard host.isPowered, host.isMember, host.agent == nil, !host.isTooOld, host.bootedAt <= now else { return }
         // An agent cannot record its new incarnation on a full disk; its service manager tries again.
         guard host.diskFullUntil <= now else { return queue.insert(.start(index), at: host.diskFullUntil) }
         host.disk.incarnation += 1
@@ -95,7 +95,9 @@ extension ClusterSimulator {
         guard host.wakesAtOnce < Self.mostWakesAtOnce else {
             return observer.fail("S10: \(host.id) wakes again and again for what is due: \(deadline)")
         }
-        if deadline <= host.clock.local(now) { feed(index, .tick) } else { armWake(index) }
+        guard deadline <= host.clock.local(now) else { return armWake(index) }
+        host.load.wakeUps += 1
+        feed(index, .tick)
     }
 
     /// How often an agent may have something to do at one moment: one that never ends would take a whole processor.
@@ -173,10 +175,7 @@ extension ClusterSimulator {
             case .dropAllVirtualIPs: dropAddresses(index)
             case .suspendVirtualIPs: suspendAddresses(index)
             case .serveClaims(let end): (hosts[index].claimsEnd, observer.needsActivityCheck) = (end, true)
-            case .probeAddresses(let resources):
-                let round = serviceNetwork.probe(resources, from: hosts[index], hosts, at: now)
-                if let violation: String = round.violation { observer.fail(violation) }
-                queue.insert(.tell(index, agent.core.incarnation, round.result), at: now + ServiceNetwork.answerTime)
+            case .probeAddresses(let resources): probeAddresses(resources, index)
             case .run(let operation): begin(operation, index)
             case .abortStop(let id): endOperation(index, hosts[index].disk.incarnation, id, .cancelled)
             case .cancel(let operation): cancel(operation, index)
@@ -247,6 +246,8 @@ extension ClusterSimulator {
 
     private mutating func send(_ index: Int, _ message: PeerMessage, to: NodeID) {
         guard let target = self.index(of: to), let session = hosts[target].agent?.core.incarnation else { return }
+        hosts[index].load.messages += 1
+        guard hosts[index].port.heartbeatsFrom <= now, hosts[target].port.heartbeatsFrom <= now else { return }
         let from = hosts[index].id
         if options.machines.isVerbose { note(index, "> n\(to.rawValue) \(ClusterText.describe(message))") }
         let copies = network.copies(from: from, to: to, random: &random)

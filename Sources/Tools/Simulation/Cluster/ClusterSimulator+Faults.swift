@@ -25,7 +25,9 @@ extension ClusterSimulator {
         guard let index = index(of: node), !hosts[index].isPowered, !hosts[index].isHeldDown else { return }
         hosts[index].isPowered = true
         hosts[index].poweredOnAt = now
-        queue.insert(.start(index), at: now)
+        hosts[index].bootedAt = now + options.hardware.bootTime.nanoseconds
+        hosts[index].port.hostBoots(at: hosts[index].bootedAt, options.hardware)
+        queue.insert(.start(index), at: hosts[index].bootedAt)
     }
 
     /// Kills an agent; what it ran goes on, and so does its lease.
@@ -170,6 +172,7 @@ extension ClusterSimulator {
             return "a probe is due"
         }
         if now < controllersRestAt { return "a controller is at work" }
+        if hosts.contains(where: { core.contains($0.id) && $0.port.serviceFrom > now }) { return "a port is blocked" }
         if now < hangsEndAt { return "an operation hangs" }
         if state.assignments.values.contains(where: { $0.restart == true && core.contains($0.node) }) {
             return "a restart is pending"

@@ -19,6 +19,7 @@ extension ClusterSimulator {
     public mutating func cutCarrier(of node: NodeID, for duration: Duration) {
         guard let index = index(of: node) else { return }
         hosts[index].noCarrierUntil = now + duration.nanoseconds
+        hosts[index].port.carrierReturns(at: hosts[index].noCarrierUntil, options.hardware)
         note(index, "has no carrier for \(duration.milliseconds) ms")
         queue.insert(.carrierChanges(index), at: now)
         queue.insert(.carrierChanges(index), at: hosts[index].noCarrierUntil)
@@ -150,8 +151,8 @@ extension ClusterOptions {
         var random: SeededGenerator = SeededGenerator(seed: seed ^ 0xD2A1_0027)
         if Int.random(in: 0..<3, using: &random) > 0 { addListener(serving: ["app", Self.copied]) }
         keepsDisksFull = true
-        reportsReadiness = seed >= 5_000_000_000
-        losesUplinks = seed >= 13_000_000_000
+        reportsReadiness = true
+        losesUplinks = true
         ordersClones = Bool.random(using: &random)
         if ordersClones { configuration.orderClones() }
     }

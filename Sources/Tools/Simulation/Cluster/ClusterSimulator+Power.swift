@@ -14,7 +14,11 @@ extension ClusterSimulator {
         fences += 1
         note(index, "asks the controller of n\(target.rawValue) to power incarnation \(incarnation) off")
         guard let victim = self.index(of: target) else { return }
-        let delay = fenceDelay(of: hosts[victim].controller)
+        hosts[index].load.bmcRequests += 1
+        let lag: TrueTime = hosts[victim].isPowered ? options.hardware.powerOffTime.nanoseconds : 0
+        // The power goes after half of the exchange with the BMC, and its lag.
+        let half: TrueTime = fenceDelay(of: hosts[victim].controller) / 2
+        let delay: TrueTime = half * 2 + lag
         let command = PowerCommand(
             asker: index,
             askerIncarnation: hosts[index].disk.incarnation,
@@ -23,7 +27,7 @@ extension ClusterSimulator {
             endsAt: now + delay
         )
         let routed: Bool = options.reachesBMCs(hosts[index].id)
-        queue.insert(routed ? .command(command) : .fenceEnds(command, worked: false, lies: false), at: now + delay / 2)
+        queue.insert(routed ? .command(command) : .fenceEnds(command, worked: false, lies: false), at: now + half + lag)
         controllersRestAt = max(controllersRestAt, now + delay)
         hosts[victim].isFencedUntil = max(hosts[victim].isFencedUntil, now + delay)
     }
@@ -104,6 +108,7 @@ extension ClusterSimulator {
     /// Reads the power of a node in its grace.
     mutating func readPower(_ index: Int, _ query: PowerQuery) {
         guard let target: SimulatedHost = self.index(of: query.node).map({ hosts[$0] }) else { return }
+        hosts[index].load.bmcRequests += 1
         let isSilent: Bool = target.controller.failsUntil > now || !options.reachesBMCs(hosts[index].id)
         let isOff: Bool? = isSilent ? nil : !target.isPowered
         let answer: Happening = .tell(index, hosts[index].disk.incarnation, .powerRead(query, isOff: isOff))
@@ -112,6 +117,7 @@ extension ClusterSimulator {
 
     /// Logs in to a controller of each node; one that lies answers like any other.
     mutating func checkControllers(_ index: Int, _ number: UInt64, _ checks: [FenceCheck]) {
+        hosts[index].load.bmcRequests += checks.count
         let isSilent = checks.contains { check in
             self.index(of: check.node).map { hosts[$0].controller.failsUntil > now } ?? true
         }

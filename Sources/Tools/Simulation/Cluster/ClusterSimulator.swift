@@ -62,7 +62,8 @@ public struct ClusterSimulator {
     let machines: [NodeID]
     let hosts: [SimulatedHost]
     var network = VirtualNetwork()
-    var serviceNetwork: ServiceNetwork = ServiceNetwork()
+    /// How many of 1,000 probes of an address are lost.
+    var lostProbes: Int
     /// How bad faults make the network, and until when, by kind.
     var disturbances: [FaultKind: (amount: Int, until: TrueTime)] = [:]
     var queue = EventQueue<Happening>()
@@ -104,6 +105,7 @@ public struct ClusterSimulator {
     public init(options: ClusterOptions, seed: UInt64) {
         self.options = options
         self.seed = seed
+        lostProbes = options.hardware.lostProbes
         var random = SeededGenerator(seed: seed)
         let voters = options.configuration.nodes.map(\.id)
         self.voters = voters

@@ -95,6 +95,10 @@ final class SimulatedHost {
     var isPowered = true
     /// When it was last powered on.
     var poweredOnAt: TrueTime = 0
+    /// When its last boot ends.
+    var bootedAt: TrueTime = 0
+    var port: SwitchPorts = SwitchPorts()
+    var load: AgentLoad = AgentLoad()
     /// nil while no agent runs.
     var agent: Agent?
     /// Until when the agent is paused, and since when.

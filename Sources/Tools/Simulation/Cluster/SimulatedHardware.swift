@@ -1,0 +1,39 @@
+import Primitives
+
+/// The delays and losses of healthy hardware, which last for a whole run.
+public struct SimulatedHardware: Sendable {
+    /// How long a BMC takes to cut the power after it has accepted the command.
+    public var powerOffTime: Duration = .zero
+    /// The time from power-on to the start of the agent.
+    public var bootTime: Duration = .zero
+    /// How long a switch port forwards nothing after its carrier has returned, as with spanning tree.
+    public var portDelay: Duration = .zero
+    /// How many of 1,000 probes of an address are lost.
+    public var lostProbes: Int = 0
+
+    /// Hardware without delays or losses.
+    public init() {}
+
+    init(seed: UInt64) {
+        var random: SeededGenerator = SeededGenerator(seed: seed ^ 0x4A2D_3A2E)
+        if random.hits(perMille: 250) { powerOffTime = .seconds(Int.random(in: 2...8, using: &random)) }
+        if random.hits(perMille: 100) { bootTime = .seconds(Int.random(in: 60...180, using: &random)) }
+        if random.hits(perMille: 125) { portDelay = .seconds(30) }
+        if random.hits(perMille: 500) { lostProbes = Int.random(in: 10...200, using: &random) }
+    }
+}
+
+/// When the switch ports of a host begin to forward.
+struct SwitchPorts: Sendable {
+    private(set) var heartbeatsFrom: TrueTime = 0
+    private(set) var serviceFrom: TrueTime = 0
+
+    mutating func hostBoots(at time: TrueTime, _ hardware: SimulatedHardware) {
+        heartbeatsFrom = time + hardware.portDelay.nanoseconds
+        serviceFrom = heartbeatsFrom
+    }
+
+    mutating func carrierReturns(at time: TrueTime, _ hardware: SimulatedHardware) {
+        if hardware.portDelay > .zero { serviceFrom = time + hardware.portDelay.nanoseconds }
+    }
+}

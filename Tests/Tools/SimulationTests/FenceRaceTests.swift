@@ -1,0 +1,46 @@
+import ClusterModel
+import Primitives
+import Simulation
+import Testing
+
+/// One order decides which half fences first.
+@Suite
+struct FenceRaceTests {
+    @Test(arguments: [2, 4], [4, 8])
+    func `The leader's half survives slow BMCs`(nodes: Int, seconds: Int) throws {
+        var site = try Site(nodes: nodes, onLeader: true) { $0.hardware.powerOffTime = .seconds(seconds) }
+        site.cluster.partition([[site.holder] + site.others.dropFirst(nodes / 2), Array(site.others.prefix(nodes / 2))])
+        #expect(try site.serves(on: site.holder, for: 25))
+        #expect(site.cluster.fences == nodes / 2)
+    }
+
+    @Test(arguments: [true, false])
+    func `A site's delay is the whole gap, whichever node leads`(onLeader: Bool) throws {
+        var site = try Site(nodes: 2, onLeader: onLeader) { $0.hardware.powerOffTime = .seconds(3) }
+        let index = Int(site.holder.rawValue) - 1
+        site.cluster.configure { $0.fenceDevices[index].delay = 5000 }
+        try site.run(1)
+        site.isolateAll()
+        #expect(try site.cluster.run(for: .seconds(7)) { $0.fences == 1 })
+        #expect(try site.serves(on: site.holder, for: 20))
+        #expect(site.cluster.fences == 1)
+    }
+
+    @Test(arguments: 1...3 as ClosedRange<UInt64>)
+    func `Equal random delays leave the default order in force`(seed: UInt64) throws {
+        var site = try Site(nodes: 2, onLeader: true, seed: seed) {
+            $0.hardware.powerOffTime = .seconds(8)
+            for index in 0..<2 { $0.configuration.fenceDevices[index].longestDelay = 10_000 }
+        }
+        site.isolateAll()
+        #expect(try site.serves(on: site.holder, for: 35))
+        #expect(site.cluster.fences == 1)
+    }
+
+    @Test
+    func `The second half does not wait for a node that is off`() throws {
+        var site = try Site(nodes: 2, onLeader: true)
+        site.cluster.powerOff(site.holder)
+        #expect(try site.cluster.run(for: .seconds(2)) { $0.fences == 1 })
+    }
+}
