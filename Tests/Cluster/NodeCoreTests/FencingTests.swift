@@ -129,8 +129,8 @@ struct QuorumFencingTests {
         state.configuration.resources = [Resource(name: "db", kind: .process(ProcessSpecification(command: ["/db"])))]
         state.configuration.resources[0].priority = Score(10)
         state.assignments["db"] = Assignment(node: n2, incarnation: 1, epoch: 1)
-        #expect(Half(targets: n2).fencing.priorityDelay(in: state) == .seconds(2))
-        #expect(Half(targets: n1).fencing.priorityDelay(in: state) == .zero)
+        #expect(FenceRace(targets: [n2], voters: [n1, n2], state: state, wallClock: 0).priorityDelay == .seconds(2))
+        #expect(FenceRace(targets: [n1], voters: [n1, n2], state: state, wallClock: 0).priorityDelay == .zero)
     }
 }
 

@@ -83,17 +83,13 @@ extension IntegrationTests {
             try cluster.waitForVoters(["ctl1", "ctl2"])
         }
 
-        /// Each could fence the other, and the serving node goes first.
+        /// Each could power the other off, and the one that leads is left alone with that for a while.
         private func cutLink(_ cluster: TestCluster) throws {
-            try cluster.haven("ctl1", "resource", "meta", "VirtualIP", "priority=1")
-            try cluster.haven("ctl1", "property", "set", "priority-fencing-delay=\(TestCluster.losingDelay)")
-            try cluster.waitForVoters(["ctl1", "ctl2"])
-            let status = try cluster.waitUntil("it is served", on: "ctl1") { $0.place(of: "VirtualIP") != nil }
-            let serving = try #require(status.place(of: "VirtualIP"))
-            let other = serving == "ctl1" ? "ctl2" : "ctl1"
+            let leader = try #require(cluster.status("ctl1")?.quorum.leader)
+            let other = leader == "ctl1" ? "ctl2" : "ctl1"
             let machine = try #require(try cluster.lab.host(other).firstProcess)
-            try cluster.lab.partition([[serving], [other]])
-            try cluster.waitUntilSaid(["Quorate: yes", "Votes: 1 of 1 heard, 1 needed"], by: serving)
+            try cluster.lab.partition([[leader], [other]])
+            try cluster.waitUntilSaid(["Quorate: yes", "Votes: 1 of 1 heard, 1 needed"], by: leader)
             #expect(!machine.isRunning)
             try cluster.lab.heal()
             try cluster.waitForVoters(["ctl1", "ctl2"])
@@ -192,36 +188,32 @@ extension IntegrationTests {
         private static let all = ["ctl1", "ctl2", "ctl3", "ctl4"]
 
         @Test
-        func `Of two halves the one that fences first goes on once the other is off, and neither without fencing`()
-            throws
+        func `Of two halves the one with the leader goes on once the other is off, and neither without fencing`() throws
         {
             let cluster = try TestCluster.current()
             try cluster.haven("ctl1", "cluster", "setup", "--start", "four", "ctl1", "ctl2", "ctl3", "ctl4")
             try cluster.waitForVoters(Self.all)
             try cluster.haven("ctl1", "property", "set", "stonith-enabled=false")
-            let leader = try #require(cluster.status("ctl1")?.quorum.leader)
-            let victims = Array(Self.all.filter { $0 != leader }.dropFirst())
-            let survivors = Self.all.filter { !victims.contains($0) }
-            try cluster.lab.partition([survivors, victims])
+            let (leader, others) = try cutIntoHalves(cluster)
             try cluster.waitUntilSaid(
                 ["Quorate: NO", TestCluster.half, "They cannot be powered off: stonith-enabled=false"],
-                byOneOf: survivors
+                by: leader
             )
             // The half without a leader has chosen a holder.
-            try cluster.waitUntilSaid([TestCluster.half], byOneOf: victims)
+            try cluster.wait("one of \(others) says that it is half") {
+                try others.contains { try cluster.quorumStatus($0).contains(TestCluster.half) }
+            }
             try cluster.lab.heal()
             try cluster.waitForVoters(Self.all)
 
             // The fence waits long enough to be seen.
-            try cluster.createOutlets(for: victims, "pcmk_delay_base=2s")
-            try cluster.createOutlets(for: survivors, "pcmk_delay_base=\(TestCluster.losingDelay)", named: "delayed")
+            try cluster.createOutlets(for: Self.all, "pcmk_delay_base=2s")
             try cluster.haven("ctl1", "property", "set", "stonith-enabled=true")
-            try cluster.waitForVoters(Self.all)
             let machines = try Self.all.map { ($0, try #require(try cluster.lab.host($0).firstProcess)) }
-            try cluster.lab.partition([survivors, victims])
+            let (second, victims) = try cutIntoHalves(cluster)
             let fencing = "\(victims.joined(separator: ", ")): being fenced"
-            try cluster.waitUntilSaid(["Quorate: NO", TestCluster.half, fencing], byOneOf: survivors)
-            for host in survivors { try cluster.waitUntilSaid(["Quorate: yes"], by: host) }
+            try cluster.waitUntilSaid(["Quorate: NO", TestCluster.half, fencing], by: second)
+            try cluster.waitUntilSaid(["Quorate: yes"], by: second)
             #expect(machines.filter { !$0.1.isRunning }.map(\.0) == victims)
             try cluster.lab.heal()
             try cluster.waitForVoters(Self.all)
@@ -234,8 +226,18 @@ extension IntegrationTests {
             let rest = Self.all.filter { $0 != leader }
             for host in [leader, rest[0]] { try cluster.lab.power(.off, host) }
             let others = Array(rest.dropFirst())
-            try cluster.waitUntilSaid([TestCluster.half], byOneOf: others)
+            try cluster.wait("one of \(others) says that it is half") {
+                try others.contains { try cluster.quorumStatus($0).contains(TestCluster.half) }
+            }
             for host in others { try cluster.waitUntilSaid(["Quorate: yes"], by: host) }
+        }
+
+        /// The leader with the lowest other node, which so have every right of way, and the rest.
+        private func cutIntoHalves(_ cluster: TestCluster) throws -> (leader: String, others: [String]) {
+            let leader = try #require(cluster.status("ctl1")?.quorum.leader)
+            let rest = Self.all.filter { $0 != leader }
+            try cluster.lab.partition([[leader, rest[0]], Array(rest.dropFirst())])
+            return (leader, Array(rest.dropFirst()))
         }
     }
 }
@@ -245,11 +247,6 @@ extension TestCluster {
     fileprivate static let half =
         "Only half of the voters are reachable: resources keep running, but nothing is started or moved."
 
-    /// The fence delay of the half that is to lose, longer than any wait here.
-    ///
-    /// The leader's own head start of 2 s can pass on a busy host; `ClusterQuorumTests` checks it in virtual time.
-    fileprivate static let losingDelay = "5m"
-
     /// The text of `haven quorum status`; empty while no agent answers.
     fileprivate func quorumStatus(_ host: String) throws -> String {
         try run(host, ["haven", "quorum", "status"]).output.text
@@ -258,17 +255,10 @@ extension TestCluster {
     /// Waits until `haven quorum status` on a node says all of this; returns the text.
     @discardableResult
     fileprivate func waitUntilSaid(_ parts: [String], by host: String) throws -> String {
-        try waitUntilSaid(parts, byOneOf: [host])
-    }
-
-    @discardableResult
-    fileprivate func waitUntilSaid(_ parts: [String], byOneOf hosts: [String]) throws -> String {
         var last = ""
-        try wait("\(hosts.joined(separator: " or ")) says \(parts), not:\n\(last)") {
-            try hosts.contains { host in
-                last = try quorumStatus(host)
-                return parts.allSatisfy { last.contains($0) }
-            }
+        try wait("\(host) says \(parts), not:\n\(last)") {
+            last = try quorumStatus(host)
+            return parts.allSatisfy { last.contains($0) }
         }
         return last
     }

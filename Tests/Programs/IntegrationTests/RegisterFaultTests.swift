@@ -176,16 +176,12 @@ extension IntegrationTests {
 
 extension TestCluster {
     /// Fence devices: the lab's own outlets.
-    func createOutlets(
-        for hosts: [String] = ["ctl1", "ctl2", "ctl3"],
-        _ parameter: String = "login_timeout=5",
-        named name: String = "outlets"
-    ) throws {
+    func createOutlets(for hosts: [String] = ["ctl1", "ctl2", "ctl3"], _ parameter: String = "login_timeout=5") throws {
         try haven(
             "ctl1",
             "stonith",
             "create",
-            name,
+            "outlets",
             "fence_lab_pdu",
             "ip=pdu",
             "password=@/etc/haven-lab/pdu.password",

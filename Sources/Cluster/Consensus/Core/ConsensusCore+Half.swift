@@ -6,8 +6,8 @@ struct HoldingState: Sendable {
     let since: Instant
     /// When the newest round of heartbeats was sent.
     var lastBeat: Instant
-    /// From when on it may ask for the other half to be powered off.
-    let fenceAfter: Instant
+    /// Whether its half has the lowest node ID.
+    let hasLowest: Bool
 }
 
 /// Half of a voter set (RULE 4.3-a): it renews the leases of what runs, orders nothing, and asks for the other half to be
@@ -17,10 +17,6 @@ struct HoldingState: Sendable {
 /// pre-vote; its voters promise a holder what they promise a leader. Any other quorum holds one of these voters or has
 /// proven them all dead.
 extension ConsensusCore {
-    /// How long the half with the leader is left alone with the power switches; twice that for the half that does not
-    /// hold the lowest node either.
-    static let fenceStagger = Duration.seconds(2)
-
     /// How long a voter that is heard has to hear nobody until the other half may shoot it: longer than an agent takes from
     /// its first heartbeat to the first that it hears, and shorter than a deaf node, which believes everybody dead, waits
     /// before it shoots a leader.
@@ -64,8 +60,7 @@ extension ConsensusCore {
             records[slot].lastAcknowledgement = clock
         }
         let hasLowest = quorum.sets.allSatisfy { $0.voters.first.map { election.votes.contains($0.node) } ?? true }
-        let stagger = hasLowest ? Self.fenceStagger : Self.fenceStagger * 2
-        holding = HoldingState(since: clock, lastBeat: clock, fenceAfter: clock + stagger)
+        holding = HoldingState(since: clock, lastBeat: clock, hasLowest: hasLowest)
         sendHeartbeats()
     }
 
@@ -147,15 +142,16 @@ extension ConsensusCore {
     // MARK: Proof
 
     /// The part of this half's wait before `Event.fenceForQuorum` that counts towards `fence-grace`.
-    ///
-    /// The rest must come on top of the grace, or both halves would fence at the same moment.
-    public var fenceWaitOverlap: Duration {
-        let targets: [PeerRecord] = records.filter { record in fenceNeed.contains { $0.node == record.id } }
-        guard let holding else { return targets.allSatisfy(isDeafToAll) ? Self.deafnessBeforeFence : .zero }
-        // The second stagger only separates two halves that both lack a leader.
-        guard targets.contains(where: { $0.said?.leader == $0.id }) else { return .zero }
-        return holding.fenceAfter - holding.since - Self.fenceStagger
+    public var fenceWaitOverlap: Duration { fenceTargets.allSatisfy(isDeafToAll) ? Self.deafnessBeforeFence : .zero }
+
+    /// Where this half stands in a fence race.
+    public var halfRank: HalfRank {
+        guard let holding else { return .leads }
+        if fenceTargets.contains(where: { $0.said?.leader == $0.id }) { return .facesLeader }
+        return holding.hasLowest ? .hasLowestNode : .last
     }
+
+    private var fenceTargets: [PeerRecord] { records.filter { record in fenceNeed.contains { $0.node == record.id } } }
 
     /// Asks for the other half to be powered off, or takes that back.
     mutating func reviewFenceNeed() {
@@ -169,7 +165,7 @@ extension ConsensusCore {
         if let leadership {
             guard !leadership.isQuorate, leadership.transfer == nil else { return [] }
         } else {
-            guard let holding, clock >= holding.fenceAfter else { return [] }
+            guard holding != nil else { return [] }
         }
         guard own.leaveBy == nil, takesPart, !isMeeting else { return [] }
         var half = NodeSet([id])

@@ -19,8 +19,6 @@ struct QuorumFencing: Sendable {
         case fencing([Voter])
     }
 
-    /// Covers the stagger of a half without the leader, and a slow BMC.
-    private static let leastHeadStart: Duration = .seconds(15)
     private static let answerPollInterval: Duration = .milliseconds(20)
 
     /// The voters that consensus needs proven dead.
@@ -190,30 +188,6 @@ struct QuorumFencing: Sendable {
         else { return command }
         let change: Change = .fenceConfirmed(node: node, incarnation: incarnation)
         return Command(change: change, request: confirmed.origin, proposedAt: command.proposedAt)
-    }
-
-    /// The half that runs resources of less total priority lets the other half fence first (`priority-fencing-delay`).
-    func priorityDelay(in state: ClusterState) -> Duration {
-        guard let delay: Milliseconds = state.configuration.properties.priorityFencingDelay else { return .zero }
-        var here: Int = 0
-        var there: Int = 0
-        for (resource, assignment) in state.assignments {
-            let priority: Int = Int(state.configuration.resource(named: resource)?.priority?.value ?? 0)
-            if isTarget(assignment.node) { there += priority } else { here += priority }
-        }
-        return there > here ? delay.duration : .zero
-    }
-
-    /// How much longer a half that cannot serve waits, so that the other half fences first despite its own delays.
-    ///
-    /// It is the same on every node, so two such halves keep their order.
-    static func headStart(in state: ClusterState, at wallClock: Int64) -> Duration {
-        let delays: [Int64] = state.configuration.voters.map { node in
-            var plan: FencingPlan = state.fencingPlan(for: node.id, at: wallClock)
-            plan.delay = state.configuration.properties.priorityFencingDelay?.duration ?? .zero
-            return plan.delayRange.upperBound
-        }
-        return leastHeadStart + .milliseconds(delays.max() ?? 0)
     }
 
     private mutating func fail(_ reason: String, now: Instant, into effects: inout [NodeEffect]) {

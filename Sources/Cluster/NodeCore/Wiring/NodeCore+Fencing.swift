@@ -10,8 +10,7 @@ extension NodeCore {
     mutating func fenceForQuorum(now: Instant, into effects: inout [NodeEffect]) {
         for target in quorumFencing.takeDueFences(halfAnsweredAt: consensus.halfAnsweredAt ?? now, now: now)
         where recovery?.isFencing(target.node, target.incarnation) != true {
-            var plan: FencingPlan = quorumFencingPlan(for: target.node, now: now)
-            if state.supportsGrace { plan = plan.withoutDelay }
+            let plan: FencingPlan = quorumFencingPlan(for: target.node, now: now).withoutDelay
             fences.executor.withdraw(target.node, into: &effects)
             fences.executor.run(target.node, target.incarnation, plan, forQuorum: true, into: &effects)
         }
@@ -19,14 +18,14 @@ extension NodeCore {
         let checks: [FenceCheck] = quorumFencing.targets.map {
             FenceCheck(node: $0.node, plan: quorumFencingPlan(for: $0.node, now: now))
         }
-        if state.supportsGrace, !faults.recovery.skipFenceGrace {
+        if !faults.recovery.skipFenceGrace {
             let grace: Duration = max(.zero, state.graceTimes.fence - consensus.fenceWaitOverlap)
-            let startup: Duration = state.configuration.properties.effectiveStartupFenceGrace.duration
+            let startup: Duration =
+                state.supportsGrace ? state.configuration.properties.effectiveStartupFenceGrace.duration : .zero
             let startupEnd: Instant = checks.map { absences.graceEnd(of: $0.node, in: state) }.max() ?? now
-            let headStart: Duration = settings.yields ? QuorumFencing.headStart(in: state, at: wallClock) : .zero
+            let turn: Duration = fenceRace.wait(rank: consensus.halfRank, canServe: !settings.yields)
             let waits: Bool = quorumFencing.waits(for: checks, now: now, into: &effects) { since, delay in
-                // Every wait is added to the stagger before `since`, which decides a fence race.
-                since + (since < startupEnd ? max(grace, startup) : grace) + delay + headStart
+                since + (since < startupEnd ? max(grace, startup) : grace) + delay + turn
             }
             if waits { return }
         }
@@ -128,9 +127,18 @@ extension NodeCore {
         }
     }
 
+    private var fenceRace: FenceRace {
+        FenceRace(
+            targets: quorumFencing.targets.map(\.node),
+            voters: consensus.voters,
+            state: state,
+            wallClock: wallClock
+        )
+    }
+
     private func quorumFencingPlan(for node: NodeID, now: Instant) -> FencingPlan {
         var plan: FencingPlan = state.fencingPlan(for: node, at: wallClock)
-        plan.delay = quorumFencing.priorityDelay(in: state)
+        plan.delay = fenceRace.priorityDelay
         return fences.breakingLoops(plan, of: node, state, now: now)
     }
 

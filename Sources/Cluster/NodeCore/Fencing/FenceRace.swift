@@ -1,0 +1,51 @@
+import ClusterModel
+import Consensus
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// Decides how long one half of an even split lets the other half go first (RULE 4.3-a).
+///
+/// A half that can serve precedes one that cannot. Between equals, the site's delays decide if they differ, and
+/// otherwise `HalfRank` does.
+struct FenceRace {
+    /// This half's share of `priority-fencing-delay`.
+    let priorityDelay: Duration
+    /// The site's delays before each half fences, in milliseconds; nil for a half that cannot fence the other.
+    private let ownDelay: ClosedRange<Int64>?
+    private let otherDelay: ClosedRange<Int64>?
+
+    init(targets: [NodeID], voters: [NodeID], state: ClusterState, wallClock: Int64) {
+        var lead: Int = 0
+        for (resource, assignment) in state.assignments {
+            let priority: Int = Int(state.configuration.resource(named: resource)?.priority?.value ?? 0)
+            lead += targets.contains(assignment.node) ? -priority : priority
+        }
+        let configured: Duration = state.configuration.properties.priorityFencingDelay?.duration ?? .zero
+        func delay(toFence nodes: [NodeID], adding extra: Duration) -> ClosedRange<Int64>? {
+            var (least, most): (Int64, Int64) = (0, 0)
+            for node in nodes {
+                var plan: FencingPlan = state.fencingPlan(for: node, at: wallClock)
+                guard FenceRefusal(node, plan: plan, state.configuration) == nil else { return nil }
+                plan.delay = extra
+                (least, most) = (max(least, plan.delayRange.lowerBound), max(most, plan.delayRange.upperBound))
+            }
+            return least...most
+        }
+        priorityDelay = lead < 0 ? configured : .zero
+        ownDelay = delay(toFence: targets, adding: priorityDelay)
+        otherDelay = delay(toFence: voters.filter { !targets.contains($0) }, adding: lead > 0 ? configured : .zero)
+    }
+
+    /// The wait in addition to the grace and the site's delays.
+    func wait(rank: HalfRank, canServe: Bool) -> Duration {
+        guard let ownDelay, let otherDelay else { return .zero }
+        // Random delays that are alike on both sides must not use up the gap.
+        let gap: Duration =
+            ownDelay == otherDelay
+            ? RecoveryLimits.fenceRaceGap + .milliseconds(ownDelay.upperBound - ownDelay.lowerBound) : .zero
+        let longest: Duration =
+            gap * HalfRank.last.rawValue + .milliseconds(max(ownDelay.upperBound, otherDelay.upperBound))
+        return gap * rank.rawValue + (canServe ? .zero : longest + RecoveryLimits.fenceRaceGap)
+    }
+}
