@@ -74,8 +74,10 @@ public struct QuorumSettings: Hashable, Sendable {
     public var usesPledges: Bool = false
     /// Whether this node extends its own lease with them; one that leaves does not.
     public var extendsLease: Bool = false
-    /// Whether it gives standing pledges when it leaves.
+    /// Whether it gives standing pledges when its leave ends the majority.
     public var pledgesOnLeave: Bool = false
+    /// The nodes whose departure is in the log, although they may still be heard.
+    public var departed: NodeSet = NodeSet()
     /// Whether `actsAlone` applies even though the two nodes have not met since this one started.
     public var startsAlone: Bool = false
     /// Whether `actsAlone` is postponed, because the silent peer still answers for a virtual IP.

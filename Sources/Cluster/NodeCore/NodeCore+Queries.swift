@@ -68,6 +68,8 @@ extension NodeCore {
     public var hasReplayedLog: Bool { knowsItsPeers || isPastStoredLog || claims.usesStoredState }
     /// The virtual IPs that this node serves without an instruction of a leader.
     public var claimedAddresses: Set<ResourceName> { claims.published.addresses }
+    /// What must happen before each virtual IP moves away from a lost node.
+    public var addressRules: AddressRules { recovery?.addressRules ?? addresses.rules }
 
     /// Whether the leader still plans as if a disturbed node kept its resources.
     public func isSpared(_ node: NodeID) -> Bool { recovery?.sparedNodes.contains(node) ?? false }

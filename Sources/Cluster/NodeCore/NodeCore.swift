@@ -1,7 +1,7 @@
 public import ClusterModel
 public import Consensus
 public import Primitives
-import Recovery
+public import Recovery
 public import ReplicatedState
 
 /// One node: consensus, the replicated state, the executor of its own resources and, while it leads, recovery.
@@ -65,6 +65,7 @@ public struct NodeCore: Sendable {
     var disk: DiskWatch = DiskWatch()
     var circumstances: CircumstanceTracker = CircumstanceTracker()
     var retention: VirtualIPRetention = VirtualIPRetention()
+    var addresses: HeldAddresses = HeldAddresses()
     var claims: AddressClaims = AddressClaims()
     var departure: Departure = Departure()
 
@@ -142,10 +143,18 @@ public struct NodeCore: Sendable {
     }
 
     /// Begins: the executor learns what to look for.
-    public mutating func start(now: Instant, wallClock: Int64, into effects: inout [NodeEffect]) {
+    ///
+    /// `inherited` are the addresses that an earlier agent has left answering.
+    public mutating func start(
+        inheriting inherited: [IPAddress: AddressRule] = [:],
+        now: Instant,
+        wallClock: Int64,
+        into effects: inout [NodeEffect]
+    ) {
         self.wallClock = wallClock
         guard levelGate.admitStart(into: &effects) else { return }
         restoreTimers(now: now)
+        if retainsAddresses { addresses.start(state, inheriting: inherited, now: now, into: &effects) }
         updateOwnStatus(now: now, into: &effects)
         updateQuorumSettings(now: now, into: &effects)
         applyGraceTimes(now: now, into: &effects)
@@ -166,7 +175,8 @@ public struct NodeCore: Sendable {
     ) {
         guard !levelGate.isTooOld else { return }
         self.wallClock = wallClock
-        if !claims.intercept(input, now: now, into: &effects) { route(input, now: now, into: &effects) }
+        reviewStall(now: now, into: &effects)
+        if !claims.intercept(input, now: now) { route(input, now: now, into: &effects) }
         finishInput(now: now, into: &effects)
     }
 
@@ -246,7 +256,7 @@ public struct NodeCore: Sendable {
     private mutating func updateDeadline() {
         let others: Instant? = .earliest(quorumFencing.deadline, fences.deadline, timers.deadline, disk.deadline)
         nextDeadline = .earliest(consensus.nextDeadline, recovery?.nextDeadline, executor.nextDeadline, others)
-        nextDeadline = .earlier(nextDeadline, claims.deadline)
+        nextDeadline = .earlier(nextDeadline, .earlier(claims.deadline, addresses.deadline))
     }
 
     private mutating func tick(now: Instant, into effects: inout [NodeEffect]) {
@@ -257,6 +267,7 @@ public struct NodeCore: Sendable {
             diskChanged(from: nil, now: now, into: &effects)
         }
         if let deadline = executor.nextDeadline, deadline <= now { execute(.tick, now: now, into: &effects) }
+        if executor.servesFrozenAddress { effects.append(.retain(until: now + state.graceTimes.noQuorumTimeout)) }
         if let deadline = recovery?.nextDeadline, deadline <= now { recover(.tick, now: now, into: &effects) }
         if let next = quorumFencing.deadline, next <= now { fenceForQuorum(now: now, into: &effects) }
     }

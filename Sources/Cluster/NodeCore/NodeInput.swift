@@ -134,8 +134,12 @@ public enum NodeEffect: Sendable {
     indirect case contacts([Node])
     /// Take every virtual IP of the cluster from this node's interfaces now.
     case dropAllVirtualIPs
-    /// Stop answering for every virtual IP, but leave it configured: a start with `resumes` or a drop follows.
-    case suspendVirtualIPs
+    /// Stop answering for every other virtual IP, but leave it configured: a start with `resumes` or a drop follows.
+    case suspendVirtualIPs(except: Set<IPAddress>)
+    /// The same for these addresses alone.
+    case silenceVirtualIPs(Set<IPAddress>)
+    /// The addresses that outlast the lease while they are held; the kernel must know before any later effect.
+    case addressRules([IPAddress: AddressRule])
     /// Until then virtual IPs stay configured and their connections open, even if the lease is over.
     case retain(until: Instant)
     /// There is no lease, but until then the virtual IPs answer that were started since it ended.
@@ -240,8 +244,8 @@ public enum NodeEvent: Hashable, Sendable {
     case branchLost(to: BranchMark)
     /// This node continues alone on a new branch, without a restart.
     case branchBegan
-    /// It serves a virtual IP without a quorum, because the other nodes are off or no other host answers for it.
-    case claimed(ResourceName, byPower: Bool)
+    /// It serves a virtual IP without a quorum, because no other host answers for it.
+    case claimed(ResourceName)
     /// It has removed such an address; `isYielded` if another host answers for it.
     case claimEnded(ResourceName, isYielded: Bool)
     /// Why the node cannot write its log and steps aside; nil when it takes part again.

@@ -80,18 +80,14 @@ public struct PartitionOutlook {
     /// Where units would serve without a leader.
     public var leaderlessPlaces: [ResourceName: NodeID] {
         var places: [ResourceName: NodeID] = [:]
-        let hasPowerEvidence: Bool = self.hasPowerEvidence
         for node in members {
             var running: Set<ResourceName> = Set(core.state.assignments.filter { $1.node == node }.keys)
             if standing == .minority {
                 var claims: Claims = Claims()
-                claims.sparesAll = hasPowerEvidence
-                claims.addresses = hasPowerEvidence ? running.filter(isClaimable) : claimable(on: node, beside: running)
+                claims.addresses = claimable(on: node, beside: running)
                 running = LeaseExpiry.survivors(of: running, on: node, in: core.state, claims: claims)
-                // A claim by the network ends with what its address needs.
-                if !hasPowerEvidence {
-                    running.subtract(claims.addresses.subtracting(claimable(on: node, beside: running)))
-                }
+                // A claim ends with what its address needs.
+                running.subtract(claims.addresses.subtracting(claimable(on: node, beside: running)))
             }
             for unit in running { places[unit] = node }
         }
@@ -137,14 +133,6 @@ public struct PartitionOutlook {
         }
     }
 
-    /// Whether the BMCs of all missing nodes would read "off"; of a node that is missing already, that is not known.
-    private var hasPowerEvidence: Bool {
-        loss.isPowerLoss && core.retainsAddresses && Claims.usesPower(in: core.state)
-            && core.state.configuration.nodes.map(\.id).allSatisfy {
-                members.contains($0) || loss.nodes.contains($0) && hasWorkingDevices($0)
-            }
-    }
-
     private func isClaimable(_ unit: ResourceName) -> Bool {
         core.state.configuration.resource(named: unit)?.isClaimable == true
     }
@@ -166,7 +154,14 @@ public struct PartitionOutlook {
     private func candidates(on node: NodeID, beside running: Set<ResourceName>) -> [ClaimPolicy.Candidate] {
         guard core.state.configuration.properties.lastNodeServes == true, core.retainsAddresses else { return [] }
         var policy: ClaimPolicy = ClaimPolicy()
-        policy.update(core, for: node, obstacles: core.reports[node]?.obstacles ?? [:], here: running)
+        policy.update(
+            core.state,
+            at: core.wallTime,
+            isInSafeMode: core.isInSafeMode,
+            for: node,
+            obstacles: core.reports[node]?.obstacles ?? [:],
+            here: running
+        )
         return policy.candidates.filter { isClaimable($0.name) }
     }
 }

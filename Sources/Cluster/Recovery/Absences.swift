@@ -14,18 +14,14 @@ public struct Absences: Sendable {
     private var last: Set<NodeID> = []
     /// -1 for a minority of the voters, 0 for half and 1 for a majority.
     private var share: Int = -1
-    /// The nodes that have held a lease since `since`; nil if no node makes claims.
-    private var leased: Set<NodeID>?
 
     /// Counts no node as absent until the first update.
     public init() {}
 
     /// Takes the nodes that are heard now, this one included.
-    public mutating func update(heard now: Set<NodeID>, leased: Set<NodeID>? = nil, voters: [NodeID], at time: Instant)
-    {
+    public mutating func update(heard now: Set<NodeID>, voters: [NodeID], at time: Instant) {
         let current: Int = (voters.count(where: now.contains) * 2 - voters.count).signum()
-        if since == nil || current > share && !now.isSubset(of: last) { (since, heard, self.leased) = (time, [], []) }
-        self.leased = leased?.union(self.leased ?? [])
+        if since == nil || current > share && !now.isSubset(of: last) { (since, heard) = (time, []) }
         heard.formUnion(now)
         for node in last.subtracting(now) { lostAt[node] = time }
         (share, last) = (current, now)
@@ -33,19 +29,6 @@ public struct Absences: Sendable {
 
     /// When the wait for an absent node began; nil if it has been heard since.
     func since(_ node: NodeID) -> Instant? { heard.contains(node) ? nil : since }
-
-    /// A node that may still serve virtual IPs, because it read the voters of this new quorum as off.
-    func possibleClaimant(besides leader: NodeID, electedAt: Instant, _ round: inout Round) -> NodeID? {
-        let (state, end): (ClusterState, Instant) = (
-            round.state, electedAt + RecoveryLimits.withClockError(Claims.readingLifetime)
-        )
-        guard round.now < end, let leased, Claims.usesPower(in: state) else { return nil }
-        let claimant: Node? = state.configuration.nodes.first {
-            $0.id != leader && $0.role.runsResources && !leased.contains($0.id) && state.mayRun($0.id)
-        }
-        if claimant != nil { round.wake(at: end) }
-        return claimant?.id
-    }
 
     /// How much of its grace a lost node had before this leader's branch began.
     func graceSpent(by node: NodeID, electedAt: Instant, in state: ClusterState) -> Duration {

@@ -19,13 +19,16 @@ public enum LeaseExpiry {
         executor.circumstances.clusterLevel = state.protocolLevel
         executor.prepare(state.graceTimes, retainsAddresses: true, now: .zero)
         _ = executor.take(state.configuration, state.version, now: .zero)
+        executor.addressRules = AddressRules(state, graph: executor.graph)
         _ = executor.takeLease(end, term: 1, now: .zero, into: &effects)
         for name in executor.names { executor.cells[name]?.phase = running.contains(name) ? .running : .stopped }
         for time in [end, end + state.graceTimes.noQuorumTimeout] {
             _ = executor.expireTimers(now: time, into: &effects)
         }
         return running.filter { name in
-            executor.cells[name].map { $0.resource.isAddress ? claims.addresses.contains(name) : !$0.isVoid } ?? false
+            guard let cell: ResourceCell = executor.cells[name] else { return false }
+            return cell.resource.isAddress
+                ? claims.addresses.contains(name) || executor.outlastsLease(name) : !cell.isVoid
         }
     }
 }

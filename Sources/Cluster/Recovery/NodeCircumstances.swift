@@ -30,6 +30,9 @@ public struct NodeCircumstances: Hashable, Sendable {
     /// Its faults and its readiness.
     public var health: HealthReport?
 
+    /// See `NodeReport.silentAddresses`.
+    public var silentAddresses: [ResourceName: Epoch] = [:]
+
     /// Nothing is known yet.
     public init() {}
 
@@ -44,6 +47,7 @@ public struct NodeCircumstances: Hashable, Sendable {
         report.drainedThrough = drainedThrough
         report.diskDelay = diskDelay
         report.health = health
+        report.silentAddresses = silentAddresses.isEmpty ? nil : silentAddresses
         report.hears = hears.isEmpty ? nil : hears
     }
 }

@@ -30,7 +30,7 @@ extension NodeExecutor {
         assert(names.count == cells.count, "a resource is missing from passes and reports")
         assert(!cells.values.contains(where: \.runsClosedEpoch) || faults.ignoreEpoch, "a stopped epoch runs again")
         assert(
-            lease.isHeld || !cells.values.contains(where: \.claimsAddress) || faults.ignoreLeaseEnd,
+            lease.isHeld || !cells.contains { $1.claimsAddress && !outlastsLease($0) } || faults.ignoreLeaseEnd,
             "an address is neither suspended nor being stopped without a lease"
         )
     }

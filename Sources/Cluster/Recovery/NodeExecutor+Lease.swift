@@ -1,6 +1,6 @@
 import ClusterModel
 import Placement
-import Primitives
+public import Primitives
 import ReplicatedState
 
 /// The node's lease: while it holds, orders count; when it ends, so does everything that is recovered by its end.
@@ -39,7 +39,27 @@ extension NodeExecutor {
         suspendAddresses(since: end, now: now, into: &effects)
         for name in names where cells[name]?.phase == .found { cells[name]?.adoptableUntil = end + lease.retention }
         voidUnlessKept(into: &effects)
-        guard lease.hasOverrun, configuration?.properties.withoutQuorum != .freeze else { return }
+        if lease.hasOverrun { reviewAfterOverrun() }
+    }
+
+    /// Continues the lease after a stall that consensus has bridged, and checks what the guard may have ended meanwhile.
+    public mutating func bridgeStall(until end: Instant, now: Instant) {
+        let gap: (killedLeased: Bool, overran: Bool) = lease.bridge(until: end, now: now)
+        guard let configuration, let graph else { return }
+        for name in names where cells[name]?.phase == .running {
+            if cells[name]?.resource.isAddress == true {
+                cells[name]?.isCheckDue = true
+            } else if gap.killedLeased, configuration.requirement(of: name, in: graph) == .lease {
+                cells[name]?.reviewAfterGuard()
+            }
+        }
+        if gap.overran { reviewAfterOverrun() }
+        cellDeadline = now
+    }
+
+    /// The guard applies `no-quorum-policy` for an agent that has stalled past its timeout.
+    private mutating func reviewAfterOverrun() {
+        guard !freezesWithoutQuorum else { return }
         for name in names where !isFrozen(name) && (needsLease(name) || cells[name]?.resource.copy?.promoted != nil) {
             cells[name]?.reviewAfterGuard()
         }
@@ -99,6 +119,7 @@ extension NodeExecutor {
             guard let cell = cells[name] else { continue }
             let mayStay: Bool =
                 switch configuration.requirement(of: name, in: graph) {
+                case _ where outlastsLease(name): awaitsQuorum || isFrozen(name)
                 // An address that has not been probed yet may turn out to be suspended.
                 case _ where cell.resource.isAddress:
                     (lease.isRetaining || isFrozen(name)) && (cell.isSuspended || cell.phase == .unprobed)

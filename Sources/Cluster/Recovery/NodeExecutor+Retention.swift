@@ -25,7 +25,37 @@ extension NodeExecutor {
         // An agent that has stalled has yet to hear of the claims that other nodes have made meanwhile.
         let listens: Bool = configuration?.properties.lastNodeServes == true && now - end > ExecutorLimits.claimWait
         let until: Instant? = listens ? now + ExecutorLimits.claimWait : nil
-        for name in names where lease.isRetaining || isFrozen(name) { cells[name]?.suspendAddress(until: until) }
+        for name in names where lease.isRetaining ? !outlastsLease(name) : isFrozen(name) || outlastsLease(name) {
+            cells[name]?.suspendAddress(until: until)
+        }
+    }
+
+    /// Whether a unit is a serving address that no leader moves without a fence.
+    func outlastsLease(_ name: ResourceName) -> Bool {
+        addressRules[name] == .fence
+            && cells[name].map { $0.phase == .running && !$0.isSuspended && !$0.isVoid } == true
+    }
+
+    var servesWithoutLease: Bool { !claims.addresses.isEmpty || names.contains(where: outlastsLease) }
+
+    /// The addresses that the end of a lease does not suspend.
+    public var unsuspendedAddresses: Set<IPAddress> {
+        Set(names.filter(outlastsLease).compactMap { cells[$0]?.resource.virtualAddress })
+    }
+
+    /// Whether an address is served without a lease, and `no-quorum-policy` will not stop it.
+    public var servesFrozenAddress: Bool {
+        !lease.isHeld && names.contains { outlastsLease($0) && (freezesWithoutQuorum || isFrozen($0)) }
+    }
+
+    /// Takes new rules; without a lease, an address that has lost the fence rule falls silent.
+    mutating func take(_ rules: AddressRules, into effects: inout [ExecutorEffect]) {
+        let ended: [ResourceName] = names.filter { outlastsLease($0) && rules[$0] != .fence }
+        addressRules = rules
+        guard !lease.isHeld, !ended.isEmpty else { return }
+        effects.append(.suspendVirtualIPs)
+        for name in ended { cells[name]?.suspendAddress(until: nil) }
+        voidUnlessKept(into: &effects)
     }
 
     /// Another node may have the addresses by now: removes those that are still suspended, and stops their dependents.
@@ -34,7 +64,7 @@ extension NodeExecutor {
     mutating func endRetention(into effects: inout [ExecutorEffect]) {
         lease.endRetention()
         if isReturning, !leaving { return }
-        if !lease.isHeld, claims.addresses.isEmpty { effects.append(.dropAllVirtualIPs) }
+        if !lease.isHeld, !servesWithoutLease { effects.append(.dropAllVirtualIPs) }
         let suspended: [ResourceName] = names.filter { cells[$0]?.isSuspended == true && !isFrozen($0) }
         let ended: Set<ResourceName> = Precedence.reached(from: suspended) {
             graph?.mandatoryFollowers(of: $0, on: node) ?? []

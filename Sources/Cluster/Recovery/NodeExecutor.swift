@@ -49,6 +49,8 @@ public struct NodeExecutor: Sendable {
     var lease: NodeLease = NodeLease()
     @Indirect var circumstances: NodeCircumstances = NodeCircumstances()
     var claims: Claims = Claims()
+    var addressRules: AddressRules = AddressRules()
+    var addressesInUse: Set<ResourceName> = []
     var sheets: SheetGate
     var permitWaits: PermitWaits = PermitWaits()
     /// Whether the former agent left its resources running, and no leader has taken charge since.
@@ -97,7 +99,7 @@ public struct NodeExecutor: Sendable {
             changed = take(configuration, version, now: now) || changed
             if !lease.isHeld {
                 // Unless the kernel silences what an earlier agent left, it must be gone before a lease lets it be reached.
-                if !lease.isRetaining, !isReturning, claims.addresses.isEmpty { effects.append(.dropAllVirtualIPs) }
+                if !lease.isRetaining, !isReturning, !servesWithoutLease { effects.append(.dropAllVirtualIPs) }
                 voidUnlessKept(into: &effects)
             }
         case .probeRequests(let requests):
@@ -110,6 +112,9 @@ public struct NodeExecutor: Sendable {
             changed = takeExit(of: resource, startedBy: start, reason: reason, now: now, into: &effects) || changed
         case .touched(let resource): changed = lookAgain(at: resource) || changed
         case .claims(let new): changed = take(new, into: &effects)
+        case .addresses(let rules, let inUse):
+            (addressesInUse, changed) = (inUse, true)
+            take(rules, into: &effects)
         case .applied(let index):
             changed = changed || index > applied
             applied = max(applied, index)
@@ -163,7 +168,7 @@ public struct NodeExecutor: Sendable {
     /// Whether something may still run under a definition that the configuration has replaced.
     public var needsFormerDefinition: Bool { redefined.contains { cells[$0.name]?.mayRun(unlike: $0) == true } }
 
-    private var freezesWithoutQuorum: Bool { configuration?.properties.withoutQuorum == .freeze || claims.sparesAll }
+    var freezesWithoutQuorum: Bool { configuration?.properties.withoutQuorum == .freeze }
 
     /// Whether the node has probed all that its first lease would revive; below protocol level 4, everything.
     ///

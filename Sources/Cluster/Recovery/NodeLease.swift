@@ -94,6 +94,14 @@ struct NodeLease: Sendable {
         return end
     }
 
+    /// Extends a lease that has lapsed, and returns which of the guard's deadlines have passed.
+    mutating func bridge(until end: Instant, now: Instant) -> (killedLeased: Bool, overran: Bool) {
+        assert(hasLapsed(at: now), "a stall is bridged although the lease has not lapsed")
+        let gap: Duration = now - (grant?.until ?? now)
+        grant?.until = end
+        return (gap >= times.killDelay, gap >= times.noQuorumTimeout)
+    }
+
     /// For `RecoveryFaults.ignoreLeaseEnd`: drops the lease and starts no timer.
     mutating func forget() { grant = nil }
 

@@ -101,6 +101,9 @@ public enum ExecutorInput: Sendable {
     case lease(until: Instant?, term: Term)
     /// A configuration was applied.
     indirect case configuration(ClusterConfiguration, version: ConfigurationVersion)
+    /// The rules in force, and the resources whose address another resource may still have; passed before the
+    /// configuration that they belong to.
+    case addresses(AddressRules, inUse: Set<ResourceName>)
     /// What a probe of many resources at once found; those not named are probed one by one.
     case probeFinished([ResourceName: Bool])
     /// The requested probes changed; passed before the configuration that they belong to.

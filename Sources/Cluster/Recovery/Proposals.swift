@@ -17,6 +17,7 @@ struct Proposals {
         case fenceEnded(NodeID)
         case fenceCancelled(NodeID)
         case policyAcknowledged(ConfigurationVersion)
+        case addressRecords(AddressRecords)
         case failure(ResourceName, Epoch, Int)
         case cleanup(ResourceName, NodeID)
         case moveEnded(ResourceName)

@@ -71,15 +71,19 @@ extension RecoveryCore {
             // A copy goes on without a lease, and its node may not know that it is none any more.
             return untilProvenOff(node, assignment.incarnation, &round)
         }
+        guard let beyond: Duration = timeBeyondLease(of: resource, assignment, round.state) else {
+            return untilProvenOff(node, assignment.incarnation, &round)
+        }
         switch configuration.requirement(of: resource, in: graph) {
-        case .nothing: return nil
+        case .nothing where beyond == .zero: return nil
         case .lease where faults.skipLeaseWait: return nil
         case .fencing where faults.skipFence: return nil
         case .lease where round.state.mayBeFrozen(assignment) && !isAddress(resource, configuration):
             return untilProvenOff(node, assignment.incarnation, &round)
-        case .lease:
+        case .lease, .nothing:
             guard let leaseOverAt else { return nodes[node]?.unprovenLease(of: node, &round) ?? .waitsForLease(node) }
             var over = max(leaseOverAt + (faults.forgetGrace ? .zero : grace), recoverByLeaseAt)
+            let silentAt: Instant = over + RecoveryLimits.withClockError(beyond)
             // Where a watchdog is the last to end it, it has its time from the end of the lease on.
             if !graph.groups.isIndependentAddress(resource) {
                 let times: GraceTimes = round.state.longestGraceTimes
@@ -90,6 +94,7 @@ extension RecoveryCore {
                 let spent: Duration = absences.graceSpent(by: node, electedAt: recoverByLeaseAt, in: round.state)
                 if !faults.forgetKillDelay { over = over + RecoveryLimits.withClockError(delay) - spent }
             }
+            over = max(over, silentAt)
             guard round.now < over else { return nil }
             round.wake(at: over)
             return .waitsForLease(node)

@@ -293,6 +293,7 @@ extension RecoveryCore {
         _ graph: ColocationGraph,
         _ state: ClusterState
     ) -> BlockReason? {
+        if let former: ResourceName = addressesInUse[resource] { return .waitsForResource(former) }
         if let astray = stray(of: resource, state) { return failedProbe(of: resource, on: astray) ?? .strays(astray) }
         if state.mustStayStopped(resource), let double = state.strays?[resource]?.double {
             return .multipleActive(double.node)

@@ -26,8 +26,11 @@ extension RecoveryCore {
             var kept: Set<ResourceName> = []
             for unit in graph.namesInOrder {
                 guard let assignment: Assignment = state.assignments[unit], assignment.node == node else { continue }
+                let answers: Bool =
+                    timeBeyondLease(of: unit, assignment, state) != .zero
+                    && activity(of: unit, assignment, &round) != nil
                 let stays: Bool =
-                    !withdrawals.contains(unit, assignment) && outlastsLease(unit, graph, state)
+                    !withdrawals.contains(unit, assignment) && (answers || outlastsLease(unit, graph, state))
                     && graph.mandatoryPrimaries(of: unit, on: node, in: state).allSatisfy(kept.contains)
                 if stays { kept.insert(unit) }
                 input.current[unit] = stays ? CurrentPlace(node: node, active: true) : nil

@@ -14,7 +14,6 @@ extension RecoveryCore {
     mutating func surveyProbes(_ round: inout Round) {
         let state: ClusterState = round.state
         guard state.probesDecide else { return }
-        round.claimant = absences.possibleClaimant(besides: leader, electedAt: recoverByLeaseAt, &round)
         let online: [(node: Node, view: NodeView)] = state.configuration.nodes.compactMap { node in
             isHeard(node.id, state) && !isBeingFenced(node.id, state) ? nodes[node.id].map { (node, $0) } : nil
         }
@@ -187,7 +186,6 @@ extension RecoveryCore {
 
     /// Why a unit must not be assigned yet.
     func probeObstacle(to unit: ResourceName, _ round: Round) -> BlockReason? {
-        if let node = round.claimant, isAddress(unit, round.state.configuration) { return .waitsForLease(node) }
         if survey.isQuiet { return nil }
         if let reason: BlockReason = survey.obstacle(to: unit), !faults.startBeforeProbes { return reason }
         // Any instance of a clone counts, because it may use up `clone-max` or `promoted-max`.

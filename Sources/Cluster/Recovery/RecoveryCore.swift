@@ -53,6 +53,10 @@ public struct RecoveryCore: Sendable {
     var startOrder: [ResourceName] = []
     /// See `ClusterConfiguration.servingResources`.
     var servingResources: Set<ResourceName> = []
+    /// The rules that follow from the applied configuration.
+    public private(set) var addressRules: AddressRules = AddressRules()
+    /// See `ClusterState.addressesInUse`.
+    var addressesInUse: [ResourceName: ResourceName] = [:]
     /// The situation that `plan` was made for, before obstacles were waived.
     @Indirect var situation: PlacementInput?
     var banRetries: BanRetries = BanRetries()
@@ -118,6 +122,8 @@ public struct RecoveryCore: Sendable {
         switch input {
         case .applied(let state):
             let isFirst: Bool = if case nil = self.state { true } else { false }
+            if state.protocolLevel != self.state?.protocolLevel { graphVersion = nil }
+            addressesInUse = state.addressesInUse
             self.state = state
             if isFirst {
                 inheritedEpoch = state.lastEpoch
@@ -169,6 +175,7 @@ public struct RecoveryCore: Sendable {
         decideFences(&round)
         noteAddresses(&round)
         acknowledgePolicy(&round)
+        recordAddresses(&round)
         surveyProbes(&round)
         round.adoptable = adoptionCandidates(&round)
         proposeAdoptions(&round)
@@ -210,6 +217,7 @@ public struct RecoveryCore: Sendable {
         guard graphVersion != state.version else { return }
         graph = ColocationGraph(state.configuration)
         sequence = StartSequence(state.configuration)
+        addressRules = AddressRules(state, graph: graph)
         startOrder = graph?.namesInOrder ?? []
         if let sequence { startOrder.sort { sequence.rank(of: $0) < sequence.rank(of: $1) } }
         servingResources = state.configuration.servingResources
@@ -251,8 +259,6 @@ struct Round {
     var standing: Standing?
     /// What a restarted agent may still adopt: it counts as running, and is left where it is.
     var adoptable: Set<ResourceName> = []
-    /// A node that may serve virtual IPs without an assignment.
-    var claimant: NodeID?
     /// What each node found running and must stop.
     var unwanted: [NodeID: [ResourceName]] = [:]
     /// What runs and is left where it is, until it is known where its prerequisites run.

@@ -42,6 +42,9 @@ package struct RecoveryFaults: Hashable, Sendable {
     /// A node check without a result counts as passed.
     @Planted package var trustPendingChecks: Bool
 
+    /// The fence rule of an address is dropped before its holder knows of the change.
+    @Planted package var changeRuleAtOnce: Bool
+
     /// None.
     package init() {}
 }

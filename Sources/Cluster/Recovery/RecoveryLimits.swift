@@ -44,6 +44,8 @@ public enum RecoveryLimits {
     public static let heardElsewherePatience = Duration.seconds(7)
     /// How long a half of an even split lets the half before it fence, unless the site has delays of its own.
     public static let fenceRaceGap: Duration = .seconds(10)
+    /// How long the kernel answers beyond the lease for an address with the rule `silence`.
+    public static let toleratedPause: Duration = .milliseconds(3200)
     /// The pause before a failed fence is repeated; doubled with each failure.
     public static let fencePause = Duration.seconds(5)
     /// The longest such pause.

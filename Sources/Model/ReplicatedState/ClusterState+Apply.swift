@@ -62,6 +62,7 @@ extension ClusterState {
         case .fenceCancelled(let node, let incarnation, let reason):
             cancelFence(of: node, incarnation, reason: reason, at: command.proposedAt)
         case .policyAcknowledged(let known): if formerPolicy?.version == known { formerPolicy = nil }
+        case .addressRecords(let records): update(records)
         case .stopAll: stopped = incarnations
         case .stopAllEnded: stopped = nil
         case .stopAllLeavingResources: stopAllLeavingResources()
@@ -134,6 +135,7 @@ extension ClusterState {
         let former = configuration
         configuration = wanted
         noteRedefinitions(since: former)
+        noteFormerAddresses(since: former)
         configuration.beginDrains(at: command.proposedAt)
         forgetFenceHosts(changedSince: former)
         endStandbyLimits(since: former)

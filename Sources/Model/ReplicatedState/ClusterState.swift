@@ -80,6 +80,8 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var systemUUIDs: [NodeID: String]?
     /// Replaced settings that a node with resources may still be using; nil for none.
     public var formerPolicy: FormerPolicy?
+    /// The virtual IPs, by name, that their holders may serve without a lease until a fence; nil for none.
+    public var fencedAddresses: [ResourceName]?
     /// The requested probes; nil before the first.
     public var probes: ProbeLedger?
 
@@ -142,6 +144,8 @@ public struct Assignment: Hashable, Codable, Sendable {
     public var redefined: Bool?
     /// Whether it was found running and is taken over without a restart; nil for no.
     public var adopted: Bool?
+    /// The addresses of its earlier definitions that the node may still have; nil for none.
+    public var formerAddresses: [IPAddress]?
 
     /// States all three.
     public init(node: NodeID, incarnation: Incarnation, epoch: Epoch) {

@@ -124,6 +124,8 @@ public enum Change: Hashable, Codable, Sendable {
     case fenceCancelled(node: NodeID, incarnation: Incarnation, reason: String)
     /// Records that every node with resources has applied that version of the configuration.
     case policyAcknowledged(ConfigurationVersion)
+    /// Updates what holders of virtual IPs may be relying on.
+    case addressRecords(AddressRecords)
     /// Probes these resources, or (nil) all, again on every node.
     case refresh([ResourceName]?)
     /// Assigns units to the nodes on which probes found them, if the configuration still has that version.
@@ -153,6 +155,7 @@ extension Change {
     /// The lowest level of a cluster in whose log this entry may stand.
     public var level: UInt8 {
         switch self {
+        case .addressRecords: AddressRecords.protocolLevel
         case .systemUUIDs: 5
         case .fenceCancelled, .policyAcknowledged, .refresh, .adoptFound, .stopAllLeavingResources: 4
         case .addresses, .drain, .restart, .adopt, .fenceHosts: 3

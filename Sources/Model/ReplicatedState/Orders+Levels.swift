@@ -1,8 +1,10 @@
 extension NodeReport {
     /// The report as it is sent in a session of that protocol level.
     public func limited(to level: UInt8) -> NodeReport {
-        guard level < 5 else { return self }
+        guard level < 6 else { return self }
         var report: NodeReport = self
+        report.silentAddresses = nil
+        guard level < 5 else { return report }
         report.devices?.systemUUID = nil
         guard level < 4 else { return report }
         (report.diskDelay, report.probes, report.health) = (nil, nil, nil)

@@ -112,6 +112,8 @@ public struct NodeReport: Hashable, Codable, Sendable {
     public var probes: ProbeProgress?
     /// Its faults and its readiness; nil below protocol level 4.
     public var health: HealthReport?
+    /// The virtual IPs of unheard nodes that do not answer its probes, with their epochs; nil for none.
+    public var silentAddresses: [ResourceName: Epoch]?
 
     /// Whether no probe is unanswered.
     public var hasProbedAll: Bool { probed && probes?.pending.isEmpty != false }

@@ -2,6 +2,7 @@ internal import CLinux
 public import LinuxIO
 internal import Netlink
 public import Primitives
+public import Recovery
 internal import Supervision
 import Synchronization
 
@@ -12,6 +13,8 @@ import Synchronization
 public final class AddressKeeper: Sendable {
     private let kernel: KernelSide
     private let worker: Worker<Nudge>
+    /// The addresses that an earlier agent has left answering, which stay held.
+    public let inherited: [IPAddress: AddressRule]
 
     /// What the renewing thread is told; all else it looks up.
     private enum Nudge { case look }
@@ -23,7 +26,7 @@ public final class AddressKeeper: Sendable {
     /// The longest time between two checks that the tables are intact.
     static let checkInterval: Duration = .milliseconds(100)
 
-    /// Opens the kernel's side, with nothing held, in the calling thread's network namespace.
+    /// Opens the kernel's side, with only `inherited` held, in the calling thread's network namespace.
     ///
     /// - Parameters:
     ///   - realtimePriority: That of the renewing thread, where the machine allows it; nil asks for none.
@@ -34,12 +37,16 @@ public final class AddressKeeper: Sendable {
         remark: @escaping @Sendable (String) -> Void = { _ in }
     ) throws(SystemError) {
         let kernel: KernelSide
-        do throws(SystemError) { kernel = KernelSide(try AddressLease(), remark: remark) } catch {
+        do throws(SystemError) {
+            kernel = KernelSide(try AddressLease(overtime: RecoveryLimits.toleratedPause), remark: remark)
+        } catch {
             // Tables of an earlier agent would never be renewed, and would keep every virtual IP silent here.
             try? AddressLease.removeTables()
             throw error
         }
         self.kernel = kernel
+        let exempt: LeaseExemptions = kernel.change { $0.exempt }
+        inherited = exempt.all.reduce(into: [:]) { $0[$1] = exempt.untimed.contains($1) ? .fence : .silence }
         // One nudge stands for all that follow it until it is seen.
         worker = try Worker(name: "address-lease", limit: 1, isVital: true) { loop in
             if let realtimePriority { try? Scheduling.becomeRealtime(priority: realtimePriority) }
@@ -53,6 +60,7 @@ public final class AddressKeeper: Sendable {
     public func renew(until end: Instant?) {
         let matters = kernel.change { wish in
             wish.end = end
+            wish.lastEnd = end ?? wish.lastEnd
             return !wish.held.isEmpty
         }
         if matters { nudge() }
@@ -80,11 +88,28 @@ public final class AddressKeeper: Sendable {
         if isNew { nudge() }
     }
 
-    /// Nothing is held any more, from now on; returns at once.
-    public func releaseAll() {
+    /// Sets which addresses outlast the lease.
+    ///
+    /// It waits for the kernel if a held address loses the fence rule, because the node is about to acknowledge that.
+    public func setRules(_ rules: [IPAddress: AddressRule]) throws(SystemError) {
+        let exempt: LeaseExemptions = LeaseExemptions(
+            extended: Set(rules.filter { $1 == .silence }.keys),
+            untimed: Set(rules.filter { $1 == .fence }.keys)
+        )
+        let mustWait: Bool = kernel.change { wish in
+            let ended: Set<IPAddress> = exchange(&wish.exempt, with: exempt).untimed.subtracting(exempt.untimed)
+            wish.version += 1
+            return !ended.isDisjoint(with: wish.held.union(wish.lingering))
+        }
+        nudge()
+        if mustWait { try kernel.write() }
+    }
+
+    /// Nothing else is held any more, from now on; returns at once.
+    public func releaseAll(except kept: Set<IPAddress> = []) {
         kernel.change { wish in
-            wish.lingering.formUnion(wish.held)
-            wish.held = []
+            wish.lingering.formUnion(wish.held.subtracting(kept))
+            wish.held.formIntersection(kept)
             wish.version += 1
         }
         nudge()
@@ -124,7 +149,7 @@ public final class AddressKeeper: Sendable {
     }
 
     /// Lets this node answer for it no more; it stays silent should it still be on an interface.
-    func silence(_ address: IPAddress) {
+    public func silence(_ address: IPAddress) {
         kernel.change { wish in
             wish.held.remove(address)
             wish.lingering.insert(address)
@@ -155,7 +180,11 @@ public final class AddressKeeper: Sendable {
     /// Whether this node may answer for the address now.
     func holds(_ address: IPAddress) -> Bool {
         let now = Clock.monotonic()
-        return kernel.change { wish in wish.held.contains(address) && wish.end.map { $0 > now } ?? false }
+        return kernel.change { wish in
+            guard wish.held.contains(address) else { return false }
+            if wish.exempt.extended.contains(address) { return now < wish.lastEnd + RecoveryLimits.toleratedPause }
+            return wish.exempt.untimed.contains(address) || wish.end.map { $0 > now } == true
+        }
     }
 }
 
@@ -163,6 +192,9 @@ public final class AddressKeeper: Sendable {
 private final class KernelSide: Sendable {
     struct Wish {
         var end: Instant?
+        /// The last `end` that was not nil.
+        var lastEnd: Instant = .zero
+        var exempt: LeaseExemptions
         var known: Set<IPAddress> = []
         var held: Set<IPAddress> = []
         /// Not held any more, but perhaps still on an interface.
@@ -181,11 +213,13 @@ private final class KernelSide: Sendable {
         var rebuilds = 0
     }
 
-    private let wish = Mutex(Wish())
+    private let wish: Mutex<Wish>
     private let kernel: Mutex<Kernel>
     private let remark: @Sendable (String) -> Void
 
     init(_ lease: consuming AddressLease, remark: @escaping @Sendable (String) -> Void) {
+        let exempt: LeaseExemptions = lease.exempt
+        wish = Mutex(Wish(exempt: exempt, held: exempt.all))
         kernel = Mutex(Kernel(lease: lease))
         self.remark = remark
     }
@@ -204,6 +238,7 @@ private final class KernelSide: Sendable {
             // Read under the kernel's lock: a later write never tells an older wish.
             let wish = change { $0 }
             guard !wish.hasEnded else { return false }
+            kernel.lease.exempt = wish.exempt
             let silent = wish.known.union(wish.lingering)
             do throws(SystemError) {
                 let isHeld = try kernel.lease.write(

@@ -115,7 +115,7 @@ final class AddressOperations {
     ///
     /// A process that was frozen for a while continues without knowing that its lease is over.
     func isActive(_ entry: HeldAddress) -> Bool {
-        gate.count == entry.drops && keeper?.holds(entry.virtual.address) ?? true
+        keeper?.holds(entry.virtual.address) ?? (gate.count == entry.drops)
     }
 
     /// Records that a link was down, gone or without carrier.
@@ -273,7 +273,7 @@ final class AddressOperations {
     ) throws(SystemError) -> Bool {
         if virtual.address.family == .v4 { network.keepSecondaries(on: binding.link) }
         try network.add(binding.address, snapshot.settings(for: virtual, at: binding, allVirtual: allVirtual))
-        if gate.count == drops { return true }
+        if gate.count == drops || keeper?.holds(virtual.address) == true { return true }
         try withdraw(virtual.address)
         return false
     }
@@ -325,7 +325,7 @@ final class AddressOperations {
             if !resumes { return abortStart(name, outcome(of: error, entry.virtual)) }
         }
         tracker?.hold(address, link: entry.link.index, tickles: !resumes) { [gate, keeper, drops = entry.drops] in
-            gate.count == drops && keeper?.holds(address) ?? true
+            keeper?.holds(address) ?? (gate.count == drops)
         }
         watchForConflicts(name, entry, after: ConflictProbes.firstDelay)
         if entry.virtual.repeatsAnnouncements { repeatAnnouncement(entry) }

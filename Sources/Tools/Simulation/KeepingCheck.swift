@@ -19,7 +19,7 @@ struct KeepingCheck {
     static let address: ResourceName = "lone-ip"
     /// Longer than the retention, so that `no-quorum-policy` would have applied.
     private static let observation: Duration = .seconds(20)
-    /// How long the BMCs or probes may take to justify a claim, with the slowest profile.
+    /// How long probes may take to justify a claim, with the slowest profile.
     private static let claimTime: Duration = .seconds(8)
 
     private let holder: SimulatedHost
@@ -63,10 +63,7 @@ struct KeepingCheck {
             try expectAddress(&simulator)
         case .pairSplits: return try expectSurvivor(&simulator)
         case .othersLosePower:
-            let readsPower: Bool =
-                Claims.usesPower(in: state) && simulator.options.reachesBMCs(holder.id)
-                && !others.contains { state.fencingPlan(for: $0.id, at: 0).isEmpty }
-            guard isLastNode || readsPower else { return }
+            guard isLastNode else { return }
             for host in others {
                 host.isHeldDown = true
                 simulator.powerOff(host.id)
@@ -86,6 +83,12 @@ struct KeepingCheck {
     private func expectSurvivor(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         guard others.count == 1, state.configuration.fenceDevices.allSatisfy({ $0.longestDelay == nil }) else { return }
         let start: TrueTime = simulator.now
+        // Only safety allows for clocks that are 10% off, which would use up the margin of the slowest BMCs.
+        for (index, host) in simulator.hosts.enumerated() {
+            host.clock.setRate(0, at: start)
+            host.wakeAt = nil
+            simulator.armWake(index)
+        }
         simulator.partition([[holder.id], others.map(\.id)])
         try simulator.run(for: Self.observation * 2)
         guard (others + [holder]).allSatisfy({ !$0.isPowered || $0.poweredOnAt > start }) else { return }

@@ -2,6 +2,7 @@ import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
+import Recovery
 
 /// Mistakes in keeping resources without a leader.
 extension PlantedBug {
@@ -27,7 +28,23 @@ extension PlantedBug {
             world: .clusterStory(nodes: 3, fencing: false, claimantHangsAndMeetsQuorum),
             expected: ["S16"]
         ),
+        PlantedBug(
+            name: "the fence rule ends before the holder knows",
+            seeds: 5,
+            mistake: .recovery { $0.recovery.changeRuleAtOnce = true },
+            world: .clusterStory(nodes: 3, holderMissesChangeOfRule),
+            expected: ["S1"]
+        ),
     ]
+
+    private static func holderMissesChangeOfRule(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        try simulator.run(for: .seconds(4))
+        let holders: [NodeID] = simulator.answering(for: "front")
+        simulator.partition([holders, simulator.voters.filter { !holders.contains($0) }])
+        try simulator.run(for: .seconds(2))
+        simulator.configure { $0.colocations = [] }
+        try simulator.run(for: .seconds(3))
+    }
 
     private static func claimantHangsAndMeetsQuorum(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         try simulator.run(for: .seconds(4))

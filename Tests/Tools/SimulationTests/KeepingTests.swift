@@ -7,7 +7,7 @@ import Testing
 @testable import NodeCore
 @testable import Simulation
 
-/// A healthy node keeps serving without a leader: by pledges, by the BMCs, and with `last-node-serves`.
+/// A healthy node keeps serving without a leader: by pledges, and with `last-node-serves`.
 @Suite
 struct KeepingTests {
     @Test(arguments: [2, 3, 4, 5], [true, false])
@@ -27,14 +27,12 @@ struct KeepingTests {
         #expect(site.cluster.leader == nil && site.stopped.isEmpty)
     }
 
-    @Test(arguments: [true, false])
-    func `After a clean leave the last node serves, and voters that boot unheard need a confirmation`(
-        secondCrashes: Bool
-    ) throws {
+    @Test
+    func `After two clean leaves the last node serves, and voters that boot unheard need a confirmation`() throws {
         var site = try Site.unfenced(nodes: 3)
         site.cluster.leave(site.others[0])
         #expect(try site.serves(on: site.holder, for: 3))
-        if secondCrashes { site.cluster.killAgent(site.others[1]) } else { site.cluster.leave(site.others[1]) }
+        site.cluster.leave(site.others[1])
         #expect(try site.serves(on: site.holder, for: 20))
         site.isolateHolder()
         for node in site.others { site.cluster.startAgent(node) }
@@ -54,29 +52,6 @@ struct KeepingTests {
         try site.run(4)
         site.cluster.powerOff(site.holder)
         #expect(try site.takeover(of: "vip") < 0.8)
-    }
-
-    @Test(arguments: [true, false])
-    func `A node keeps everything while the BMCs of the others read off, and only then`(readable: Bool) throws {
-        var site = try Site()
-        site.cluster.setController(of: site.others[0], fails: !readable)
-        for node in site.others { site.cluster.powerOff(node) }
-        try site.run(1)
-        #expect(try site.serves(on: readable ? site.holder : nil, for: 20))
-        #expect(site.stopped.contains("solo") != readable)
-        site.cluster.powerOn(site.others[0])
-        if readable { #expect(try site.serves(on: site.holder, for: 12)) }
-    }
-
-    @Test
-    func `Voters that boot unheard wait out the readings`() throws {
-        var site = try Site { $0.configuration.colocations = [] }
-        for node in site.others { site.cluster.powerOff(node) }
-        try site.run(2.2)
-        try #require(site.cluster.answering(for: "vip") == [site.holder])
-        site.isolateHolder()
-        for node in site.others { site.cluster.powerOn(node) }
-        #expect((5...10).contains(try site.takeover(of: "vip")))
     }
 
     @Test(arguments: [true, false])
@@ -113,12 +88,12 @@ struct KeepingTests {
         site.isolateAll()
         try site.run(1)
         #expect(try site.serves(on: site.holder, for: 18))
-        site.cluster.pause(site.holder, for: .seconds(2))
-        try site.run(1.2)
+        site.cluster.pause(site.holder, for: .seconds(5))
+        try site.run(4.4)
         #expect(try site.serves(on: site.others[0], for: 5))
         site.cluster.heal()
         site.cluster.partition([[site.others[0]], [site.holder, site.others[1]]])
-        try site.run(6)
+        try site.run(9)
         let owner = try #require(site.cluster.state.assignments["vip"]?.node)
         #expect(try site.serves(on: owner, for: 5) && owner != site.others[0])
     }
@@ -225,12 +200,12 @@ struct KeepingTests {
             $0.configuration.properties.lastNodeServes = true
         }
         if hangs {
-            site.cluster.pause(site.holder, for: .seconds(4))
+            site.cluster.pause(site.holder, for: .seconds(5))
         } else {
             site.isolateAll()
-            site.cluster.cutCarrier(of: site.holder, for: .seconds(4))
+            site.cluster.cutCarrier(of: site.holder, for: .seconds(5))
         }
-        try site.run(3.99)
+        try site.run(4.99)
         site.cluster.heal()
         #expect(try site.serves(on: site.others[0], for: 15))
         #expect(site.cluster.state.assignments["vip"]?.node == site.others[0])

@@ -26,8 +26,6 @@ struct SurvivalTests {
         var options = ClusterOptions(ClusterOptions.example(nodes: nodes))
         // A lost node must not return.
         options.bootDelay = 100_000_000_000...100_000_000_000
-        // Clock errors of 10% over the fence grace would use up most of the leader's head start.
-        options.machines.clockErrorPercent = 0
         setup.apply(to: &options.configuration)
         var cluster = ClusterSimulator(options: options, seed: 1)
         try cluster.run(for: .seconds(8))

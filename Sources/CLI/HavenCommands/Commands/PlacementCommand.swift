@@ -44,7 +44,14 @@ struct PlacementCommand: AgentCommand {
             let terms = candidate.terms.isEmpty ? "" : " - \(candidate.terms.joined(separator: ", "))"
             lines.append("  \(candidate.node): \(candidate.score)\(terms)")
         }
+        if let rule: String = view.movesAfter.flatMap({ addressRules[$0] }) { lines.append(rule) }
         lines += (view.copies ?? []).map(text)
         return lines.joined(separator: "\n")
     }
+
+    private static let addressRules: [String: String] = [
+        "fence": "It fails over after a fence; its holder serves until then, or until no-quorum-policy applies.",
+        "silence": "It fails over after silence on its network; its holder serves through a 3 s pause of the agent.",
+        "lease": "It fails over after the lease; its holder falls silent when that ends.",
+    ]
 }

@@ -20,7 +20,7 @@ extension ConsensusCore {
         endHolding()
         if currentRole != .follower, !faults.leaveAndVote { becomeFollower(term: currentTerm, leader: nil) }
         let pledges: Bool = settings.pledgesOnLeave && takesPart && !isNewcomer && votingNodes.contains(id)
-        if pledges, settings.eligible.count > 2 { outbox.writes.pledges = lease.given.leave(records) }
+        if pledges, leaveEndsMajority { outbox.writes.pledges = lease.given.leave(records) }
         own.hasLeft = true
         // A departure that a slow disk keeps from being announced is a crash to the others.
         let waitsForDisk: Bool = settings.usesPledges && own.storageWorks
@@ -28,6 +28,12 @@ extension ConsensusCore {
         endLease()
         saveDeaths()
         outbox.endsIncarnation = true
+    }
+
+    /// One of two voters keeps its lease without a pledge.
+    private var leaveEndsMajority: Bool {
+        let staying: NodeSet = NodeSet(records.filter { $0.isHeard && !settings.departed.contains($0.id) }.map(\.id))
+        return quorum.sets.contains { $0.count > 2 && staying.intersection($0.nodes).count * 2 <= $0.count }
     }
 
     /// The end of this incarnation is on the disk.

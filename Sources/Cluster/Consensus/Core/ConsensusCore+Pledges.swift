@@ -42,6 +42,20 @@ extension ConsensusCore {
         emit(.leaseChanged(end))
     }
 
+    /// Continues a lease that has run out during a stall, if no quorum can have proven its end; returns the new end.
+    ///
+    /// It must precede the first input after the stall: every quorum then includes this node, which has reported
+    /// nothing since, or a voter whose standing pledge arrived while the lease was valid.
+    public mutating func bridgeStall(now: Instant) -> Instant? {
+        guard settings.extendsLease, mayPledge, !own.denied.contains(id), let current: Instant = lease.end,
+            clock < current, current <= now,
+            lease.received.cover(quorum, records, upTo: now + timing.lease) == now + timing.lease
+        else { return nil }
+        lease.given.record(id, until: now + timing.leaseCeiling)
+        lease.end = now + timing.lease
+        return lease.end
+    }
+
     /// Runs before each round of heartbeats.
     mutating func reviewPledges() {
         extendLease()

@@ -23,9 +23,8 @@ public struct PartitionQuorum: Sendable {
             holdsByHalf: settings.holdsByHalf,
             faults: core.quorum.faults
         )
-        let pledged: [NodeID] = settings.pledgesOnLeave ? core.voters.filter { core.state(of: $0) == .left } : []
         decides = quorum.isReached(by: members)
-        holdsLeases = quorum.isHeld(by: members.union(NodeSet(pledged)))
+        holdsLeases = quorum.isHeld(by: members)
         unproven = quorum.unproven(besides: members)
         actsAlone = settings.actsAlone && quorum.isOneOfTwo
     }

@@ -1,10 +1,9 @@
 import ClusterModel
-import Consensus
 import Primitives
 import Recovery
 import ReplicatedState
 
-/// Serves virtual IPs while no quorum exists, on the evidence of their network or of the other nodes' BMCs.
+/// Serves virtual IPs while no quorum exists, on the evidence of their network (`last-node-serves`).
 ///
 /// A claim ends when the executor starts or stops its address, so a returning leader adopts or removes it like any
 /// address that a probe has found. See "Claims" in docs/internals/safety.md.
@@ -32,7 +31,7 @@ struct AddressClaims: Sendable {
         var operation: UInt64?
     }
 
-    /// How long the kernel serves claims without a renewal; no longer than the first lease that may follow.
+    /// How long the kernel serves claims without a renewal, apart from the tolerated pause.
     private static let lifetime: Duration = .milliseconds(360)
     /// The interval of monitors, and the pause after a failure.
     private static let monitorInterval: Duration = .seconds(1)
@@ -49,40 +48,34 @@ struct AddressClaims: Sendable {
     /// Whether the stored state is served, although no leader has confirmed it.
     private(set) var usesStoredState: Bool = false
     private(set) var peer: PeerEvidence = .unknown
+    /// The addresses of unheard holders that do not answer, for the leader.
+    private(set) var silent: [ResourceName: Epoch] = [:]
     private var claims: [ResourceName: Claim] = [:]
     private var pausedUntil: [ResourceName: Instant] = [:]
     private var network: NetworkEvidence = NetworkEvidence()
-    private var power: PowerEvidence = PowerEvidence()
     private var outage: Outage?
     private var quorumSince: Instant?
     /// Until when the kernel serves the claims; nil while it does so under the node's lease.
     private var kernelEnd: Instant?
     private var nextOperation: UInt64 = Claims.firstOperation
 
-    static func arePossible(on core: NodeCore) -> Bool {
-        core.retainsAddresses
-            && (core.state.configuration.properties.lastNodeServes == true
-                || core.consensus.leaseEnd == nil && core.consensus.leaseTerm > 0 && Claims.usesPower(in: core.state))
-    }
+    /// The addresses that another host answered for in the last probe.
+    var answered: Set<ResourceName> { network.answered }
+
+    /// Whether the agent has stalled for so long that another node may serve by now.
+    func hasLapsed(at now: Instant) -> Bool { kernelEnd.map { $0 <= now } == true && !claims.isEmpty }
 
     /// Whether claims can serve all resources, and no fence depends on half of the voters keeping its leases.
-    static func replaceLease(on core: NodeCore) -> Bool {
-        let configuration: ClusterConfiguration = core.state.configuration
-        return configuration.properties.lastNodeServes == true && core.retainsAddresses
+    static func replaceLease(in configuration: ClusterConfiguration) -> Bool {
+        configuration.properties.lastNodeServes == true
             && configuration.fenceDevices.isEmpty && configuration.properties.watchdog == nil
             && configuration.resources.allSatisfy { $0.isClaimable && $0.requires != .fencing }
     }
 
     /// Sees each input first; returns whether it concerns only the claims.
-    mutating func intercept(_ input: NodeInput, now: Instant, into effects: inout [NodeEffect]) -> Bool {
-        if let kernelEnd, kernelEnd <= now, !claims.isEmpty {
-            // The agent has stalled, and another node may serve by now.
-            effects.append(.suspendVirtualIPs)
-            observe(.suspendVirtualIPs, now: now)
-        }
+    mutating func intercept(_ input: NodeInput, now: Instant) -> Bool {
         switch input {
         case .addressesProbed(let answers): network.take(answers, now: now)
-        case .powerRead(let query, let isOff): guard power.take(query, isOff: isOff) else { return false }
         case .operationEnded(let name, let operation, let outcome) where operation >= Claims.firstOperation:
             guard claims[name]?.operation == operation else { return true }
             claims[name]?.operation = nil
@@ -108,51 +101,41 @@ struct AddressClaims: Sendable {
     }
 
     /// Starts, renews and ends claims; returns the inputs for the executor.
-    mutating func review(_ core: NodeCore, now: Instant, into effects: inout [NodeEffect]) -> [ExecutorInput] {
-        let local: LocalPresence = LocalPresence(core.executor)
+    mutating func review(_ facts: ClaimFacts, now: Instant, into effects: inout [NodeEffect]) -> [ExecutorInput] {
+        let local: LocalPresence = facts.local
         deadline = now + NetworkEvidence.probeInterval
         // The end of a lease reaches the executor and the kernel in two steps.
-        guard local.holdsLease == (core.consensus.leaseEnd != nil) else { return [] }
-        if core.consensus.hearsQuorum(at: now) {
+        guard local.holdsLease == facts.hasLease else { return [] }
+        if facts.hearsQuorum {
             if outage.take() != nil || quorumSince == nil { quorumSince = now }
         } else if outage == nil {
-            outage = Outage(since: now, isSinceStart: core.consensus.leaseTerm == 0)
+            outage = Outage(since: now, isSinceStart: !facts.hasHadLease)
         }
         let isOver: Bool =
-            core.departure.hasBegun || outage == nil && now >= (quorumSince ?? now) + Self.handoverTimeout
+            facts.isLeaving || outage == nil && now >= (quorumSince ?? now) + Self.handoverTimeout
         pausedUntil = pausedUntil.filter { $0.value > now }
-        for (name, claim) in claims where core.state.configuration.resource(named: name)?.kind != claim.resource.kind {
+        for (name, claim) in claims where facts.state.configuration.resource(named: name)?.kind != claim.resource.kind {
             pausedUntil[name] = now + Self.monitorInterval
         }
-        let byNetwork: Set<ResourceName> = chooseByNetwork(core, local, now: now, into: &effects)
-        let byPower: Set<ResourceName> = chooseByPower(core, local, now: now, into: &effects)
-        let wanted: Set<ResourceName> = isOver ? [] : byNetwork.union(byPower).subtracting(pausedUntil.keys)
+        let chosen: Set<ResourceName> = choose(facts, now: now, into: &effects)
+        let wanted: Set<ResourceName> = isOver ? [] : chosen.subtracting(pausedUntil.keys)
         for name in claims.keys.sorted() where !wanted.contains(name) {
             effects.append(.event(.claimEnded(name, isYielded: network.answered.contains(name))))
             if let claim: Claim = claims.removeValue(forKey: name) { run(.stop, claim.resource, into: &effects) }
         }
-        if local.holdsLease || wanted.isEmpty {
-            kernelEnd = nil
-        } else {
-            let end: Instant = min(
-                now + Self.lifetime,
-                wanted.isSubset(of: byNetwork) ? now + Self.lifetime : power.end ?? now
-            )
-            kernelEnd = end
-            effects += [.retain(until: end + core.state.graceTimes.noQuorumTimeout), .serveClaims(until: end)]
-        }
-        for resource in core.state.configuration.resources where wanted.contains(resource.name) {
-            if claims[resource.name] == nil {
-                effects.append(.event(.claimed(resource.name, byPower: !byNetwork.contains(resource.name))))
-            }
+        renew(wanted, facts, now: now, into: &effects)
+        for resource in facts.state.configuration.resources where wanted.contains(resource.name) {
+            if claims[resource.name] == nil { effects.append(.event(.claimed(resource.name))) }
             serve(resource, resumes: local.suspended.contains(resource.name), now: now, into: &effects)
         }
         let before: Claims = published
-        (published.addresses, published.sparesAll) = (wanted, power.end != nil && !local.holdsLease)
+        published.addresses = wanted
+        assert(Set(claims.keys) == wanted, "a claim is not published")
         if published != before { effects.append(.changed) }
-        if claims.isEmpty, outage == nil, !(core.consensus.lacksGrants && local.holdsLease) {
-            (network, power) = (NetworkEvidence(), PowerEvidence())
-            if !core.consensus.lacksGrants { deadline = nil }
+        silent = facts.unattended.filter { network.isSilent($0.key, now: now) }
+        if !needsProbes(facts) {
+            network = NetworkEvidence()
+            if !facts.lacksGrants { deadline = nil }
         }
         // Its probe makes a taken address known to the next leader.
         let unreported: [ResourceName] = wanted.intersection(local.absent).filter { claims[$0]?.operation == nil }
@@ -160,54 +143,52 @@ struct AddressClaims: Sendable {
         return (published == before ? [] : [.claims(published)]) + unreported.map { .touched($0) }
     }
 
-    private mutating func chooseByNetwork(
-        _ core: NodeCore,
-        _ local: LocalPresence,
+    /// Probes begin before the lease ends, so that their result is there when it does.
+    private func needsProbes(_ facts: ClaimFacts) -> Bool {
+        outage != nil || facts.lacksGrants && facts.hasLease || !claims.isEmpty || facts.isLingering
+            || !facts.unattended.isEmpty
+    }
+
+    private mutating func renew(
+        _ wanted: Set<ResourceName>,
+        _ facts: ClaimFacts,
+        now: Instant,
+        into effects: inout [NodeEffect]
+    ) {
+        kernelEnd = nil
+        guard !facts.hasLease, !wanted.isEmpty || facts.isLingering else { return }
+        let end: Instant = now + Self.lifetime * (facts.faults.claimForever ? 1000 : 1)
+        kernelEnd = end + (wanted.isSubset(of: facts.extended) ? RecoveryLimits.toleratedPause : .zero)
+        if !wanted.isEmpty { effects.append(.retain(until: end + facts.state.graceTimes.noQuorumTimeout)) }
+        effects.append(.serveClaims(until: end))
+    }
+
+    private mutating func choose(
+        _ facts: ClaimFacts,
         now: Instant,
         into effects: inout [NodeEffect]
     ) -> Set<ResourceName> {
-        let configuration: ClusterConfiguration = core.state.configuration
+        let configuration: ClusterConfiguration = facts.state.configuration
         peer = .unknown
-        guard configuration.properties.lastNodeServes == true, !core.consensus.isNewcomer,
-            outage != nil || local.holdsLease || !claims.isEmpty
-        else { return [] }
+        guard configuration.properties.lastNodeServes == true, !facts.isLearner, needsProbes(facts) else { return [] }
         deadline = network.probe(configuration, now: now, into: &effects)
         let waited: Duration = now - (outage?.since ?? now)
         if waited >= Self.replayWait, !exchange(&usesStoredState, with: true) { effects.append(.changed) }
         // The new branch waits out the kill delay for the peer's resources, which counts towards the wait.
-        let recovers: Bool = core.state.assignments.values.contains { $0.node != core.id }
-        let later: Duration = recovers ? min(core.state.graceTimes.killDelay, Self.peerWait / 2) : .zero
+        let recovers: Bool = facts.state.assignments.values.contains { $0.node != facts.node }
+        let later: Duration = recovers ? min(facts.state.graceTimes.killDelay, Self.peerWait / 2) : .zero
         // A promoted instance could be stale, and addresses alone need no branch.
         let startsAlone: Bool =
             waited + later >= Self.peerWait && configuration.resources.contains { !$0.isAddress }
             && configuration.clones?.contains { $0.promoted != nil } != true
-        let grace: Duration = core.state.graceTimes.branchGrace(in: configuration)
+        let grace: Duration = facts.state.graceTimes.branchGrace(in: configuration)
         if outage != nil, network.wasAnswered(within: grace, now: now) {
             if configuration.isPairWithoutFencing { peer = .serving }
         } else if startsAlone {
             peer = .absent
         }
         let answering: Set<ResourceName> = Set(claims.filter { $0.value.nextMonitor != nil }.keys)
-        return network.choose(core, local, claimed: answering, outage: outage, now: now)
-    }
-
-    private mutating func chooseByPower(
-        _ core: NodeCore,
-        _ local: LocalPresence,
-        now: Instant,
-        into effects: inout [NodeEffect]
-    ) -> Set<ResourceName> {
-        let own: Set<ResourceName> = Set(core.state.assignments.filter { $0.value.node == core.id }.keys)
-        if local.awaitsQuorum, outage != nil || !claims.isEmpty, !own.isEmpty, Claims.usesPower(in: core.state) {
-            power.review(core, now: now, into: &effects)
-        } else if power.end ?? now <= now {
-            power = PowerEvidence()
-        }
-        guard power.end != nil else { return [] }
-        return own.intersection(local.suspended).subtracting(network.answered).filter {
-            core.state.configuration.resource(named: $0)?.isClaimable == true
-                && (outage != nil || claims[$0]?.nextMonitor != nil)
-        }
+        return network.choose(facts, claimed: answering, outage: outage, now: now)
     }
 
     private mutating func serve(_ resource: Resource, resumes: Bool, now: Instant, into effects: inout [NodeEffect]) {
@@ -230,21 +211,5 @@ struct AddressClaims: Sendable {
         operation.resumes = resumes && kind == .start
         nextOperation += 1
         effects.append(.run(operation))
-    }
-}
-
-extension ConsensusCore {
-    /// Whether this node leads with a quorum, or has just heard a leader that claims one.
-    fileprivate func hearsQuorum(at now: Instant) -> Bool {
-        if role == .leader { return decides(at: now) }
-        guard let leader: NodeID = announcedLeader, case .alive? = state(of: leader) else { return false }
-        return leader != self.leader || isQuorate
-    }
-}
-
-extension Resource {
-    /// Whether it is a virtual IP, and not on `lo`, from which the guard removes it without a lease.
-    var isClaimable: Bool {
-        if case .virtualIP(let virtual) = kind { virtual.interface != "lo" } else { false }
     }
 }

@@ -19,9 +19,15 @@ struct ClaimPolicy: Sendable {
     private(set) var candidates: [Candidate] = []
     private var input: PlacementInput?
 
-    mutating func update(_ core: NodeCore, for own: NodeID, obstacles: [ResourceName: String], here: Set<ResourceName>)
-    {
-        let configuration: ClusterConfiguration = core.state.configuration
+    mutating func update(
+        _ state: ClusterState,
+        at time: WallTime,
+        isInSafeMode: Bool,
+        for own: NodeID,
+        obstacles: [ResourceName: String],
+        here: Set<ResourceName>
+    ) {
+        let configuration: ClusterConfiguration = state.configuration
         var nodes: [NodeID: NodeAvailability] = [:]
         for node in configuration.nodes {
             nodes[node.id] = node.id == own && node.role.runsResources ? .available : .unavailable(.lost)
@@ -30,35 +36,27 @@ struct ClaimPolicy: Sendable {
             uniqueKeysWithValues: here.map { ($0, CurrentPlace(node: own, active: true)) }
         )
         var new: PlacementInput = PlacementInput(
-            of: core.state,
+            of: state,
             nodes: nodes,
             current: current,
             leader: nil,
-            at: core.wallTime
+            at: time
         )
         new.obstacles = obstacles.mapValues { [own: $0] }
         guard exchange(&input, with: new) != new else { return }
         let graph: ColocationGraph = ColocationGraph(configuration)
         let plan: PlacementPlan? =
-            core.isInSafeMode ? nil : PlacementPlan(for: new, graph, StartSequence(configuration))
+            isInSafeMode ? nil : PlacementPlan(for: new, graph, StartSequence(configuration))
         func isPlaced(_ unit: ResourceName) -> Bool { plan.map { $0.node(of: unit) == own } ?? here.contains(unit) }
         let addresses: Set<ResourceName> = Set(configuration.resources.filter(\.isAddress).map(\.name))
-        let orders: [OrderConstraint] = configuration.mandatoryStartOrders
-        func primaries(of unit: ResourceName) -> [ResourceName] {
-            graph.mandatoryPrimaries(of: unit, on: own, isThere: here.contains)
-                + orders.filter { $0.then == unit }.flatMap { configuration.firsts(of: $0, on: own) }
-        }
+        let ties: AddressTies = AddressTies(configuration, graph, on: own, here: here)
         candidates = graph.namesInOrder.compactMap { name in
-            guard addresses.contains(name), isPlaced(name) else { return nil }
-            let tied: Set<ResourceName> = Precedence.reached(from: [name]) { unit in
-                // The other dependents of a clone need not be on this node.
-                UnitName.resource(ofCopy: unit) != nil
-                    ? [] : primaries(of: unit) + graph.mandatoryFollowers(of: unit, on: own)
-            }
-            if tied.contains(where: { configuration.requirement(of: $0, in: graph) == .fencing }) { return nil }
+            guard addresses.contains(name), isPlaced(name),
+                let tied: Set<ResourceName> = ties.unitsWithoutFencing(tiedTo: name)
+            else { return nil }
             return Candidate(
                 name: name,
-                needs: tied.subtracting(addresses).filter(isPlaced).union(primaries(of: name)),
+                needs: tied.subtracting(addresses).filter(isPlaced).union(ties.primaries(of: name)),
                 isManaged: configuration.isManaged(name, on: own),
                 checks: configuration.nodeChecks(of: name)
             )

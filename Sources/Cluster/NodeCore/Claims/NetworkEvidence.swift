@@ -1,5 +1,4 @@
 import ClusterModel
-import Consensus
 import Primitives
 import Recovery
 import ReplicatedState
@@ -14,12 +13,14 @@ struct NetworkEvidence: Sendable {
     /// An older result is no evidence.
     private static let resultLifetime: Duration = .milliseconds(400)
     /// A node that gets no results for this long could not yield, and ends its claims.
-    private static let longestBlindness: Duration = .seconds(3)
+    private static let longestBlindness: Duration = RecoveryLimits.toleratedPause + resultLifetime * 2
     /// How long voters that hear each other get to form a quorum, and a starting node to hear the others.
     private static let quorumWait: Duration = .seconds(3)
 
     /// The addresses that another host answered for in the last probe.
     private(set) var answered: Set<ResourceName> = []
+    /// Those of them that were answered in the probe before too; a lingering address yields after one answer.
+    private var answeredTwice: Set<ResourceName> = []
     private var policy: ClaimPolicy = ClaimPolicy()
     /// The unanswered probes in a row, which stop at `silentProbes` while no address may be taken.
     private var silence: [ResourceName: Int] = [:]
@@ -41,10 +42,16 @@ struct NetworkEvidence: Sendable {
         !answered.isEmpty || answeredAt.map { now < $0 + time + Self.resultLifetime } == true
     }
 
+    /// Whether enough recent probes have gone unanswered for the address to move.
+    func isSilent(_ name: ResourceName, now: Instant) -> Bool {
+        now < resultAt + Self.resultLifetime && silence[name] ?? 0 >= Self.silentProbes
+    }
+
     /// Takes whether another host answered for each address; one that could not be probed is missing.
     mutating func take(_ answers: [ResourceName: Bool], now: Instant) {
         guard !lacksRecentProbe(now: now), now >= staleUntil else { return }
         let before: [ResourceName: Int] = now < resultAt + Self.resultLifetime ? silence : [:]
+        answeredTwice = answered.filter { answers[$0] == true }
         (silence, resultAt, answered) = ([:], now, Set(answers.filter(\.value).keys))
         if !answered.isEmpty { answeredAt = now }
         if mayTake || !answered.isDisjoint(with: held) { contested.formUnion(answered) }
@@ -71,41 +78,42 @@ struct NetworkEvidence: Sendable {
 
     /// The addresses to serve, given those that are claimed already; new ones only while `outage` is set.
     mutating func choose(
-        _ core: NodeCore,
-        _ local: LocalPresence,
+        _ facts: ClaimFacts,
         claimed: Set<ResourceName>,
         outage: AddressClaims.Outage?,
         now: Instant
     ) -> Set<ResourceName> {
-        let members: [NodeID] = core.state.configuration.nodes.filter(\.role.runsResources).map(\.id).sorted()
-        let voters: [NodeID] = core.consensus.voters
-        let isMinority: Bool = voters.count(where: core.isHeard) * 2 <= voters.count
+        let members: [NodeID] = facts.state.configuration.nodes.filter(\.role.runsResources).map(\.id).sorted()
+        let local: LocalPresence = facts.local
         held = local.suspended.union(claimed)
-        for name in core.circumstances.reported.obstacles.keys where core.state.assignments[name]?.node != core.id {
+        for name in facts.circumstances.obstacles.keys where facts.state.assignments[name]?.node != facts.node {
             settledAt[name] = now + RecoveryLimits.reconnectTime
         }
-        mayTake = outage.map { isMinority && !$0.isSinceStart || now >= $0.since + Self.quorumWait } ?? false
-        guard outage != nil || !claimed.isEmpty, !core.consensus.isVetoed,
-            let rank: Int = members.firstIndex(of: core.id),
+        mayTake = outage.map { !facts.hearsMajority && !$0.isSinceStart || now >= $0.since + Self.quorumWait } ?? false
+        guard outage != nil || !claimed.isEmpty, !facts.isVetoed,
+            let rank: Int = members.firstIndex(of: facts.node),
             mayTake || !claimed.isEmpty || !local.suspended.isEmpty
         else { return [] }
         policy.update(
-            core,
-            for: core.id,
-            obstacles: core.circumstances.reported.obstacles,
+            facts.state,
+            at: facts.wallTime,
+            isInSafeMode: facts.isInSafeMode,
+            for: facts.node,
+            obstacles: facts.circumstances.obstacles,
             here: local.active.union(local.suspended).union(claimed)
         )
-        let readiness: NodeReadiness? = core.circumstances.reported.health?.readiness
+        let readiness: NodeReadiness? = facts.circumstances.health?.readiness
         var chosen: Set<ResourceName> = []
-        for candidate in policy.candidates where !answered.contains(candidate.name) {
+        for candidate in policy.candidates {
             let name: ResourceName = candidate.name
+            if answeredTwice.contains(name), !facts.faults.neverYield { continue }
             let isHere: Bool = claimed.contains(name) || local.suspended.contains(name) && !contested.contains(name)
             guard candidate.veto(by: readiness, isHere: isHere) == nil,
                 candidate.needs.allSatisfy({ chosen.contains($0) || local.active.contains($0) })
             else { continue }
             let silent: Int = now < resultAt + Self.resultLifetime && outage != nil ? silence[name] ?? 0 : 0
             let turn: Int =
-                turn(for: name, rank: rank, core, outage) + (candidate.isImpaired(by: readiness) ? members.count : 0)
+                turn(for: name, rank: rank, facts, outage) + (candidate.isImpaired(by: readiness) ? members.count : 0)
             let isFree: Bool = local.absent.contains(name) || local.suspended.contains(name)
             let takes: Bool =
                 mayTake && isFree && candidate.isManaged && silent >= Self.silentProbes + turn * Self.probesPerRank
@@ -117,9 +125,9 @@ struct NetworkEvidence: Sendable {
     }
 
     /// The assigned node would have kept the address, so it gets no turn unless that has failed before.
-    private func turn(for name: ResourceName, rank: Int, _ core: NodeCore, _ outage: AddressClaims.Outage?) -> Int {
+    private func turn(for name: ResourceName, rank: Int, _ facts: ClaimFacts, _ outage: AddressClaims.Outage?) -> Int {
         let isFirstLoss: Bool = outage?.isSinceStart == false && !contested.contains(name)
-        let followsOwner: Bool = core.state.assignments[name].map { $0.node < core.id } ?? false
+        let followsOwner: Bool = facts.state.assignments[name].map { $0.node < facts.node } ?? false
         return isFirstLoss && followsOwner ? max(0, rank - 1) : rank
     }
 }

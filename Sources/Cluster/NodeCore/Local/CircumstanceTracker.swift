@@ -12,6 +12,7 @@ struct CircumstanceTracker: Sendable {
         case health(HealthReport)
         case managers([ResourceName: String])
         case drained(through: UInt64)
+        case silentAddresses([ResourceName: Epoch])
     }
 
     private(set) var reported: NodeCircumstances = NodeCircumstances()
@@ -34,6 +35,7 @@ struct CircumstanceTracker: Sendable {
         case .drained(let drain): current.drainedThrough = drain
         case .managers(let managers): current.managers = managers
         case .health(let health): current.health = health
+        case .silentAddresses(let silent): current.silentAddresses = silent
         case nil: break
         }
         current.clusterLevel = clusterLevel

@@ -34,7 +34,7 @@ struct SnapshotSchedule: Sendable {
         if releasesDeleted || changes > 0 && Self.lacks(anyOf: before.configured, state) { isOutdated = true }
         if let served: ClusterState = before.served ?? KnownResources(state).served,
             changes > 0 || served.certificates != state.certificates || served.standingOrders != state.standingOrders
-                || served.failures != state.failures
+                || served.failures != state.failures || served.protocolLevel != state.protocolLevel
         {
             isOutdated = true
         }

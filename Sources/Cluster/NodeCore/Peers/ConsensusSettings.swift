@@ -94,8 +94,11 @@ extension QuorumSettings {
         extendsLease = usesPledges && !core.departure.hasBegun
         // Claims serve such a site without making a later quorum wait for a confirmation.
         pledgesOnLeave = usesPledges && !keepsVoters && core.state.configuration.properties.lastNodeServes != true
+        departed = NodeSet(core.state.departures.filter { $1 >= core.newestIncarnation(of: $0) }.keys)
         (startsAlone, isPeerServing) = (core.claims.peer == .absent, core.claims.peer == .serving)
         // Its peer claims the addresses of a node without carrier, which must probe before it answers for them again.
-        if yields, AddressClaims.replaceLease(on: core) { holdsByHalf = false }
+        if yields, core.retainsAddresses, AddressClaims.replaceLease(in: core.state.configuration) {
+            holdsByHalf = false
+        }
     }
 }

@@ -14,23 +14,18 @@ extension NodeCore {
         while let effect: ExecutorEffect = executorEffects.next() {
             claims.observe(effect, now: now)
             switch effect {
-            case .dropAllVirtualIPs: effects.append(.dropAllVirtualIPs)
-            case .suspendVirtualIPs: effects.append(.suspendVirtualIPs)
-            case .run(let operation): effects.append(.run(operation))
+            case .dropAllVirtualIPs:
+                addresses.dropAll()
+                effects.append(.dropAllVirtualIPs)
+            case .suspendVirtualIPs: addresses.suspend(except: executor.unsuspendedAddresses, now: now, into: &effects)
+            case .run(let operation):
+                addresses.observe(operation)
+                effects.append(.run(operation))
             case .cancel(let operation): effects.append(.cancel(operation: operation))
             case .abortStop(let operation): effects.append(.abortStop(operation: operation))
             case .report(let report): publish(report, now: now, into: &effects)
             }
         }
-    }
-
-    mutating func reviewClaims(now: Instant, into effects: inout [NodeEffect]) {
-        guard claims.deadline.map({ $0 <= now }) ?? (consensus.lacksGrants || !consensus.isQuorate),
-            claims.deadline != nil || AddressClaims.arePossible(on: self)
-        else { return }
-        let before: NodeCore = self
-        for input in claims.review(before, now: now, into: &effects) { execute(input, now: now, into: &effects) }
-        if claims.peer != before.claims.peer { updateQuorumSettings(now: now, into: &effects) }
     }
 
     mutating func updateProbeRequests(now: Instant, into effects: inout [NodeEffect]) {
@@ -96,6 +91,7 @@ extension NodeCore {
         if let end {
             // Addresses must be suspended before the kernel gets a lease that follows a gap.
             if executor.hasLapsed(at: now) { execute(.tick, now: now, into: &effects) }
+            addresses.renewed(until: end)
             retention.hasReplayedLog = retention.hasReplayedLog || isPastStoredLog
             retention.leaseRenewed(until: end, times: state.graceTimes, into: &effects)
         }
@@ -126,6 +122,8 @@ extension NodeCore {
             hasLeader: consensus.leader != nil,
             isIdle: peers.reports[id]?.hasProbedAll == true && !peers.hasActiveResources(id)
         )
-        if mayLeave { step(.leaving, now: now, into: &effects) }
+        guard mayLeave else { return }
+        updateQuorumSettings(now: now, into: &effects)
+        step(.leaving, now: now, into: &effects)
     }
 }

@@ -56,8 +56,7 @@ extension NodeCore {
     }
 
     mutating func updateAbsences(now: Instant) {
-        let leased: Set<NodeID>? = Set(consensus.leaseHolders.nodes)
-        absences.update(heard: Set(consensus.hears.nodes + [id]), leased: leased, voters: consensus.voters, at: now)
+        absences.update(heard: Set(consensus.hears.nodes + [id]), voters: consensus.voters, at: now)
         recovery?.absences = absences
     }
 

@@ -201,6 +201,7 @@ extension NodeCore {
             updateQuorumSettings(now: now, into: &effects)
         }
         applyGraceTimes(now: now, into: &effects)
+        updateAddressRules(isReconfigured: isReconfigured, now: now, into: &effects)
         proveVerifiedFences(now: now, into: &effects)
         updateCircumstances(now: now, into: &effects)
         updateAnnouncements(into: &effects)

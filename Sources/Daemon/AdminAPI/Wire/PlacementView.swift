@@ -15,6 +15,8 @@ public struct PlacementView: Hashable, Codable, Sendable {
     public var candidates: [Candidate]
     /// The same for the other instances of a clone or members of a group; nil otherwise.
     public var copies: [PlacementView]?
+    /// For a virtual IP, what it waits for before it leaves a lost node: `fence`, `silence` or `lease`.
+    public var movesAfter: String?
 
     /// How a node was weighed.
     public struct Candidate: Hashable, Codable, Sendable {

@@ -125,7 +125,12 @@ final class AgentLoop {
     func run() throws -> AgentExit {
         var effects: [NodeEffect] = []
         core.utcOffset = Clock.utcOffset()
-        core.start(now: Clock.monotonic(), wallClock: Clock.wallMilliseconds(), into: &effects)
+        core.start(
+            inheriting: resources.answeringAddresses,
+            now: Clock.monotonic(),
+            wallClock: Clock.wallMilliseconds(),
+            into: &effects
+        )
         execute(effects)
         var events: [Poller.Event] = []
         while exit == nil {

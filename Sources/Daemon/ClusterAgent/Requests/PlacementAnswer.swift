@@ -40,6 +40,9 @@ struct PlacementAnswer {
         for case .blocked(resource, let reason) in core.notices {
             view.obstacle = NoticeText.describe(reason, name: name)
         }
+        if configuration.resource(named: resource)?.isAddress == true {
+            view.movesAfter = core.addressRules[resource].rawValue
+        }
         let node = core.state.assignments[resource]?.node ?? plan.node(of: resource)
         if let reason = reasonToLeave(resource, on: node) { view.obstacle = "is unmanaged: \(reason)" }
         return .placement(view)

@@ -81,6 +81,22 @@ final class OperationDesk {
         keeper?.renew(until: end)
     }
 
+    /// The addresses that an earlier agent has left answering.
+    var answeringAddresses: [IPAddress: AddressRule] { keeper?.inherited ?? [:] }
+
+    func setRules(_ rules: [IPAddress: AddressRule]) {
+        do throws(SystemError) { try keeper?.setRules(rules) } catch {
+            // Without its timer, an address would outlast a lease that the leader now relies on.
+            log.error("the kernel did not take the new rules of the virtual IPs, so they are removed: \(error)")
+            let failures: [SystemError] = dropper.remove(
+                ordered.union(answeringAddresses.keys).filter { rules[$0] != .fence }
+            )
+            report(failures)
+        }
+    }
+
+    func silence(_ addresses: Set<IPAddress>) { for address in addresses { keeper?.silence(address) } }
+
     func serveClaims(until end: Instant) { keeper?.renew(until: end) }
 
     /// These are the virtual IPs of the cluster, as far as the log has been replayed.
@@ -156,11 +172,11 @@ final class OperationDesk {
     /// Repeats that until told otherwise, and looks for others who answer for them.
     func keepAnnouncing(_ keeps: Bool) { runner.keepAnnouncing(keeps) }
 
-    /// Silences every virtual IP and leaves it configured, except on `lo`, where it would keep attracting routed traffic.
-    func suspendVirtualIPs() {
+    /// Silences every other virtual IP and leaves it configured, except on `lo`, where it would keep attracting routed traffic.
+    func suspendVirtualIPs(except kept: Set<IPAddress> = []) {
         // In this order: a start that has passed the gate is released, and a later one is refused.
         dropper.cancelStarts()
-        keeper?.releaseAll()
+        keeper?.releaseAll(except: kept)
         if !ordered.isEmpty { report(dropper.remove(ordered, onlyFromLoopback: true)) }
     }
 

@@ -225,9 +225,16 @@ final class ResourceExecutor {
         runPlannedStops { _ in true }
     }
 
-    /// Silences every virtual IP but leaves it configured, and ends all drains.
-    func suspendVirtualIPs() {
-        operations.suspendVirtualIPs()
+    /// The addresses that an earlier agent has left answering.
+    var answeringAddresses: [IPAddress: AddressRule] { operations.answeringAddresses }
+
+    func setRules(_ rules: [IPAddress: AddressRule]) { operations.setRules(rules) }
+
+    func silence(_ addresses: Set<IPAddress>) { operations.silence(addresses) }
+
+    /// Silences every other virtual IP but leaves it configured, and ends all drains.
+    func suspendVirtualIPs(except kept: Set<IPAddress>) {
+        operations.suspendVirtualIPs(except: kept)
         runPlannedStops { _ in true }
     }
 

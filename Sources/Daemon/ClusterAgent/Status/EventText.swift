@@ -51,9 +51,8 @@ struct EventText {
             let founder: NodeName = mark.founder == BranchMark.yieldingFounder ? "its peer" : name(mark.founder)
             return [(.warning, "the cluster continues on the branch of \(founder): this node stops all resources")]
         case .branchBegan: return [(.warning, "this node continues alone")]
-        case .claimed(let address, let byPower):
-            let reason: String = byPower ? "the other nodes are powered off" : "no other host answers for it"
-            return [(.warning, "serving \(address) without a quorum: \(reason)")]
+        case .claimed(let address):
+            return [(.warning, "serving \(address) without a quorum: no other host answers for it")]
         case .claimEnded(let address, let isYielded):
             return [(.warning, "releasing \(address)" + (isYielded ? ": another host answers for it" : ""))]
         case .stopsWithAll: return [(.notice, "leaving the cluster: all nodes are being stopped")]
@@ -106,7 +105,7 @@ struct EventText {
                 (.notice, "adopting \($0.resource), found running on \(name($0.node))")
             }
         case .stopAllLeavingResources: return [(.notice, "an operator is stopping all nodes; resources keep running")]
-        case .refresh, .systemUUIDs: return []
+        case .refresh, .systemUUIDs, .addressRecords: return []
         case .fenceHosts(let device, _, let hosts):
             if let failure = hosts.failure { return [(.warning, "\(device) did not list its nodes: \(failure)")] }
             let names: String = hosts.nodes.isEmpty ? "no node" : hosts.nodes.joined(separator: ", ")

@@ -64,7 +64,12 @@ final class TimelineRecorder {
             case .run(let operation) where [.start, .stop, .kill].contains(operation.kind) && !operation.leavesRunning:
                 transitions[operation.resource.name] = operation.id
                 record(.operationBegan(operation), core: core)
-            case .suspendVirtualIPs: record(.virtualIPsSuspended, core: core)
+            case .suspendVirtualIPs(let kept):
+                let own: Int = core.state.configuration.resources.count {
+                    $0.isAddress && core.state.assignments[$0.name]?.node == core.id
+                }
+                if kept.isEmpty || kept.count < own { record(.virtualIPsSuspended, core: core) }
+            case .silenceVirtualIPs: record(.virtualIPsSuspended, core: core)
             case .fenceForQuorum(let node, let incarnation, _): record(.quorumFenceBegan(node, incarnation), core: core)
             case .event(let event): observe(event, core: core)
             case .left, .rejoin: recordDeparture(core)

@@ -19,6 +19,8 @@ public struct AddressLease: ~Copyable, Sendable {
         let requestedAt: Instant
     }
 
+    /// The addresses that outlast the lease from the next `write` on; at first, those that an earlier process has left answering.
+    public var exempt: LeaseExemptions
     private var tables: InstalledTables
     private let socket: RenewalSocket
     /// What was virtual for an earlier process, until the caller knows all addresses.
@@ -42,20 +44,29 @@ public struct AddressLease: ~Copyable, Sendable {
     /// The longest tick of a kernel, and so the resolution of a timeout.
     private static let tick: Duration = .milliseconds(10)
 
-    /// Opens the sockets in the calling thread's network namespace and makes the tables, with nothing held.
+    /// The renewal that starts the overtime of inherited addresses.
+    private static let firstRenewal: Duration = .milliseconds(300)
+
+    /// Opens the sockets in the calling thread's network namespace and makes the tables, with only `exempt` held.
     ///
     /// Addresses that were virtual for an earlier process stay so until `write` is told all that are.
     ///
+    /// - Parameter overtime: How much longer than the lease the extended addresses answer.
     /// - Throws: where the kernel has no nf_tables, or the process has no right to use it.
-    public init() throws(SystemError) {
-        var tables: InstalledTables = try InstalledTables()
+    public init(overtime: Duration = .zero) throws(SystemError) {
+        var tables: InstalledTables = try InstalledTables(overtime: overtime)
+        let exempt: LeaseExemptions = try tables.readExempt()
         let inherited: Set<IPAddress> = try tables.readVirtual()
         let socket: RenewalSocket = try RenewalSocket()
-        try tables.update(to: InstalledTables.Contents(virtual: inherited))
+        try tables.update(to: InstalledTables.Contents(virtual: inherited, held: exempt.all, exempt: exempt))
         self.socket = socket
         self.tables = tables
+        self.exempt = exempt
         self.inherited = inherited
         _ = try? requestTicket()
+        if !exempt.extended.isEmpty {
+            _ = try? write(virtual: [], isWhole: false, held: exempt.all, until: Clock.monotonic() + Self.firstRenewal)
+        }
     }
 
     /// How often another program had changed or removed the tables, and they were restored.
@@ -69,7 +80,7 @@ public struct AddressLease: ~Copyable, Sendable {
     ///   - virtual: Every address that nobody but a holder may answer for; what is held belongs to them.
     ///   - isWhole: Whether addresses that an earlier process knew are forgotten.
     ///   - held: Those that this node answers for; the others are silent from now on.
-    ///   - end: Until when, by the monotonic clock; nil holds nothing.
+    ///   - end: Until when, by the monotonic clock; nil holds only what is exempt.
     /// - Returns: Whether the addresses are held; false when the time is over or nearly so.
     /// - Throws: what the kernel refused, or that renewals do not arrive; then what was held runs out.
     @discardableResult
@@ -97,7 +108,7 @@ public struct AddressLease: ~Copyable, Sendable {
         if isWhole { inherited = [] }
         let everything: Set<IPAddress> = known.union(inherited)
         guard let end, end > Clock.monotonic(), !held.isEmpty else {
-            try update(virtual: everything, held: [])
+            try endLease(virtual: everything, held: held)
             return false
         }
         var failure: SystemError?
@@ -105,7 +116,7 @@ public struct AddressLease: ~Copyable, Sendable {
             try renew(virtual: everything, held: held, until: end, gap: gap)
         } catch { failure = error }
         // The lease was shortened, and no renewal has told the kernel.
-        if let bound, bound > end { try update(virtual: everything, held: []) }
+        if let bound, bound > end { try endLease(virtual: everything, held: held) }
         let isHeld: Bool = expiry.map { $0 > Clock.monotonic() } ?? false
         // Lost packets are no failure yet while an earlier renewal lasts.
         if let failure, !isHeld || failure.code != ETIMEDOUT { throw failure }
@@ -141,12 +152,16 @@ public struct AddressLease: ~Copyable, Sendable {
         LeaseRules.durations.last { now + ticket.duration + $0 <= end }
     }
 
+    private mutating func endLease(virtual: Set<IPAddress>, held: Set<IPAddress>) throws(SystemError) {
+        try update(virtual: virtual, held: held.intersection(exempt.all))
+        // `bound` stays: a renewal that is still queued can create the element again.
+        expiry = nil
+    }
+
     private mutating func update(virtual: Set<IPAddress>, held: Set<IPAddress>) throws(SystemError) {
         let before: Int = tables.installations
         defer { if tables.installations != before { (expiry, bound) = (nil, nil) } }
-        try tables.update(to: InstalledTables.Contents(virtual: virtual, held: held))
-        // `bound` stays: a renewal that is still queued can create the element again.
-        if held.isEmpty { expiry = nil }
+        try tables.update(to: InstalledTables.Contents(virtual: virtual, held: held, exempt: exempt.limited(to: held)))
         // The first packet makes new rules record their identity. If it is lost, the next one does.
         if tables.installations != before { _ = try? requestTicket() }
     }

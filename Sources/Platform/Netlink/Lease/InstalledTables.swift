@@ -11,9 +11,11 @@ struct InstalledTables: ~Copyable, Sendable {
     struct Contents: Equatable {
         var virtual: Set<IPAddress> = []
         var held: Set<IPAddress> = []
+        var exempt: LeaseExemptions = LeaseExemptions()
     }
 
     private var socket: FilterSocket
+    private let overtime: Duration
     private var contents: Contents = Contents()
     /// The tables and rules as they were listed after their installation; nil if they must be installed.
     private var fingerprint: [FilterReply?]?
@@ -24,12 +26,26 @@ struct InstalledTables: ~Copyable, Sendable {
     /// How often the tables were installed, each time without a lease.
     private(set) var installations: Int = 0
 
-    init() throws(SystemError) { socket = try FilterSocket() }
+    init(overtime: Duration = .zero) throws(SystemError) {
+        socket = try FilterSocket()
+        self.overtime = overtime
+    }
 
     /// The virtual IPs in the tables that an earlier agent left, of this or an earlier version.
-    mutating func readVirtual() throws(SystemError) -> Set<IPAddress> {
+    mutating func readVirtual() throws(SystemError) -> Set<IPAddress> { try read { $0.virtual } }
+
+    /// Those of them that still answer.
+    mutating func readExempt() throws(SystemError) -> LeaseExemptions {
+        var result: LeaseExemptions = LeaseExemptions(untimed: try read { $0.untimed })
+        if try !elements(of: LeaseTables.overtime(.inet)).isEmpty { result.extended = try read { $0.extended } }
+        return result
+    }
+
+    private mutating func read(
+        _ set: (LeaseTables.AddressSets) -> LeaseTables.Set
+    ) throws(SystemError) -> Set<IPAddress> {
         var keys: [[UInt8]] = []
-        for sets in [LeaseTables.ipv4, LeaseTables.ipv6] { keys += try elements(of: sets.virtual).map(\.key) }
+        for sets in [LeaseTables.ipv4, LeaseTables.ipv6] { keys += try elements(of: set(sets)).map(\.key) }
         return Set(keys.prefix(LeaseTables.mostAddresses).compactMap { IPAddress(bytes: $0) })
     }
 
@@ -80,7 +96,7 @@ struct InstalledTables: ~Copyable, Sendable {
         var batch: FilterBatch = FilterBatch()
         var ruleCount: Int = 0
         for family in FilterBatch.Family.allCases {
-            let rules: LeaseRules = LeaseRules(family, token: token)
+            let rules: LeaseRules = LeaseRules(family, token: token, overtime: overtime)
             LeaseTables.replace(family, rules: rules, in: &batch)
             ruleCount += rules.ruleCount
         }
@@ -107,6 +123,7 @@ struct InstalledTables: ~Copyable, Sendable {
         }
         for family in FilterBatch.Family.allCases {
             guard try elements(of: LeaseTables.lease(family)).allSatisfy({ $0.remaining != nil }),
+                try elements(of: LeaseTables.overtime(family)).allSatisfy({ $0.remaining != nil }),
                 try [0, 2].contains(Set(elements(of: LeaseTables.original(family)).map(\.key)).count)
             else { return false }
         }
@@ -127,7 +144,10 @@ struct InstalledTables: ~Copyable, Sendable {
 
     private static func keys(_ contents: Contents) -> [(set: LeaseTables.Set, keys: [[UInt8]])] {
         LeaseTables.addressSets.flatMap { sets in
-            [(sets.virtual, contents.virtual), (sets.held, contents.held)].map { set, addresses in
+            [
+                (sets.virtual, contents.virtual), (sets.held, contents.held), (sets.extended, contents.exempt.extended),
+                (sets.untimed, contents.exempt.untimed),
+            ].map { set, addresses in
                 (set, addresses.filter { $0.family == sets.family }.map(\.bytes))
             }
         }

@@ -6,11 +6,12 @@ internal import Primitives
 ///
 ///     chain arriving { type filter hook prerouting priority -310
 ///         ip daddr @virtual4 ip daddr != @held4 jump unheld_arriving
-///         ip daddr @held4 jump leased }
+///         ip daddr @held4 ip daddr != @extended4 ip daddr != @untimed4 jump leased
+///         ip daddr @extended4 jump in_overtime; ip daddr @untimed4 jump verify }
 ///     chain unheld_arriving { fib daddr type local drop; fib daddr . iif type local drop }
 ///     chain receiving { type filter hook input priority -310; ip daddr @virtual4 ip daddr != @held4 drop }
 ///     chains leaving (postrouting), unheld_leaving and sending (output): the same for saddr, at priority 310
-///     chain leased { jump verify; 0 != @lease drop }
+///     chain leased { jump verify; 0 != @lease drop }; chain in_overtime: the same for @overtime
 ///     chain verify { IDENTITY != @rule_identity meta mark set IDENTITY jump unknown }
 ///     chain unknown { 0 != @rule_identity add @rule_identity { meta mark } add @rule_identity { 0 }; drop }
 ///     chain renewals { type filter hook prerouting priority -1000
@@ -18,7 +19,8 @@ internal import Primitives
 ///     chain renew { jump verify
 ///         ip id 0 add @tickets { ip daddr timeout 20ms } drop; one such rule for each lifetime
 ///         ip daddr != @tickets drop
-///         ip id 440 update @lease { 0 timeout 440ms } drop; one such rule for each duration
+///         ip id 440 update @lease { 0 timeout 440ms } update @overtime { 0 timeout 440ms + OVERTIME } drop;
+///             one such rule for each duration
 ///         drop }
 ///
 /// Arriving packets are checked before connection tracking and address translation, leaving ones after it: an
@@ -49,17 +51,20 @@ struct LeaseRules {
     /// - Parameters:
     ///   - family: The table's family.
     ///   - token: What renewal packets for this table carry.
-    init(_ family: FilterBatch.Family, token: [UInt8]) {
+    ///   - overtime: How much longer than the lease the extended addresses answer.
+    init(_ family: FilterBatch.Family, token: [UInt8], overtime: Duration = .zero) {
         self.family = family
         addCopyCheck()
-        chain("leased")
-        rule { $0.jump(to: "verify") }
-        rule { rule in
-            rule.loadZero()
-            rule.lookUp(LeaseTables.lease(family), inverted: true)
-            rule.drop()
+        for (name, timer) in [("leased", LeaseTables.lease(family)), ("in_overtime", LeaseTables.overtime(family))] {
+            chain(name)
+            rule { $0.jump(to: "verify") }
+            rule { rule in
+                rule.loadZero()
+                rule.lookUp(timer, inverted: true)
+                rule.drop()
+            }
         }
-        addRenewal()
+        addRenewal(overtime: overtime)
         addRenewalHook(token)
         if family == .arp { addARPFilter() } else { addIPFilter() }
     }
@@ -91,10 +96,12 @@ struct LeaseRules {
         }
     }
 
-    private mutating func addRenewal() {
+    private mutating func addRenewal(overtime: Duration) {
         let layout: RenewalPacket.Layout = RenewalPacket.Layout(family)
         let tickets: LeaseTables.Set = LeaseTables.tickets(family)
-        let lease: LeaseTables.Set = LeaseTables.lease(family)
+        let timers: [(LeaseTables.Set, Duration)] = [
+            (LeaseTables.overtime(family), overtime), (LeaseTables.lease(family), .zero),
+        ]
         chain("renew")
         rule { $0.jump(to: "verify") }
         for lifetime in TicketLifetime.allCases {
@@ -118,8 +125,10 @@ struct LeaseRules {
                 rule.loadZero()
                 // An element is listed with the timeout that it was created with, and newer kernels refuse to load
                 // one that expires later than that. So it is created with the longest, which is corrected at once.
-                rule.insert(into: lease, timeout: Self.durations.last)
-                rule.insert(into: lease, timeout: duration, refreshes: true)
+                for (timer, extra) in timers {
+                    rule.insert(into: timer, timeout: Self.durations.last.map { $0 + extra })
+                    rule.insert(into: timer, timeout: duration + extra, refreshes: true)
+                }
                 rule.drop()
             }
         }
@@ -185,7 +194,7 @@ struct LeaseRules {
         }
     }
 
-    /// Drops packets of a virtual address that is not held, and those of a held one unless the lease is valid.
+    /// Drops packets of a virtual address that is not held, and those of a held one whose timer has run out.
     private mutating func filter(
         _ sets: LeaseTables.AddressSets,
         unheld chain: String? = nil,
@@ -195,7 +204,15 @@ struct LeaseRules {
         rule { rule in
             loadAddress(&rule)
             rule.lookUp(sets.held)
+            for exempt in [sets.extended, sets.untimed] { rule.lookUp(exempt, inverted: true) }
             rule.jump(to: "leased")
+        }
+        for (exempt, check) in [(sets.extended, "in_overtime"), (sets.untimed, "verify")] {
+            rule { rule in
+                loadAddress(&rule)
+                rule.lookUp(exempt)
+                rule.jump(to: check)
+            }
         }
     }
 

@@ -26,12 +26,17 @@ enum LeaseTables {
         let family: IPAddress.Family
         let virtual: Set
         let held: Set
+        /// The parts of `held` that `LeaseExemptions` names.
+        let extended: Set
+        let untimed: Set
 
         init(_ table: FilterBatch.Family, _ family: IPAddress.Family, suffix: String) {
             let (type, length): (UInt32, Int) = family == .v4 ? (ipv4Type, 4) : (ipv6Type, 16)
             self.family = family
             virtual = Set(name: "virtual" + suffix, table: table, keyType: type, keyLength: length)
             held = Set(name: "held" + suffix, table: table, keyType: type, keyLength: length)
+            extended = Set(name: "extended" + suffix, table: table, keyType: type, keyLength: length)
+            untimed = Set(name: "untimed" + suffix, table: table, keyType: type, keyLength: length)
         }
     }
 
@@ -53,6 +58,11 @@ enum LeaseTables {
         Set(name: "lease", table: table, keyType: markType, keyLength: 4, flags: dynamic | timeout)
     }
 
+    /// Has one element until a fixed time after the end of the lease.
+    static func overtime(_ table: FilterBatch.Family) -> Set {
+        Set(name: "overtime", table: table, keyType: markType, keyLength: 4, flags: dynamic | timeout)
+    }
+
     /// The tickets with which a renewal is still accepted.
     static func tickets(_ table: FilterBatch.Family) -> Set {
         Set(name: "tickets", table: table, keyType: ipv4Type, keyLength: 4, flags: dynamic | timeout)
@@ -71,7 +81,9 @@ enum LeaseTables {
         make(family, in: &batch)
         // `nft` reads sets in this order, so a listing that shows a lease also shows `rule_identity` filled.
         let sets: [Set] =
-            addressSets.flatMap { [$0.virtual, $0.held] } + [tickets(family), lease(family), original(family)]
+            addressSets.flatMap { [$0.virtual, $0.held, $0.extended, $0.untimed] } + [
+                tickets(family), lease(family), overtime(family), original(family),
+            ]
         for (index, set) in sets.enumerated() where set.table == family {
             batch.add(.newSet, family) { message in
                 message.place(set)

@@ -21,7 +21,8 @@ public struct SilencedAddresses: ~Copyable, Sendable {
         socket = try FilterSocket()
     }
 
-    /// The addresses that stay silent until an agent renews the lease; none if the tables are missing or incomplete.
+    /// The addresses that stay silent until an agent renews the lease, or are exempt from it;
+    /// none if the tables are missing or incomplete.
     public mutating func read() throws(SystemError) -> Set<IPAddress> {
         for _ in 0..<Self.attempts {
             guard let before = try generation() else { return [] }
@@ -50,7 +51,9 @@ public struct SilencedAddresses: ~Copyable, Sendable {
     private mutating func silent(in sets: LeaseTables.AddressSets) throws(SystemError) -> Set<IPAddress> {
         let virtual: Set<IPAddress> = try addresses(in: sets.virtual)
         let isLeased: Bool = try !elements(of: LeaseTables.lease(sets.held.table)).isEmpty
-        return isLeased ? try virtual.subtracting(addresses(in: sets.held)) : virtual
+        guard isLeased else { return virtual }
+        let exempt: Set<IPAddress> = try addresses(in: sets.extended).union(addresses(in: sets.untimed))
+        return try virtual.subtracting(addresses(in: sets.held).subtracting(exempt))
     }
 
     private mutating func addresses(in set: LeaseTables.Set) throws(SystemError) -> Set<IPAddress> {

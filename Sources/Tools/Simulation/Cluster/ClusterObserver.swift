@@ -20,7 +20,7 @@ struct ClusterObserver: Sendable {
     private var rivalry = (changes: 0, exists: false)
     /// How many requests of operators were answered.
     private(set) var responses: Int = 0
-    var owners: OwnerWatch = OwnerWatch()
+    var owners: ClaimWatch = ClaimWatch()
     @Indirect private var initial: ClusterState
     private let addresses: Set<ResourceName>
     private var configuration: ClusterConfiguration { initial.configuration }
@@ -211,22 +211,24 @@ struct ClusterObserver: Sendable {
         at time: TrueTime
     ) -> Bool {
         // What runs on is what the power controller, by lying, took nothing from: safety.md names the assumption. Only
-        // addresses go on to be checked, for they rest on leases and not on controllers.
-        if activity.incarnation <= host.falselyDead, !isAddress(name) { return false }
+        // addresses that rest on leases go on to be checked.
+        if activity.incarnation <= host.falselyDead, !isAddress(name) || host.rule(of: activity) == .fence {
+            return false
+        }
         // S12 covers what was started manually.
         if activity.isSilent || activity.manualSince != nil { return false }
         // S16 covers these.
-        if activity.isClaim, configuration.properties.lastNodeServes == true { return false }
+        if host.lacksInstruction(for: activity, at: time) { return false }
         let isGuarded = isAddress(name) || !isFencing
         guard isGuarded else { return true }
         if host.isRunning, host.disk.incarnation == activity.incarnation {
             // Without fences a process has as long as its stop takes, which is not promised to be short. An agent whose
             // pause ends in this moment has not looked at its clock yet, and nobody hears an address beyond its lease.
             return isAddress(name)
-                ? host.wakeAt != time || host.servesAddresses(at: time) : host.sparesProcesses(at: time)
+                ? host.wakeAt != time || host.serves(activity, at: time) : host.sparesProcesses(at: time)
         }
         let lateness: Duration = histories[host.history].lateness
         return isAddress(name)
-            ? host.servesAddresses(at: time, lateness: lateness) : host.sparesProcesses(at: time, lateness: lateness)
+            ? host.serves(activity, at: time, lateness: lateness) : host.sparesProcesses(at: time, lateness: lateness)
     }
 }

@@ -46,15 +46,14 @@ extension ClusterSimulator {
         core.consensus.bounds.snapshotChunkBytes = options.machines.snapshotChunkBytes
         core.consensus.bounds.logEntries = options.machines.logEntries
         var effects: [NodeEffect] = []
-        core.start(now: local, wallClock: wallClock(index), into: &effects)
         guardProcesses(index)
+        core.start(inheriting: host.inheritAddresses(at: now), now: local, wallClock: wallClock(index), into: &effects)
         host.known = core.state.configuration
         host.knownVersion = core.state.version
         host.keepsContacts = false
         host.operations = [:]
         host.agents.restart(bootedAt: host.poweredOnAt, faults: options.agentFaults)
-        // The new agent replaces the kernel's tables, and holds nothing.
-        suspendAddresses(index)
+        updateKernel(.suspendVirtualIPs(except: Set(host.rules.keys)), index)
         host.killed = []
         host.pause = nil
         host.isLeaving = false
@@ -163,6 +162,7 @@ extension ClusterSimulator {
                 if options.machines.isVerbose { note(index, end == nil ? "has no lease" : "has a lease") }
                 if end != nil, !hosts[index].holdsLease(at: now) { hosts[index].leaseSince = now }
                 (hosts[index].leaseWord, hosts[index].claimsEnd) = (end, .zero)
+                if let end { hosts[index].overtimeEnd = end + RecoveryLimits.toleratedPause }
                 feedWatchdog(index, until: end)
                 if end != nil { observer.getsLease(hosts[index]) }
                 observer.needsActivityCheck = true
@@ -173,8 +173,8 @@ extension ClusterSimulator {
                 let host = hosts[index]
                 host.contacts = Set((host.contacts.isEmpty ? voters : host.contacts) + nodes.map(\.id)).sorted()
             case .dropAllVirtualIPs: dropAddresses(index)
-            case .suspendVirtualIPs: suspendAddresses(index)
-            case .serveClaims(let end): (hosts[index].claimsEnd, observer.needsActivityCheck) = (end, true)
+            case .suspendVirtualIPs, .silenceVirtualIPs, .addressRules, .serveClaims: updateKernel(effect, index)
+            case .retain(let end): hosts[index].retentionEnd = end
             case .probeAddresses(let resources): probeAddresses(resources, index)
             case .run(let operation): begin(operation, index)
             case .abortStop(let id): endOperation(index, hosts[index].disk.incarnation, id, .cancelled)
@@ -193,7 +193,7 @@ extension ClusterSimulator {
                 }
                 powerOffByController(index, node, incarnation)
             case .answer(let change, let outcome): SimulatedRequests.take(outcome, of: change, index, &self)
-            case .changed, .keepAnnouncing, .retain: break
+            case .changed, .keepAnnouncing: break
             case .event(let event): observe(agent, index, event)
             case .releaseGuard: hosts[index].watchdog.end()
             case .left:

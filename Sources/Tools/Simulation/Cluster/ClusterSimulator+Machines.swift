@@ -77,6 +77,7 @@ extension ClusterSimulator {
 
     /// Where nothing is ever fenced, a guard has killed what ran when the lease of an agent that could not do it ended.
     mutating func guardProcesses(_ index: Int) {
+        guardAddresses(index)
         guard !observer.isFencing, !hosts[index].sparesProcesses(at: now) else { return }
         // With what is being started.
         for (id, operation) in hosts[index].operations where operation.kind == .start { hosts[index].killed.insert(id) }

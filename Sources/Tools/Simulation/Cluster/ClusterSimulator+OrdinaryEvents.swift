@@ -102,18 +102,6 @@ extension ClusterSimulator {
         queue.insert(.tell(index, agent.core.incarnation, .drained(through: newest)), at: agent.drainsEndAt)
     }
 
-    /// The kernel silences every address.
-    ///
-    /// A start that is under way was admitted before, and ends silent too.
-    mutating func suspendAddresses(_ index: Int) {
-        let host: SimulatedHost = hosts[index]
-        host.silencedStarts = Set(host.operations.keys)
-        for name in host.active.keys.sorted() where observer.isAddress(name) && host.active[name]?.isSilent == false {
-            note(index, "suspends \(name)")
-            host.active[name]?.isSilent = true
-        }
-    }
-
     /// A node with a full disk steps aside only when it has to write, so this gives it something to write.
     mutating func provokeWrites() {
         let isUnaware: Bool = hosts.contains { $0.diskFullUntil == Self.never && $0.agent != nil && !$0.knowsDiskFull }

@@ -15,9 +15,9 @@ extension ClusterSimulator {
         note(index, "asks the controller of n\(target.rawValue) to power incarnation \(incarnation) off")
         guard let victim = self.index(of: target) else { return }
         hosts[index].load.bmcRequests += 1
-        let lag: TrueTime = hosts[victim].isPowered ? options.hardware.powerOffTime.nanoseconds : 0
-        // The power goes after half of the exchange with the BMC, and its lag.
+        // The power goes after half of the exchange with the BMC, unless the hardware takes longer.
         let half: TrueTime = fenceDelay(of: hosts[victim].controller) / 2
+        let lag: TrueTime = hosts[victim].isPowered ? max(0, options.hardware.powerOffTime.nanoseconds - half) : 0
         let delay: TrueTime = half * 2 + lag
         let command = PowerCommand(
             asker: index,

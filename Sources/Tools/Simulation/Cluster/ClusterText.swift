@@ -32,7 +32,7 @@ enum ClusterText {
         case .stalled, .committed: nil
         case .branchLost(let mark): "gives its history up for branch \(mark.generation) of n\(mark.founder.rawValue)"
         case .branchBegan: "continues alone without a restart"
-        case .claimed(let address, let byPower): "claims \(address)\(byPower ? " by the BMCs" : "")"
+        case .claimed(let address): "claims \(address)"
         case .claimEnded(let address, let isYielded): "\(isYielded ? "yields" : "releases") \(address)"
         case .stopsWithAll: "stops with all others"
         case .leaseLost: "its lease has ended"
@@ -82,6 +82,7 @@ enum ClusterText {
         case .installKey(let generation, _, _): "secret \(generation) for everybody"
         case .useKey(let generation): "secret \(generation) in use"
         case .retireKeys: "earlier secrets retired"
+        case .addressRecords(let records): "fence rule for \(records.fenced), vacated \(records.vacated)"
         case .systemUUIDs(let uuids): "system UUIDs of \(uuids.count) nodes"
         case .fenceHosts(let device, _, let hosts): "\(device) controls \(hosts.nodes)"
         case .addresses(let node, _): "addresses of n\(node.rawValue)"

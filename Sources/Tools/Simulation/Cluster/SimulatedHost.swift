@@ -79,6 +79,9 @@ final class SimulatedHost {
         var isSilent: Bool = false
         /// If it was started manually, the newest probe request at that time.
         var manualSince: UInt64?
+        var address: IPAddress?
+        /// Whether it is an address that has outlasted a lease or an agent.
+        var isLingering: Bool = false
     }
 
     let id: NodeID
@@ -109,6 +112,11 @@ final class SimulatedHost {
     var killDeadline: Instant = .zero
     /// Until when claimed addresses answer without a lease.
     var claimsEnd: Instant = .zero
+    /// The addresses that outlast the lease, and until when those with the rule `silence` do.
+    var rules: [IPAddress: AddressRule] = [:]
+    var overtimeEnd: Instant = .zero
+    /// When the guard removes the addresses with the fence rule.
+    var retentionEnd: Instant = .zero
     /// Since when it has held one without a gap.
     var leaseSince: TrueTime = 0
     var wakeAt: TrueTime?

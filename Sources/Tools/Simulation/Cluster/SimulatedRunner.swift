@@ -3,6 +3,7 @@ import OCF
 import OCFOperations
 import Primitives
 import Recovery
+import ReplicatedState
 
 /// Carries out one operation on a simulated host, under the faults that the host has.
 struct SimulatedRunner {
@@ -140,7 +141,8 @@ struct SimulatedRunner {
             incarnation: host.disk.incarnation,
             startedBy: operation.id,
             history: host.history,
-            isSilent: host.silencedStarts.contains(operation.id) && isAddress
+            isSilent: host.silencedStarts.contains(operation.id) && isAddress,
+            address: operation.resource.virtualAddress
         )
         host.deaths.remove(name)
     }

@@ -1,7 +1,7 @@
 import Primitives
 
 /// S16: an address that is served without an instruction yields to another owner, and does not outlast its agent.
-struct OwnerWatch: Sendable {
+struct ClaimWatch: Sendable {
     private struct Owner: Hashable {
         let node: NodeID
         let address: ResourceName
@@ -10,8 +10,8 @@ struct OwnerWatch: Sendable {
     private static let interval: TrueTime = 20_000_000
     /// A few rounds of probes, on a slow clock.
     private static let longestOverlap: TrueTime = 600_000_000
-    /// The kernel's timer, on a slow clock.
-    private static let longestUnattended: TrueTime = 600_000_000
+    /// The kernel's timers with the longest lease, on a slow clock.
+    private static let longestUnattended: TrueTime = 6_300_000_000
 
     /// Since when each owner with a running agent has had a rival.
     private var rivalled: [Owner: TrueTime] = [:]
@@ -27,10 +27,11 @@ struct OwnerWatch: Sendable {
     /// Returns a violation, if there is one.
     mutating func check(_ hosts: [SimulatedHost], at now: TrueTime) -> String? {
         guard now >= nextCheck else { return nil }
-        let before: OwnerWatch = exchange(&self, with: OwnerWatch())
+        let before: ClaimWatch = exchange(&self, with: ClaimWatch())
         nextCheck = now + Self.interval
         for host in hosts {
-            for (name, activity) in host.active where activity.isClaim && host.answers(for: name, at: now) {
+            for (name, activity) in host.active
+            where host.lacksInstruction(for: activity, at: now) && host.answers(for: name, at: now) {
                 let owner: Owner = Owner(node: host.id, address: name)
                 if !host.isRunning {
                     unattended[owner] = before.unattended[owner] ?? now

@@ -1,0 +1,31 @@
+import ClusterModel
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// What claims need to know about their node at one moment.
+struct ClaimFacts {
+    let node: NodeID
+    var state: ClusterState
+    var wallTime: WallTime
+    var local: LocalPresence
+    var circumstances: NodeCircumstances
+    var isInSafeMode: Bool = false
+    var isLeaving: Bool = false
+    /// Whether it leads with a quorum, or has just heard a leader that claims one.
+    var hearsQuorum: Bool = false
+    var hearsMajority: Bool = false
+    /// Whether consensus has a lease, whose end reaches the executor in a step of its own.
+    var hasLease: Bool = false
+    var hasHadLease: Bool = false
+    var lacksGrants: Bool = true
+    var isLearner: Bool = false
+    var isVetoed: Bool = false
+    /// Whether an address lingers by the rule `silence`.
+    var isLingering: Bool = false
+    /// The addresses that the kernel serves through a pause of the agent.
+    var extended: [ResourceName] = []
+    /// Those of them whose holder is not heard, with their epochs.
+    var unattended: [ResourceName: Epoch] = [:]
+    var faults: NodeFaults = NodeFaults()
+}
