@@ -19,7 +19,7 @@ extension NodeCore {
     public static var mostRequests: Int { ProposalTracker.limit }
 
     /// How many restarts of an agent one node may miss while another node sees them.
-    private static let unseenRestarts: Incarnation = 1000
+    public static let unseenRestarts: Incarnation = 1000
 
     /// The highest protocol level that this node supports.
     public var level: UInt8 { levelGate.supported }
@@ -113,6 +113,14 @@ extension NodeCore {
     public func incarnationFloor(ofNextLifeOf node: NodeID) -> Incarnation? {
         let newest: Incarnation = newestIncarnation(of: node)
         return newest == 0 ? nil : newest + Self.unseenRestarts
+    }
+
+    /// Whether this is one of two voters without quorum, which must go on treating a reverted peer as lost.
+    ///
+    /// A learner could not restore the quorum, but its heartbeats would prevent a branch, a claim or a confirmation.
+    public var defersRevertedPeers: Bool {
+        !consensus.isQuorate && !consensus.isNewcomer
+            && consensus.activeVoterSets.allSatisfy { $0.voters.count == 2 && $0.incarnation(of: id) != nil }
     }
 
     /// The arbiters that this node must probe in case it has to continue alone; empty if it has no vote.

@@ -221,8 +221,8 @@ public struct NodeCore: Sendable {
         case .processExited(let resource, let startedBy, let reason):
             execute(.processExited(resource, startedBy: startedBy, reason: reason), now: now, into: &effects)
         case .touched(let resource): execute(.touched(resource), now: now, into: &effects)
-        case .fenceEnded(let node, let incarnation, let failure, let devices, let offAfter):
-            if failure == nil { fences.audit.fenced(node, incarnation, by: devices, offAfter: offAfter) }
+        case .fenceEnded(let node, let incarnation, let failure, let devices, let offAfter, let took):
+            if failure == nil { fences.audit.fenced(node, incarnation, by: devices, offAfter: offAfter, took: took) }
             routeFences(now: now, into: &effects) { $0.ended(node, incarnation, failure: failure, $1, into: &$2) }
         case .powerRead(let query, let isOff):
             routeFences(now: now, into: &effects) { $0.powerRead(query, isOff: isOff, by: $1.own, into: &$2) }
@@ -230,6 +230,7 @@ public struct NodeCore: Sendable {
             deviceCheckEnded(number, failure: failure, now: now, into: &effects)
         // It comes back by this node's report, as from every other node.
         case .deviceChecks(let checks): execute(.devices(checks), now: now, into: &effects)
+        case .powerReadings(let readings): fences.readings.take(readings, nodes: state.configuration.nodes, now: now)
         case .fenceHosts(let device, let hosts):
             routeFences(now: now, into: &effects) { $0.listed(hosts, by: device, $1, into: &$2) }
         case .watchdog(let armed): execute(.watchdog(armed), now: now, into: &effects)
@@ -293,6 +294,9 @@ public struct NodeCore: Sendable {
                 replay.noteUpToDate(now: now)
             }
             sendContacts(to: peer, heartbeat, now: now, into: &effects)
+            if fences.readings.heard(peer, heartbeat.incarnation, now: now) {
+                routeFences(now: now, into: &effects) { $0.offerReadings(of: peer, $1, into: &$2) }
+            }
         case .sheet(let sheet):
             // The terms of another history say nothing about this one's: its sheet would bar those of this node's leader.
             guard consensus.sharesHistory(with: peer) else { return }

@@ -55,7 +55,8 @@ public enum NodeInput: Sendable {
         incarnation: Incarnation,
         failure: String?,
         devices: [String] = [],
-        offAfter: Instant? = nil
+        offAfter: Instant? = nil,
+        timeToOff: Milliseconds? = nil
     )
     /// The answer to `NodeEffect.readPower`; nil if the power could not be read.
     case powerRead(PowerQuery, isOff: Bool?)
@@ -63,6 +64,8 @@ public enum NodeInput: Sendable {
     case fenceDevicesChecked(number: UInt64, failure: String?)
     /// The results of this node's device checks, and its DMI UUID.
     indirect case deviceChecks(DeviceChecks)
+    /// A device check has read the power of some nodes.
+    indirect case powerReadings(PowerReadings)
     /// A fence device with this definition has named its nodes.
     indirect case fenceHosts(FenceDevice, FenceHosts)
     /// This node's watchdog was armed, or (nil) is not any more.

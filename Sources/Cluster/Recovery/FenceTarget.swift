@@ -17,7 +17,7 @@ struct FenceTarget {
 
     /// Whether a fence device that is in use can power it off.
     func hasFenceDevice(_ state: ClusterState) -> Bool {
-        state.configuration.node(node).map { !state.fencingConfiguration.fencingPlan(for: $0.name).isEmpty } ?? false
+        !state.usableLevels(for: node).isEmpty
     }
 
     /// Why it must be powered off; nil when it need not.

@@ -18,6 +18,7 @@ public struct FenceWatch: Sendable {
     private var entries: [String: Entry] = [:]
     /// Every other node, with its levels as names of devices.
     private var levels: [NodeID: (name: NodeName, devices: [[String]])] = [:]
+    private var misreading: [NodeID: Set<String>] = [:]
     /// Checks that were begun and not answered.
     private var running: [UInt64: Running] = [:]
     private var nextNumber: UInt64 = 1
@@ -51,6 +52,8 @@ public struct FenceWatch: Sendable {
     public enum Input: Sendable {
         /// A configuration was applied.
         case configuration(ClusterConfiguration)
+        /// These devices read a running node as off; they are still checked, so that a repair is noticed.
+        case misreading([NodeID: Set<String>])
         /// A check ended.
         case ended(number: UInt64, CheckResult)
         /// An operator had this device asked from here.
@@ -95,6 +98,7 @@ public struct FenceWatch: Sendable {
     public mutating func receive(_ input: Input, now: Instant, wallClock: Int64, into effects: inout [Effect]) {
         switch input {
         case .configuration(let configuration): follow(configuration, now: now)
+        case .misreading(let devices): misreading = devices
         case .ended(let number, let result): end(number, result, now: now, wallClock: wallClock)
         case .told(let device, let result):
             if entries[device.name]?.device == device { note(result, of: device.name, now: now, wallClock: wallClock) }
@@ -205,8 +209,11 @@ public struct FenceWatch: Sendable {
     private func known(now: Instant) -> DeviceChecks {
         let checks = entries.values.compactMap { $0.result?.check }
         let valid = entries.filter { entry in entry.value.result.map { now < $0.at + validity } ?? false }
-        let nodes = levels.filter { _, node in
-            node.devices.contains { $0.allSatisfy { valid[$0]?.covers(node.name) == true } }
+        let nodes = levels.filter { id, node in
+            node.devices.contains { level in
+                misreading[id]?.isSuperset(of: level) != true
+                    && level.allSatisfy { valid[$0]?.covers(node.name) == true }
+            }
         }.keys
         return DeviceChecks(fenceable: nodes.sorted(), checks: checks.sorted { $0.device < $1.device })
     }

@@ -42,8 +42,6 @@ public enum RecoveryLimits {
     /// How long a lost node that another voter hears is not powered off for that: enough for leadership to move to whoever
     /// reaches more voters, or to fail to, in every profile.
     public static let heardElsewherePatience = Duration.seconds(7)
-    /// How long a half of an even split lets the half before it fence, unless the site has delays of its own.
-    public static let fenceRaceGap: Duration = .seconds(10)
     /// How long the kernel answers beyond the lease for an address with the rule `silence`.
     public static let toleratedPause: Duration = .milliseconds(3200)
     /// The pause before a failed fence is repeated; doubled with each failure.

@@ -112,6 +112,12 @@ public struct Transport: ~Copyable, Sendable {
         set { machine.linkSilence = newValue }
     }
 
+    /// Whether reverted peers get no session for now, so that they still count as lost.
+    public var defersRevertedPeers: Bool {
+        get { machine.defersRevertedPeers }
+        set { machine.defersRevertedPeers = newValue }
+    }
+
     /// The links to a peer; empty for an unknown one.
     public func links(to node: NodeID, now: Instant) -> [LinkFacts] { machine.links(to: node, now: now) }
 

@@ -18,6 +18,11 @@ public enum RefusalReason: UInt8, Sendable {
     case olderIncarnation = 1
     /// It knows another session of the same incarnation: the refused one is a copy.
     case otherSession = 2
+    /// As one of the above, but the known session has fallen silent: the refused one may return as a learner.
+    case reverted = 3
+
+    /// The lowest protocol level that knows `reverted`.
+    static let revertedLevel: UInt8 = 6
 }
 
 /// The content of hello, answer, confirm and refusal: all of one size, so that no answer is larger than its question.
@@ -25,6 +30,8 @@ struct HandshakeContent: Hashable {
     static let size = 36
 
     /// The sender's own challenge, to be echoed; zero when it wants no echo.
+    ///
+    /// A refusal as `reverted` has the known incarnation in the low half.
     var challenge: Random128
     /// The receiver's challenge; zero in a hello.
     var echo: Random128

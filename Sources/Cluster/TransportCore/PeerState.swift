@@ -11,6 +11,10 @@ struct PeerState: Sendable {
     var current: Current?
     /// No session of a lower incarnation is accepted.
     var knownIncarnation: Incarnation = 0
+    /// The latest session with an outdated identity, and when it first proved to be alive.
+    var rival: (session: SessionID, since: Instant)?
+    /// Whether it was told to return as a learner, and has had no session since.
+    var wasReverted: Bool = false
     /// What the peer must echo.
     var challenge: Challenge?
     /// When it is greeted next, unless it is in session and heard.
@@ -55,6 +59,21 @@ struct PeerState: Sendable {
     }
 
     init(links: [LinkState] = []) { self.links = links }
+
+    /// Tells a copy, beside which the known session goes on, from a reverted node; nil while it is too early to tell.
+    ///
+    /// The wait lets any peer that still hears the original refuse the copy first.
+    mutating func judge(_ session: SessionID, fault: RefusalReason, now: Instant) -> RefusalReason? {
+        let since: Instant = rival.flatMap { $0.session == session ? $0.since : nil } ?? now
+        rival = (session, since)
+        if let heard: Instant = current?.heard {
+            if heard > since { return fault }
+            if now < heard + TransportLimit.silenceBeforeRevert { return nil }
+        }
+        guard now >= since + TransportLimit.silence else { return nil }
+        wasReverted = true
+        return .reverted
+    }
 
     /// Which link an address is.
     func link(at endpoint: Endpoint) -> Int? { links.firstIndex { $0.endpoint == endpoint } }

@@ -39,6 +39,8 @@ public enum TransportEvent: Hashable, Sendable {
     case identityConflict(claimed: PeerSession, knownIncarnation: Incarnation, RefusalReason)
     /// An alarm: a peer refuses this node's own identity; it must stop voting until it has joined again.
     case refused(by: NodeID, RefusalReason)
+    /// This node's disk went back in time; it must discard its log and return as a learner above that incarnation.
+    case reverted(knownIncarnation: Incarnation)
 }
 
 /// A datagram that is decided but not sealed yet.

@@ -36,6 +36,8 @@ public enum TransportLimit {
     public static let helloInterval = Duration.milliseconds(250)
     /// Silence after which a peer in session is greeted again.
     public static let silence = Duration.seconds(1)
+    /// How long a session must have been silent before an outdated one counts as a reverted node, and not as a copy.
+    public static let silenceBeforeRevert: Duration = .seconds(3)
     /// How long a challenge may be answered.
     public static let challengeTime = Duration.seconds(5)
     /// Answers to greetings of one peer, a second.

@@ -53,7 +53,10 @@ extension TransportMachine {
                 return
             }
             guard echoes(content, from: header.sender, now: now) else { return }
-            effects.events.append(.refused(by: header.sender, reason))
+            let known: Incarnation = max(content.challenge.low, local.own.incarnation)
+            effects.events.append(
+                reason == .reverted ? .reverted(knownIncarnation: known) : .refused(by: header.sender, reason)
+            )
         case .message, .part, .missing, .probe, .probeAnswer, .joinRequest, .joinResponse: counters.drop(.malformed)
         }
     }
@@ -96,15 +99,20 @@ extension TransportMachine {
             fault = .otherSession
         }
         if let fault {
-            refuse(claimed, fault, echo: content.challenge, link: link, now: now, into: &effects)
+            let canReturn: Bool = (level ?? 0) >= RefusalReason.revertedLevel
+            let reason: RefusalReason? = canReturn ? peer.judge(header.session, fault: fault, now: now) : fault
+            peers[header.sender] = peer
+            if let reason { refuse(claimed, reason, echo: content.challenge, link: link, now: now, into: &effects) }
             return
         }
+        if peer.wasReverted, defersRevertedPeers { return }
         guard let level else {
             noteForeign(content.levels, of: header.sender, into: &effects)
             return
         }
         peer.knownIncarnation = header.incarnation
         peer.foreignLevels = nil
+        (peer.rival, peer.wasReverted) = (nil, false)
         peer.current = PeerState.Current(
             incarnation: header.incarnation,
             session: header.session,
@@ -149,7 +157,7 @@ extension TransportMachine {
         let known = peer.knownIncarnation
         effects.events.append(.identityConflict(claimed: claimed, knownIncarnation: known, reason))
         let content = HandshakeContent(
-            challenge: .init(high: 0, low: 0),
+            challenge: .init(high: 0, low: reason == .reverted ? known : 0),
             echo: echo,
             reason: reason.rawValue,
             levels: levels

@@ -48,6 +48,9 @@ public struct TransportMachine: ~Copyable, Sendable {
     /// Silence after which a link counts as down.
     public var linkSilence = Duration.milliseconds(300)
 
+    /// Whether reverted peers get no session for now, so that they still count as lost.
+    public var defersRevertedPeers: Bool = false
+
     var peers = PeerTable()
     /// Other versions that came from the peers' addresses, and those of them that the agent does not know of yet.
     private var toldVersions: [NodeID: Set<UInt8>] = [:]

@@ -99,6 +99,9 @@ public struct FenceSequence: Sendable {
     /// Once it is verified: the node was read as off at some time after this; nil if only the beginning is known.
     public private(set) var offAfter: Instant?
 
+    /// Once it is verified: how long the successful level took to cut the power, without the verification.
+    public private(set) var timeToOff: Duration = .zero
+
     /// Devices are counted within their level.
     private enum Step: Sendable {
         case idle
@@ -235,6 +238,8 @@ public struct FenceSequence: Sendable {
         now: Instant,
         into effects: inout [Effect]
     ) {
+        // Such an agent has taken both readings itself.
+        if answer == .provenOff { timeToOff = max(.zero, now - levelBegan - Self.readingInterval) }
         switch answer {
         case .provenOff where levels[level].devices.count == 1 && isWithdrawn:
             step = .rereading(since: now)
@@ -244,6 +249,7 @@ public struct FenceSequence: Sendable {
             // At once: the second round keeps its distance from the first.
             guard !isRepetition, device + 1 < levels[level].devices.count else {
                 if !isRepetition { reserveVerificationTime(now: now) }
+                if answer == .done { timeToOff = now - levelBegan }
                 return read(0, rounds: 0, into: &effects)
             }
             if isWithdrawn { return failHalfway(Self.withdrawal, by: device + 1, now: now, into: &effects) }
@@ -252,7 +258,8 @@ public struct FenceSequence: Sendable {
         case .hopeless(let reason, _):
             hopeless.insert(level)
             failHalfway(reason, by: device, now: now, into: &effects)
-        case .on, .off, .listed: failHalfway("the agent answered off with a power status", by: device, now: now, into: &effects)
+        case .on, .off, .listed:
+            failHalfway("the agent answered off with a power status", by: device, now: now, into: &effects)
         }
     }
 
@@ -289,7 +296,8 @@ public struct FenceSequence: Sendable {
         case .failed(let reason), .hopeless(let reason, _):
             lastTrouble = reason
             wait(rounds: 0, by: device, now: now, into: &effects)
-        case .done, .provenOff, .listed: failLevel("status reported neither on nor off", by: device, now: now, into: &effects)
+        case .done, .provenOff, .listed:
+            failLevel("status reported neither on nor off", by: device, now: now, into: &effects)
         }
     }
 

@@ -36,8 +36,9 @@ public enum FenceEvent: Hashable, Sendable {
 /// How a fence ended.
 public enum FenceResult: Hashable, Sendable {
     /// The node is off: "off" was accepted, and two readings after it, at least a second apart, said off; it stays off, or
-    /// a `poweredOn` follows. The last reading was requested at `offAfter` or later.
-    case verified(devices: [String], took: Duration, staysOff: Bool, offAfter: Instant)
+    /// a `poweredOn` follows. The last reading was requested at `offAfter` or later. `timeToOff` is the part of `took`
+    /// that these devices needed to cut the power.
+    case verified(devices: [String], took: Duration, staysOff: Bool, offAfter: Instant, timeToOff: Duration)
     /// Whether the node is off is not known; the reasons of all devices, without secrets.
     case failed(String)
 }

@@ -135,7 +135,15 @@ final class FenceWorker {
             let names = order.plan.levels[level].map(\.name)
             let staysOff = !order.plan.powersOn(after: level)
             let offAfter: Instant = execution.sequence.offAfter ?? execution.began
-            sink(.ended(order: order.id, .verified(devices: names, took: took, staysOff: staysOff, offAfter: offAfter)))
+            let delays: Duration = .milliseconds(order.plan.levels[level].compactMap(\.agentDelay).reduce(0, +))
+            let result: FenceResult = .verified(
+                devices: names,
+                took: took,
+                staysOff: staysOff,
+                offAfter: offAfter,
+                timeToOff: max(.zero, execution.sequence.timeToOff - delays)
+            )
+            sink(.ended(order: order.id, result))
         case .failed(let reason): sink(.ended(order: order.id, .failed(reason)))
         case .poweredOn(let failure): sink(.poweredOn(order: order.id, failure: failure))
         case .ended: orders[order.id] = nil

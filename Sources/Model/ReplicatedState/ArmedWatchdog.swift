@@ -50,9 +50,9 @@ extension ClusterState {
     /// Whether nothing could prove that a node is off: no fence device that is in use, and no watchdog of that start of it, or
     /// (nil) of the newest that the log knows of.
     public func lacksFencing(_ node: NodeID, _ incarnation: Incarnation? = nil) -> Bool {
-        guard let name = configuration.node(node)?.name else { return true }
+        guard configuration.node(node) != nil else { return true }
         let start = incarnation ?? incarnations[node, default: 0]
-        return watchdog(of: node, start) == nil && fencingConfiguration.fencingPlan(for: name).isEmpty
+        return watchdog(of: node, start) == nil && usableLevels(for: node).isEmpty
     }
 
     mutating func note(_ watchdog: ArmedWatchdog?, of node: NodeID, _ incarnation: Incarnation) {

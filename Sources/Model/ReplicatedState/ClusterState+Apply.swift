@@ -98,6 +98,7 @@ extension ClusterState {
         case .drain(let resource, let epoch, let scope): setDrain(scope, of: resource, epoch: epoch)
         case .restart(let resource, let node): return requestRestart(of: resource, on: node)
         case .adopt(let node, let incarnation, let decided, let units): adopt(units, by: node, incarnation, at: decided)
+        case .liveReading(let reading): record(reading: reading)
         case .systemUUIDs(let uuids): systemUUIDs = uuids
         case .fenceHosts(let device, let decided, let hosts): setFenceHosts(hosts, of: device, at: decided)
         case .storeCertificate(let certificate): return store(certificate)
@@ -138,6 +139,7 @@ extension ClusterState {
         noteFormerAddresses(since: former)
         configuration.beginDrains(at: command.proposedAt)
         forgetFenceHosts(changedSince: former)
+        forgetMisreadings(changedSince: former)
         endStandbyLimits(since: former)
         version += 1
         noteFormerPolicy(former, requirementsChanged: requirementsChanged)
@@ -368,7 +370,7 @@ extension Change {
     /// Whether agents ask for it by themselves.
     fileprivate var isHousekeeping: Bool {
         switch self {
-        case .installKey, .useKey, .retireKeys, .attributes, .fenceHosts, .limitStandby: true
+        case .installKey, .useKey, .retireKeys, .attributes, .fenceHosts, .liveReading, .limitStandby: true
         default: false
         }
     }

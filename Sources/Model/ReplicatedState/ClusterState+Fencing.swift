@@ -109,11 +109,18 @@ extension ClusterState {
     ///   - time: The present moment, in milliseconds since 1970 by a wall clock.
     /// - Returns: The plan; empty for a node that nothing can power off.
     public func fencingPlan(for node: NodeID, at time: Int64) -> FencingPlan {
-        guard let name = configuration.node(node)?.name else { return FencingPlan(levels: []) }
-        var plan = fencingConfiguration.fencingPlan(for: name)
+        var plan: FencingPlan = usableLevels(for: node)
         if isInFencingLoop(node, at: time) { plan.fencedNodes = .off }
         // Somebody waits for what an operator ordered.
         if let record = fences[node], record.outcome == .ordered, record.request != nil { plan.delay = nil }
+        return plan
+    }
+
+    /// The configured plan of a node, without the levels that read it as off while it ran.
+    public func usableLevels(for node: NodeID) -> FencingPlan {
+        guard let name: NodeName = configuration.node(node)?.name else { return FencingPlan(levels: []) }
+        var plan: FencingPlan = fencingConfiguration.fencingPlan(for: name)
+        plan.levels.removeAll { misreads($0, node) }
         return plan
     }
 

@@ -76,6 +76,8 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var certificates: [StoredCertificate]?
     /// The answers of the fence devices that are asked for their nodes, by device name; nil for none.
     public var fenceHosts: [String: FenceHosts]?
+    /// The running nodes that each fence device last read as off, by device name; nil for none.
+    public var misreadings: [String: [NodeID]]?
     /// The DMI UUID that each node last reported, empty if it has none; nil until a node has one.
     public var systemUUIDs: [NodeID: String]?
     /// Replaced settings that a node with resources may still be using; nil for none.

@@ -118,6 +118,8 @@ public enum Change: Hashable, Codable, Sendable {
     case adopt(node: NodeID, incarnation: Incarnation, version: ConfigurationVersion, [RunOrder])
     /// Records which nodes a fence device controls, if the configuration still has that version.
     case fenceHosts(device: String, version: ConfigurationVersion, FenceHosts)
+    /// Records what a fence device read for a running node.
+    case liveReading(LiveReading)
     /// Replaces the DMI UUIDs of the nodes.
     case systemUUIDs([NodeID: String])
     /// Closes a fence that no operator requested, because its node has returned.
@@ -156,6 +158,7 @@ extension Change {
     public var level: UInt8 {
         switch self {
         case .addressRecords: AddressRecords.protocolLevel
+        case .liveReading: LiveReading.protocolLevel
         case .systemUUIDs: 5
         case .fenceCancelled, .policyAcknowledged, .refresh, .adoptFound, .stopAllLeavingResources: 4
         case .addresses, .drain, .restart, .adopt, .fenceHosts: 3

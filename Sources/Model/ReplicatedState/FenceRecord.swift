@@ -47,6 +47,8 @@ public struct FenceMeans: Hashable, Codable, Sendable {
     public var devices: [String]
     /// A later incarnation that started during the fence and was powered off by it; nil for none.
     public var through: Incarnation?
+    /// How long the devices took to cut the power, without delays and verification; nil below protocol level 6.
+    public var timeToOff: Milliseconds?
 
     /// What stands in the place of a device where the node's own watchdog must have reset it.
     ///

@@ -33,7 +33,9 @@ public struct ReplayedCIB: Sendable {
             "node {\nname: \(node.name)\nring0_addr: 172.31.\(index / 250).\(index % 250 + 1)\n}\n"
         }
         let corosync: String = "totem {\ncluster_name: replay\n}\nnodelist {\n\(members.joined())}\n"
-        let imported: ImportedCluster = try ImportedCluster(cib: cib, corosync: corosync)
+        // Fences are only simulated here, so Pacemaker's test agent stands for one that switches power.
+        let fenced: [UInt8] = cib.replacing(#"type="fence_dummy""#.utf8, with: #"type="fence_xvm""#.utf8)
+        let imported: ImportedCluster = try ImportedCluster(cib: fenced, corosync: corosync)
         findings = imported.findings
         guard !findings.contains(where: { $0.kind == .fault }) else {
             configuration = nil

@@ -132,12 +132,12 @@ struct SessionTests {
     }
 
     @Test
-    func `A lower incarnation is refused, and both sides raise an alarm`() throws {
+    func `A lower incarnation of an older release is refused, and both sides raise an alarm`() throws {
         let fleet = Fleet()
         let one = try fleet.start(1, peers: [2])
         try fleet.start(2, incarnation: 5, peers: [1])
         fleet.settle()
-        let restored = try fleet.start(2, incarnation: 4, peers: [1])
+        let restored = try fleet.start(2, incarnation: 4, peers: [1], level: 5)
         fleet.run(for: .seconds(3))
         #expect(one.sessions.map(\.incarnation) == [5])
         let claimed = restored.own
@@ -155,6 +155,32 @@ struct SessionTests {
         #expect(one.sessions.map(\.incarnation) == [5, 6])
     }
 
+    @Test(arguments: [4, 5] as [Incarnation], [0, 60])
+    func `A reverted node learns the known incarnation, and may return above it`(old: Incarnation, down: Int) throws {
+        let fleet = Fleet()
+        let one = try fleet.start(1, peers: [2])
+        try fleet.start(2, incarnation: 5, peers: [1])
+        fleet.settle()
+        fleet.now = fleet.now + .seconds(down)
+        let reverted = try fleet.start(2, incarnation: old, peers: [1])
+        fleet.run(for: .milliseconds(down == 0 ? 2900 : 900))
+        #expect(!reverted.events.contains(.reverted(knownIncarnation: 5)))
+        fleet.run(for: .milliseconds(600))
+        #expect(reverted.events.contains(.reverted(knownIncarnation: 5)))
+        #expect(!reverted.events.contains { if case .refused = $0 { true } else { false } })
+        one.transport.defersRevertedPeers = true
+        try fleet.start(2, incarnation: 6, peers: [1])
+        fleet.run(for: .seconds(1))
+        #expect(one.sessions.map(\.incarnation) == [5])
+        one.transport.defersRevertedPeers = false
+        fleet.run(for: .seconds(1))
+        // An ordinary restart is never deferred.
+        one.transport.defersRevertedPeers = true
+        try fleet.start(2, incarnation: 7, peers: [1])
+        fleet.run(for: .seconds(1))
+        #expect(one.sessions.map(\.incarnation) == [5, 6, 7])
+    }
+
     @Test
     func `A copy with the same incarnation is refused while the first goes on`() throws {
         let fleet = Fleet()
@@ -163,7 +189,11 @@ struct SessionTests {
         fleet.settle()
         // Both run now; datagrams to the address reach the copy, as after an address conflict.
         let copy = try fleet.start(2, peers: [1])
-        fleet.run(for: .seconds(2))
+        for _ in 0..<50 {
+            fleet.run(for: .milliseconds(100))
+            fleet.send([1], .heartbeat, from: two, to: 1)
+        }
+        #expect(!copy.events.contains(.reverted(knownIncarnation: 1)))
         #expect(one.transport.session(of: NodeID(2)) == two.own)
         let claimed = copy.own
         #expect(one.events.contains(.identityConflict(claimed: claimed, knownIncarnation: 1, .otherSession)))

@@ -33,7 +33,8 @@ struct InboxTests {
         inbox.drain { _ in false }
         let rest = Array(inbox.takeAll().dropFirst(AgentLoop.inboxCapacity - 1))
         try #require(rest.count == 2)
-        guard case .fenceEnded(NodeID(2), 7, nil, ["bmc"], _) = rest[0], case .disk(.failing("full")) = rest[1] else {
+        guard case .fenceEnded(NodeID(2), 7, nil, ["bmc"], _, _) = rest[0], case .disk(.failing("full")) = rest[1]
+        else {
             Issue.record("other events arrived: \(rest)")
             return
         }

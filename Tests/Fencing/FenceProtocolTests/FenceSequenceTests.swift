@@ -35,6 +35,16 @@ struct FenceSequenceTests {
         #expect(play.send(.answered(.off), after: .seconds(45)) == [.verified(level: 0), .ended])
     }
 
+    @Test(arguments: [FenceAnswer.done, .provenOff])
+    func `The time to off leaves out the delay, failed levels and the verification`(answer: FenceAnswer) {
+        var play = Play(["bmc", "pdu"], delay: .seconds(5))
+        _ = play.send(.begin)
+        _ = play.send(.timePassed, after: .seconds(5))
+        _ = play.send(.answered(.failed("silent")), after: .seconds(20))
+        _ = play.send(.answered(answer), after: .seconds(8))
+        #expect(play.sequence.timeToOff == .seconds(answer == .done ? 8 : 7))
+    }
+
     @Test
     func `An aborted fence neither verifies nor powers on`() {
         var play = Play(["bmc", "pdu"])

@@ -96,7 +96,7 @@ final class Stand: Sendable {
         var result: [FenceEvent] = []
         for await event in events {
             result.append(event)
-            if case .ended(_, .verified(_, _, staysOff: false, _)) = event { continue }
+            if case .ended(_, .verified(_, _, staysOff: false, _, _)) = event { continue }
             break
         }
         return result
@@ -124,6 +124,6 @@ extension [FenceEvent] {
 
     /// Which device verified; nil when none did.
     var verifiedBy: String? {
-        if case .ended(_, .verified(let devices, _, _, _)) = first { devices.joined(separator: "+") } else { nil }
+        if case .ended(_, .verified(let devices, _, _, _, _)) = first { devices.joined(separator: "+") } else { nil }
     }
 }

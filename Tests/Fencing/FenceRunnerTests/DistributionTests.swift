@@ -18,6 +18,30 @@ struct DistributionTests {
     /// Not an agent: asks somebody at a terminal whether a node is off.
     private static let others: Set<String> = ["fence_ack_manual"]
 
+    /// The agents of fence-agents 4.12.1 whose source cuts the power of a host or stops a virtual machine.
+    private static let powerAgents: String = """
+        aliyun alom amt apc apc_snmp aws azure_arm bladecenter cdu cisco_ucs cyberpower_ssh docker drac drac5
+        eaton_snmp ecloud emerson eps gce hds_cb hpblade ibm_powervs ibm_vpc ibmblade ibmz idrac ilo ilo2 ilo3
+        ilo3_ssh ilo4 ilo4_ssh ilo5 ilo5_ssh ilo_moonshot ilo_mp ilo_ssh imm intelmodular ipdu ipmilan ipmilanplus
+        ironic kubevirt ldom lindypdu lpar netio openstack powerman pve raritan raritan_px3 redfish rhevm rsa rsb
+        skalar tripplite_snmp vbox virsh vmware vmware_rest vmware_soap vmware_vcloud wti xenapi zvmip
+        """
+
+    @Test
+    func `Every installed agent is classified`() async throws {
+        let runner = try FenceRunner { _ in }
+        let names: [String] = await withCheckedContinuation { continuation in
+            runner.list { continuation.resume(returning: $0) }
+        }
+        runner.shutDown()
+        #expect(names.contains("fence_sbd"))
+        let power: [String] = Self.powerAgents.split(whereSeparator: \.isWhitespace).map { "fence_\($0)" }
+        // Pacemaker's fence_legacy only wraps a plug-in.
+        for name in names where NativeAgent(rawValue: name) == nil && name != "fence_legacy" {
+            #expect(power.contains(name) == (NonPowerFencing(agent: name) == nil), "read the source of \(name)")
+        }
+    }
+
     @Test
     func `Every agent says what it is, and can power off and read the power`() async throws {
         let runner = try FenceRunner { _ in }

@@ -199,6 +199,22 @@ extension IntegrationTests {
         }
 
         @Test
+        func `A node that was reverted to a snapshot rejoins, also with a rotated key`() throws {
+            let cluster = try TestCluster.current()
+            try cluster.waitUntil("all is well", on: "ctl1") { $0.online.count == 3 }
+            for command in ["rotate", "retire"] { try cluster.haven("ctl1", "key", command) }
+            for step in [
+                "cp -a /var/lib/haven /run/image", "rm -r /var/lib/haven/*; cp -a /run/image/. /var/lib/haven",
+            ] {
+                try cluster.haven("ctl3", "cluster", "stop")
+                try cluster.shell("ctl3", step)
+                try cluster.haven("ctl3", "cluster", "start")
+                try cluster.waitUntil("it is back", on: "ctl3") { $0.online.count == 3 && $0.quorum.isQuorate }
+            }
+            try cluster.shell("ctl3", "grep -q 'rejoins as a learner' /var/log/haven/havend.log")
+        }
+
+        @Test
         func `A copy of a node is refused and alarmed, and the node goes on`() throws {
             let cluster = try TestCluster.current()
             let before = try cluster.waitUntil("all is well", on: "ctl1") { $0.online.count == 3 }

@@ -36,7 +36,7 @@ struct PcsFenceWords {
     /// Refuses an agent that leaves the node running, before its parameters are read and secrets are asked for.
     static func checkAgent(_ agent: String) throws(CommandFailure) {
         let name: String = agent.hasPrefix("stonith:") ? String(agent.dropFirst("stonith:".count)) : agent
-        guard let kind: NonPowerFencing = NonPowerFencing(agent: name) else { return }
+        guard let kind: NonPowerFencing = NonPowerFencing(agent: name), kind.isRefused else { return }
         let text: String = "\(name) \(kind.effect), so a fenced node could keep running its resources"
         throw CommandFailure(.failed, "\(text); \(kind.remedy)")
     }

@@ -268,6 +268,7 @@ enum StatusText {
         case .disproved(let node): return "DISABLED: it reported \(node) as off while \(node) was running"
         case nil: break
         }
+        if let reason: String = device.failure, device.remedy != nil { return "FAILED - \(reason)" }
         if let reason = device.hostsFailure { return device.failure == nil ? reason : "FAILED - \(reason)" }
         guard let checks = device.checks else { return device.failure.map { "FAILED - \($0)" } ?? "ok" }
         let failed = checks.filter { $0.failure != nil }

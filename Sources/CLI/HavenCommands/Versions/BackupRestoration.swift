@@ -86,7 +86,7 @@ struct BackupRestoration {
     ) -> ClusterConfiguration {
         var result: ClusterConfiguration = saved
         for device in saved.fenceDevices {
-            guard let kind: NonPowerFencing = NonPowerFencing(agent: device.agent),
+            guard let kind: NonPowerFencing = NonPowerFencing(agent: device.agent), kind.isRefused,
                 !current.fenceDevices.contains(where: { $0.name == device.name && $0.agent == device.agent })
             else { continue }
             result.fenceDevices.removeAll { $0.name == device.name }

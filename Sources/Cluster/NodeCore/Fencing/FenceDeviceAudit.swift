@@ -8,6 +8,7 @@ struct FenceDeviceAudit: Sendable {
         let incarnation: Incarnation
         let devices: [String]
         let fencer: NodeID
+        let timeToOff: Milliseconds?
     }
 
     private let own: NodeID
@@ -29,23 +30,34 @@ struct FenceDeviceAudit: Sendable {
     /// Records a successful fence.
     ///
     /// It also covers an incarnation that was heard before the node was read as off.
-    mutating func fenced(_ node: NodeID, _ incarnation: Incarnation, by devices: [String], offAfter: Instant? = nil) {
+    mutating func fenced(
+        _ node: NodeID,
+        _ incarnation: Incarnation,
+        by devices: [String],
+        offAfter: Instant? = nil,
+        took: Milliseconds? = nil
+    ) {
         var last: Incarnation = incarnation
         if let offAfter, let start = starts[node], start.heardAt < offAfter { last = max(last, start.incarnation) }
-        ownFences[node] = Fence(incarnation: last, devices: devices, fencer: own)
+        ownFences[node] = Fence(incarnation: last, devices: devices, fencer: own, timeToOff: took)
     }
 
     /// Records a delegate's successful fence.
     mutating func delegateFenced(_ node: NodeID, _ incarnation: Incarnation, _ means: FenceMeans) {
         let last: Incarnation = max(incarnation, means.through ?? 0)
-        ownFences[node] = Fence(incarnation: last, devices: means.devices, fencer: means.node)
+        ownFences[node] = Fence(
+            incarnation: last,
+            devices: means.devices,
+            fencer: means.node,
+            timeToOff: means.timeToOff
+        )
     }
 
     /// The last successful fence of a node, if it ran on this node; `through` is always set.
     func ownProof(of node: NodeID) -> FenceMeans? {
         guard let fence: Fence = ownFences[node], fence.fencer == own else { return nil }
         var means: FenceMeans = FenceMeans(node: own, devices: fence.devices)
-        means.through = fence.incarnation
+        (means.through, means.timeToOff) = (fence.incarnation, fence.timeToOff)
         return means
     }
 
@@ -53,11 +65,12 @@ struct FenceDeviceAudit: Sendable {
     func lastFenced(_ node: NodeID) -> Incarnation? { ownFences[node]?.incarnation }
 
     /// Adds the devices to the log entry for a successful fence, if this node ran or delegated the fence.
-    func addingDevices(to change: Change, coversLater: Bool = false) -> Change {
+    func addingDevices(to change: Change, coversLater: Bool = false, isTimed: Bool = false) -> Change {
         guard case .fenceEnded(let node, let incarnation, nil, nil) = change, let fence: Fence = ownFences[node],
             fence.incarnation >= incarnation, !fence.devices.isEmpty
         else { return change }
         var means: FenceMeans = FenceMeans(node: fence.fencer, devices: fence.devices)
+        if isTimed { means.timeToOff = fence.timeToOff }
         if coversLater, fence.incarnation > incarnation { means.through = fence.incarnation }
         return .fenceEnded(node: node, incarnation: incarnation, failure: nil, means: means)
     }

@@ -144,9 +144,10 @@ struct FenceDispatcher: Sendable {
             delegations[task.node]?.expiry = context.now + FenceTask.leaderTimeout
             return nil
         case (.off, .failed(let reason)): result.failure = "from \(context.name(of: peer)): \(reason)"
-        case (.off, .verified(let devices, let through)):
+        case (.off, .verified(let devices, let through, let timeToOff)):
             result.means = FenceMeans(node: peer, devices: devices)
             result.means?.through = through
+            result.means?.timeToOff = timeToOff
         }
         return result
     }

@@ -165,7 +165,7 @@ struct FenceExecutor: Sendable {
             effects.append(.powerOn(node: task.node, level))
         case .off(let staysOff, let hasWaited):
             if let proof, let through: Incarnation = proof.through, through >= task.incarnation {
-                return .verified(devices: proof.devices, through: through)
+                return .verified(devices: proof.devices, through: through, timeToOff: proof.timeToOff)
             }
             guard !task.isWithdrawn, record.outcome == .ordered else { return obsolete }
             if staysOff { plan.fencedNodes = .off }

@@ -1,5 +1,6 @@
 public import ClusterModel
 public import Primitives
+public import ReplicatedState
 
 /// The messages by which a leader uses a fence device through another node, the delegate.
 public enum FenceMessage: Hashable, Codable, Sendable {
@@ -13,6 +14,8 @@ public enum FenceMessage: Hashable, Codable, Sendable {
     case powerRead(NodeID, token: Int64, isOff: Bool?)
     /// To the leader: the nodes of a device from which it gets no list.
     case hosts(device: String, version: ConfigurationVersion, FenceHosts)
+    /// To the leader: a reading that the log lacks; sent only once the cluster has `LiveReading.protocolLevel`.
+    case reading(LiveReading)
 
     /// The lowest protocol level of a session in which it can be sent.
     public static let protocolLevel: UInt8 = 5
@@ -31,7 +34,7 @@ public struct FenceTask: Hashable, Codable, Sendable {
         /// It has accepted the task.
         case running
         /// These devices have verified that the node is off, up to that incarnation.
-        case verified(devices: [String], through: Incarnation)
+        case verified(devices: [String], through: Incarnation, timeToOff: Milliseconds? = nil)
         /// Nothing is proven.
         case failed(String)
     }

@@ -1,7 +1,6 @@
 import ClusterModel
 import Consensus
 import Primitives
-import Recovery
 import ReplicatedState
 
 /// Decides how long one half of an even split lets the other half go first (RULE 4.3-a).
@@ -43,9 +42,9 @@ struct FenceRace {
         // Random delays that are alike on both sides must not use up the gap.
         let gap: Duration =
             ownDelay == otherDelay
-            ? RecoveryLimits.fenceRaceGap + .milliseconds(ownDelay.upperBound - ownDelay.lowerBound) : .zero
+            ? FencingPlan.defaultRaceGap + .milliseconds(ownDelay.upperBound - ownDelay.lowerBound) : .zero
         let longest: Duration =
             gap * HalfRank.last.rawValue + .milliseconds(max(ownDelay.upperBound, otherDelay.upperBound))
-        return gap * rank.rawValue + (canServe ? .zero : longest + RecoveryLimits.fenceRaceGap)
+        return gap * rank.rawValue + (canServe ? .zero : longest + FencingPlan.defaultRaceGap)
     }
 }

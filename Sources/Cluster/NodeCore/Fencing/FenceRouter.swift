@@ -15,6 +15,7 @@ struct FenceRouter: Sendable {
     var dispatcher: FenceDispatcher = FenceDispatcher()
     var executor: FenceExecutor = FenceExecutor()
     var audit: FenceDeviceAudit
+    var readings: ReadingAudit = ReadingAudit()
     private var loops: FenceLoopGuard = FenceLoopGuard()
     private var powerOns: PowerOnWatch
 
@@ -51,7 +52,11 @@ struct FenceRouter: Sendable {
         let proof: FenceMeans? = audit.ownProof(of: node)
         let progress: FenceTask.Progress =
             failure.map { .failed(String($0.prefix(RecoveryLimits.longestReason))) }
-            ?? .verified(devices: proof?.devices ?? [], through: proof?.through ?? incarnation)
+            ?? .verified(
+                devices: proof?.devices ?? [],
+                through: proof?.through ?? incarnation,
+                timeToOff: proof?.timeToOff
+            )
         executor.ended(node, incarnation, progress, into: &effects)
         // The failure of an earlier run says nothing about the delegate's.
         if failure != nil, dispatcher.isDelegated(node) { return [] }
@@ -95,6 +100,15 @@ struct FenceRouter: Sendable {
         return []
     }
 
+    /// Proposes the confirmed readings of a node's power, or sends them to the leader.
+    mutating func offerReadings(of node: NodeID, _ context: FenceContext, into effects: inout [NodeEffect]) -> [Event] {
+        let confirmed: [LiveReading] = readings.takeConfirmed(of: node, state: context.state)
+        guard let leader: NodeID = context.leader else { return [] }
+        if leader == context.own { return confirmed.map { .propose(.liveReading($0)) } }
+        for reading in confirmed { effects.append(.send(.fence(.reading(reading)), to: leader)) }
+        return []
+    }
+
     mutating func receive(
         _ message: FenceMessage,
         from peer: NodeID,
@@ -115,6 +129,7 @@ struct FenceRouter: Sendable {
         case .powerRead(let node, let token, let isOff):
             let query: PowerQuery = PowerQuery(node: node, sentAt: Instant(nanoseconds: token))
             if dispatcher.powerRead(query, isOff: isOff, by: peer) { return [.powerRead(query, isOff: isOff)] }
+        case .reading(let reading): if context.state.lacks(reading) { return [.propose(.liveReading(reading))] }
         case .hosts(let device, let version, let hosts):
             guard context.state.fenceHosts?[device]?.isMissing == true else { break }
             return [.propose(.fenceHosts(device: device, version: version, hosts))]

@@ -47,7 +47,8 @@ extension NodeCore {
         guard objection(to: change) == nil else { return }
         let entry: Change = fences.audit.addingDevices(
             to: change.compacted(against: state),
-            coversLater: state.supportsGrace
+            coversLater: state.supportsGrace,
+            isTimed: state.protocolLevel >= 6
         )
         let command: Command = quorumFencing.substitutingConfirmation(in: Command(change: entry, proposedAt: wallClock))
         step(.propose(codec.encodeCommand(command), token: proposals.takeToken()), now: now, into: &effects)

@@ -78,7 +78,11 @@ public struct ChangeChecks: Sendable {
             let hasNewSecret: Bool = newSecrets.contains(ForecastEffects.ChangedSecret.owner(fenceDevice: device.name))
             guard hasNewSecret || before.map(Self.definition) != Self.definition(of: device) else { continue }
             let label: String = "fence device \"\(device.name)\""
-            open.append((.fenceDevice(device), .init(.fenceDevices, index: index, label: label)))
+            let place: ConfigurationPlace = .init(.fenceDevices, index: index, label: label)
+            open.append((.fenceDevice(device), place))
+            if let objection: FenceObjection = device.agentObjection {
+                found.warnings.append(ConfigurationProblem(place.at("agent"), objection.description))
+            }
         }
     }
 

@@ -83,7 +83,8 @@ struct HealthFindings {
                     .warning,
                     device.name,
                     "fence device \(device.name) is failing",
-                    cause: device.failure
+                    cause: device.failure,
+                    remedy: device.remedy
                 )
             } else if device.disabled != nil {
                 notes.append("fence device \(device.name) disabled")

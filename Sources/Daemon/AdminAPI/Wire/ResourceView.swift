@@ -152,6 +152,8 @@ public struct FenceDeviceView: Hashable, Codable, Sendable {
     public var hostsQueried: Bool?
     /// Why the device has not named its nodes yet, or not when it was last asked; nil if it has.
     public var hostsFailure: String?
+    /// What to do if `failure` says why the device proves no fence; nil if it is that of a check, or there is none.
+    public var remedy: String?
 
     /// One node's last real check of a device: it was reached and logged in to, or not.
     public struct Check: Hashable, Codable, Sendable {

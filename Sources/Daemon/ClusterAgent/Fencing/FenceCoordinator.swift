@@ -23,6 +23,7 @@ final class FenceCoordinator {
     /// The version of the configuration that the watch has.
     private var watchedVersion: ConfigurationVersion?
     private var watchedHosts: [String: FenceHosts]?
+    private var watchedMisreadings: [String: [NodeID]]?
     private var watchedUUIDs: [NodeID: String]?
     private var checks: DeviceChecks = DeviceChecks()
     let hostLists: HostListRefresher
@@ -82,9 +83,15 @@ final class FenceCoordinator {
             for node in state.configuration.nodes { uuids[node.name] = state.systemUUIDs?[node.id] }
             fences.runner.expect(NodeIdentities(uuids))
         }
-        guard state.version != watchedVersion || state.fenceHosts != watchedHosts else { return }
-        (watchedVersion, watchedHosts) = (state.version, state.fenceHosts)
+        guard
+            state.version != watchedVersion || state.fenceHosts != watchedHosts
+                || state.misreadings != watchedMisreadings
+        else { return }
+        (watchedVersion, watchedHosts, watchedMisreadings) = (state.version, state.fenceHosts, state.misreadings)
+        var misreading: [NodeID: Set<String>] = [:]
+        for node in state.configuration.nodes { misreading[node.id] = state.misreadingDevices(for: node) }
         monitor(.configuration(state.fencingConfiguration), feed: feed)
+        monitor(.misreading(misreading), feed: feed)
         report(checks, feed: feed)
     }
 

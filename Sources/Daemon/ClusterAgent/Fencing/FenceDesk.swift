@@ -39,12 +39,19 @@ final class FenceDesk: Sendable {
             case .ended(let number, let result):
                 guard let order = table.content.withLock({ $0.orders[number] }) else { return }
                 switch result {
-                case .verified(let devices, let took, let staysOff, let offAfter):
+                case .verified(let devices, let took, let staysOff, let offAfter, let timeToOff):
                     let names = devices.joined(separator: " and ")
                     let rest = staysOff ? ", and stays off" : ""
                     inbox.put(.remark("\(order.name) was powered off by \(names) in \(took.milliseconds) ms\(rest)"))
                     inbox.put(
-                        .fenceEnded(order.node, order.incarnation, failure: nil, devices: devices, offAfter: offAfter)
+                        .fenceEnded(
+                            order.node,
+                            order.incarnation,
+                            failure: nil,
+                            devices: devices,
+                            offAfter: offAfter,
+                            timeToOff: Milliseconds(timeToOff.milliseconds)
+                        )
                     )
                     // Nothing more is said of a node that stays off.
                     if staysOff { _ = table.content.withLock { $0.orders.removeValue(forKey: number) } }
@@ -127,7 +134,11 @@ final class FenceDesk: Sendable {
 
     /// Asks one device and reports.
     func check(number: UInt64, _ checkup: DeviceCheckup) {
-        runner.check(checkup) { [inbox] result in inbox.put(.deviceChecked(number: number, CheckResult(result))) }
+        let began: Instant = Clock.monotonic()
+        runner.check(checkup) { [inbox] result in
+            inbox.put(.powerReadings(PowerReadings(checkup.device, result, began: began)))
+            inbox.put(.deviceChecked(number: number, CheckResult(result)))
+        }
     }
 
     /// Collects answers until every node has a working fencing level, or all devices have answered.

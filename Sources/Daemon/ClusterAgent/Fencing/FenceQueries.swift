@@ -76,10 +76,16 @@ struct FenceQueries {
         let conflicts: [PlugConflict] = PlugConflict.all(in: state.configuration.fenceDevices)
         for (index, device) in chosen.enumerated() {
             let conflict: PlugConflict? = conflicts.first { $0.involves(device.name) }
-            runner.check(DeviceCheckup(device, nodes: device.targets.keys.sorted())) { [inbox] result in
+            let began: Instant = Clock.monotonic()
+            runner.check(DeviceCheckup(device, nodes: device.targets.keys.sorted())) { [inbox, state] result in
+                let readings: PowerReadings = PowerReadings(device, result, began: began)
+                inbox.put(.powerReadings(readings))
                 inbox.put(.deviceAsked(device, CheckResult(result)))
                 var view: FenceCheckView = FenceCheckView(device.name, result)
                 view.failure = view.failure ?? conflict.map { "\($0); \(PlugConflict.remedy)" }
+                // The log learns of a repair only after this check.
+                let objection: FenceObjection? = state.objection(to: device) { readings.isOff[$0] != false }
+                view.failure = view.failure ?? objection?.description
                 results.put(view, at: index)
             }
         }
@@ -120,6 +126,14 @@ extension FenceCheckView {
             self.init(device: device, took: Milliseconds(report.took.milliseconds), failure: nil, nodes: powers)
             identified = report.identified.isEmpty ? nil : report.identified.sorted()
         }
+    }
+}
+
+extension PowerReadings {
+    init(_ device: FenceDevice, _ result: Result<DeviceReport, FenceFailure>, began: Instant) {
+        let powers: [NodeName: PowerReading] = (try? result.get())?.powers ?? [:]
+        let known: [NodeName: PowerReading] = powers.filter { $0.value == .on || $0.value == .off }
+        self.init(device: device, isOff: known.mapValues { $0 == .off }, began: began)
     }
 }
 

@@ -17,7 +17,8 @@ struct ClusterFindings {
         let heard: [Node] = configuration.nodes.filter { core.isHeard($0.id) }
         let reported: [Finding] = heard.flatMap(circumstances)
         guard core.isLeading else { return reported }
-        return unassignedAddresses + heard.flatMap(takeoverFaults) + reported + unfenceable + sharedPlugs
+        let fencing: [Finding] = unfenceable + sharedPlugs + SlowFences.findings(in: core.state)
+        return unassignedAddresses + heard.flatMap(takeoverFaults) + reported + fencing
             + heard.filter { $0.id != core.id }.flatMap { core.reports[$0.id]?.health?.findings ?? [] }
     }
 

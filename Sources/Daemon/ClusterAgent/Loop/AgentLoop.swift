@@ -229,7 +229,7 @@ final class AgentLoop {
             feed(.operationEnded(resource, operation: operation, outcome.withRole(from: exitCode)))
         case .processExited(let resource, let startedBy, let reason):
             feed(.processExited(resource, startedBy: startedBy, reason: reason))
-        case .fenceEnded(let node, let incarnation, let failure, let devices, let offAfter):
+        case .fenceEnded(let node, let incarnation, let failure, let devices, let offAfter, let timeToOff):
             if failure == nil { timeline.fenceVerified(node, incarnation, devices: devices, core: core) }
             feed(
                 .fenceEnded(
@@ -237,11 +237,13 @@ final class AgentLoop {
                     incarnation: incarnation,
                     failure: failure,
                     devices: devices,
-                    offAfter: offAfter
+                    offAfter: offAfter,
+                    timeToOff: timeToOff
                 )
             )
         case .powerRead(let query, let isOff): feed(.powerRead(query, isOff: isOff))
         case .fenceDevicesChecked(let number, let failure): feed(.fenceDevicesChecked(number: number, failure: failure))
+        case .powerReadings(let readings): feed(.powerReadings(readings))
         case .deviceChecked(let number, let result): fencing.monitor(.ended(number: number, result), feed: feed)
         case .deviceAsked(let device, let result):
             fencing.monitor(.told(device, result), feed: feed)
@@ -285,6 +287,8 @@ final class AgentLoop {
             log.notice("link \(link) to \(core.nodeName(peer)) is \(isUp ? "up" : "down")")
         case .alarm(let text): diagnostics.raiseAlarm(text)
         case .refused(let reason): exit = storage.quarantine(reason)
+        case .reverted(let known):
+            exit = storage.recordRevert(on: core.consensus.branch, known: known, key: links.rotatedKey)
         }
     }
 

@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import NodeCore
 import Primitives
 import Recovery
 import ResourceRunner
@@ -24,13 +25,22 @@ enum AgentNews: Sendable {
     /// A supervised process ended by itself.
     case processExited(ResourceName, startedBy: UInt64, reason: String)
     /// An attempt to power a node off ended; no failure means verified off, by these devices.
-    case fenceEnded(NodeID, Incarnation, failure: String?, devices: [String], offAfter: Instant? = nil)
+    case fenceEnded(
+        NodeID,
+        Incarnation,
+        failure: String?,
+        devices: [String],
+        offAfter: Instant? = nil,
+        timeToOff: Milliseconds? = nil
+    )
     /// The power of a lost node was read, or (nil) could not be.
     case powerRead(PowerQuery, isOff: Bool?)
     /// The devices that a check asked for were asked; nil: each node's answered.
     case fenceDevicesChecked(number: UInt64, failure: String?)
     /// A device that `FenceWatch` wanted asked was asked.
     case deviceChecked(number: UInt64, CheckResult)
+    /// The power states that a device check has read.
+    case powerReadings(PowerReadings)
     /// An operator had a device asked.
     case deviceAsked(FenceDevice, CheckResult)
     /// A fence device was asked for its nodes.

@@ -24,6 +24,8 @@ enum PeerNews {
     case alarm(String)
     /// A peer refuses this node's identity; it must not vote until it has joined again.
     case refused(String)
+    /// A peer has seen this incarnation of this node, whose disk must have gone back in time.
+    case reverted(known: Incarnation)
 }
 
 /// The links to all peers, and what is sealed and opened on them.
@@ -38,6 +40,8 @@ final class PeerLinks {
     private var transport: Transport
     /// The cluster's secret as it seals now.
     private(set) var sealingSecret: SecretBytes?
+    /// The same with its generation, if it comes from the log and not from the identity file.
+    private(set) var rotatedKey: BranchRecord.Key?
     private let sockets: LinkSockets
     private var output = TransportOutput()
     private var buffer = [UInt8](repeating: 0, count: DatagramSocket.largest)
@@ -79,6 +83,7 @@ final class PeerLinks {
         let sending = secrets[keys.current] == nil ? first : max(first, keys.current)
         secrets = secrets.filter { $0.key > keys.retired || $0.key == sending }
         sealingSecret = secrets[sending]
+        rotatedKey = keys.secrets[sending].map { BranchRecord.Key(generation: sending, secret: $0) }
         transport = try Transport(local, secrets: secrets, generation: sending)
         connect(nodes)
     }
@@ -94,6 +99,7 @@ final class PeerLinks {
             if keys.current > transport.sendingGeneration {
                 try transport.use(generation: keys.current)
                 sealingSecret = keys.secrets[keys.current].flatMap(Self.bytes) ?? sealingSecret
+                rotatedKey = keys.secrets[keys.current].map { BranchRecord.Key(generation: keys.current, secret: $0) }
             }
         } catch { log.error("generation \(keys.current) of the cluster key cannot be used: \(error)") }
         for generation in 0...keys.retired where generation > 0 { transport.retire(generation: generation) }
@@ -233,6 +239,8 @@ final class PeerLinks {
     /// Duplicates count too: on the slower of two paths every datagram is one.
     private var heardCount: UInt64 { transport.counters.received &+ transport.counters[.replayed] }
 
+    func deferRevertedPeers(_ defers: Bool) { transport.defersRevertedPeers = defers }
+
     /// Does what is due at `nextDeadline`.
     func tick(now: Instant) -> [PeerNews] {
         transport.tick(now: now, into: &output)
@@ -270,6 +278,10 @@ final class PeerLinks {
                     + "\(DatagramHeader.version)): install the same version of Haven there"
             )
         case .link(let peer, let link, let isUp): return .link(peer, link, isUp: isUp)
+        case .reverted(let known): return .reverted(known: known)
+        case .identityConflict(let claimed, _, .reverted):
+            log.warning("\(name(of: claimed.node)) runs from an old disk image, and rejoins once there is quorum")
+            return nil
         case .identityConflict(let claimed, let known, let reason):
             return .alarm(
                 "a host claims to be \(name(of: claimed.node)) with incarnation \(claimed.incarnation) (known: "

@@ -51,6 +51,7 @@ final class PeerMembership {
             follow(core.state.configuration.nodes, own: core.id)
             followFallbackLinks(core)
         }
+        links.deferRevertedPeers(core.defersRevertedPeers)
         links.learn(clusterLevel: core.state.protocolLevel)
         joins.clusterLevel = core.state.protocolLevel
         links.setSilence(core.consensus.timing.suspectAfter)

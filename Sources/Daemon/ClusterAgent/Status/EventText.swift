@@ -106,6 +106,9 @@ struct EventText {
             }
         case .stopAllLeavingResources: return [(.notice, "an operator is stopping all nodes; resources keep running")]
         case .refresh, .systemUUIDs, .addressRecords: return []
+        case .liveReading(let reading):
+            let text: String = "fence device \(reading.device) reads the running node \(name(reading.node)) as"
+            return [reading.isOff ? (.warning, "\(text) off") : (.notice, "\(text) on again")]
         case .fenceHosts(let device, _, let hosts):
             if let failure = hosts.failure { return [(.warning, "\(device) did not list its nodes: \(failure)")] }
             let names: String = hosts.nodes.isEmpty ? "no node" : hosts.nodes.joined(separator: ", ")

@@ -230,6 +230,9 @@ struct StatusBuilder {
         )
         view.checks = checks
         view.disabled = device.disabled
+        if device.disabled == nil, let objection: FenceObjection = state.objection(to: device) {
+            (view.failure, view.remedy) = (objection.reason, objection.remedy)
+        }
         if device.isAskedForHosts {
             (view.hostsQueried, view.hostsFailure) = (true, hosts == nil ? "it has not answered yet" : hosts?.problem)
         }
@@ -275,6 +278,9 @@ struct StatusBuilder {
                 return
                     "fence device \(device.name) is disabled: it reported \(node) off while \(node) was "
                     + "running; repair it, then run: haven stonith enable \(device.name)"
+            }
+            if let reason: String = device.failure, let remedy: String = device.remedy {
+                return "fence device \(device.name): \(reason); \(remedy)"
             }
             let failed = (device.checks ?? []).filter { $0.failure != nil }
             guard let reason = failed.first?.failure else {

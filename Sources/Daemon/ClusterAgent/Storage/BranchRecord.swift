@@ -14,8 +14,16 @@ struct BranchRecord: Codable {
     var branch: String
     /// The newest start in the old one.
     var former: Incarnation
+    /// The cluster key in use, which would be lost with the log; nil if the identity has it.
+    var key: Key?
 
-    init(_ mark: BranchMark, former: Incarnation) {
+    struct Key: Codable {
+        let generation: UInt32
+        let secret: Secret
+    }
+
+    init(_ mark: BranchMark, former: Incarnation, key: Key? = nil) {
+        self.key = key
         branch = Self.text(mark)
         self.former = former
     }
@@ -57,6 +65,7 @@ struct BranchRecord: Codable {
             log.warning("the diverged log was saved in \(aside)")
         }
         try forgetOldest(paths.histories)
+        if let key: Key = record.key { (identity.generation, identity.secret) = (key.generation, key.secret) }
         identity.isNewcomer = true
         identity.branch = record.branch
         identity.formerIncarnation = max(identity.formerIncarnation ?? 0, record.former)

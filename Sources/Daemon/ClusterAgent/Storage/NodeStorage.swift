@@ -45,6 +45,15 @@ final class NodeStorage {
         }
     }
 
+    /// Makes the next agent start as after a lost disk, because this one has forgotten votes and acknowledgements.
+    func recordRevert(on mark: BranchMark, known: Incarnation, key: BranchRecord.Key?) -> AgentExit {
+        let cause: String = "this node runs from an old disk image"
+        do {
+            try BranchRecord(mark, former: known + NodeCore.unseenRestarts, key: key).write(paths)
+            return .restart("\(cause): the agent restarts and rejoins as a learner")
+        } catch { return quarantine("\(cause), and \(paths.rejoin) cannot be written: \(error)") }
+    }
+
     /// Keeps this node from voting, even after a restart, until it has joined again.
     ///
     /// This is needed when another host uses its identity, or when it has lost the record of its votes.

@@ -59,7 +59,7 @@ struct EntryEvents {
         case .historyGaveWay: return notice("a diverged branch of the log was discarded")
         case .assign, .release, .announce, .left, .stopAllEnded, .watchdog, .attributes, .moveEnded, .installKey,
             .retireKeys, .addresses, .drain, .adopt, .fenceHosts, .policyAcknowledged, .seedAttributes, .limitStandby,
-            .systemUUIDs, .addressRecords:
+            .systemUUIDs, .addressRecords, .liveReading:
             return nil
         }
     }

@@ -146,6 +146,7 @@ extension ClusterConfiguration {
     ///
     /// Where levels are given for a node, they alone count, and one that lacks a device is passed over: half of the power
     /// supplies switched off proves nothing. Otherwise each device is a level of its own, in the order of creation.
+    /// A level in which no device switches power is passed over too.
     ///
     /// A device that is asked for its nodes counts only in the result of `resolvingFenceHosts`.
     public func fencingPlan(for node: NodeName) -> FencingPlan {
@@ -158,6 +159,7 @@ extension ClusterConfiguration {
                 return devices.count == level.devices.count && !devices.isEmpty ? devices : nil
             }
         }
+        plan.levels.removeAll { !$0.contains(where: \.switchesPower) }
         if let wanted = properties.fencedNodes { plan.fencedNodes = wanted }
         return plan
     }

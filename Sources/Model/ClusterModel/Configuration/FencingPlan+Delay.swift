@@ -1,6 +1,9 @@
 import Primitives
 
 extension FencingPlan {
+    /// How long after the first half of an even split the second one fences, unless the site has delays of its own.
+    public static let defaultRaceGap: Duration = .seconds(10)
+
     /// The bounds of the wait before "off", in milliseconds: the plan's delay and that of the slowest first device.
     ///
     /// It includes the agents' own parameter `delay`, because a running agent cannot be called back.
@@ -28,7 +31,7 @@ extension FencingPlan {
 
 extension FenceDevice {
     /// The agent's parameter `delay` in milliseconds; nil for a value that is left to the agent.
-    fileprivate var agentDelay: Int64? {
+    public var agentDelay: Int64? {
         guard let seconds: UInt16 = parameters["delay"].flatMap({ UInt16($0) }) else { return nil }
         return Int64(seconds) * 1000
     }

@@ -32,7 +32,7 @@ extension ClusterConfiguration {
             findings.checkName(device.name, place.at("name"))
             findings.checkUnique(device.name, &names, place.at("name"))
             findings.checkName(device.agent, place.at("agent"))
-            if let kind: NonPowerFencing = NonPowerFencing(agent: device.agent) {
+            if let kind: NonPowerFencing = NonPowerFencing(agent: device.agent), kind.isRefused {
                 let text: String = "\(device.agent) \(kind.effect), so a fenced node could keep running its resources"
                 findings.add(place.at("agent"), text, remedy: kind.remedy)
             }

@@ -28,7 +28,9 @@ extension Finding.Code {
     public static let linkDown: Self = Self(rawValue: "link-down")
     /// A node cannot be fenced.
     public static let fenceFailing: Self = Self(rawValue: "fence-failing")
-    /// A fence device failed its last check.
+    /// A power-off took longer than the gap in a fence race, so an even split could power off both halves.
+    public static let fenceSlow: Self = Self(rawValue: "fence-slow")
+    /// A fence device failed its last check, or cannot prove a fence.
     public static let fenceDeviceFailing: Self = Self(rawValue: "fence-device-failing")
     /// Resources could not be recovered from a node, because no device can fence it.
     public static let noFenceDevice: Self = Self(rawValue: "no-fence-device")
@@ -135,6 +137,7 @@ extension Finding.Code {
         .maintenanceMode: (.maintenance, "haven property set maintenance-mode=false"),
         .linkDown: (.link, "see haven link status"),
         .fenceFailing: (.fencing, "make sure that NAME is off, then run haven stonith confirm NAME"),
+        .fenceSlow: (.fencing, "set pcmk_delay_base on the fence device of the node that is to survive"),
         .fenceDeviceFailing: (.fencing, "see haven stonith status"),
         .noFenceDevice: (.fencing, "haven stonith create"),
         .resourceDown: (.resource, "see haven why NAME"),

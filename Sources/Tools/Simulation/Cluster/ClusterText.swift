@@ -83,6 +83,7 @@ enum ClusterText {
         case .useKey(let generation): "secret \(generation) in use"
         case .retireKeys: "earlier secrets retired"
         case .addressRecords(let records): "fence rule for \(records.fenced), vacated \(records.vacated)"
+        case .liveReading(let reading): "\(reading.device) reads \(reading.node) as \(reading.isOff ? "off" : "on")"
         case .systemUUIDs(let uuids): "system UUIDs of \(uuids.count) nodes"
         case .fenceHosts(let device, _, let hosts): "\(device) controls \(hosts.nodes)"
         case .addresses(let node, _): "addresses of n\(node.rawValue)"
