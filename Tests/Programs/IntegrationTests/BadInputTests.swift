@@ -202,7 +202,10 @@ extension IntegrationTests {
         func `A node that was reverted to a snapshot rejoins, also with a rotated key`() throws {
             let cluster = try TestCluster.current()
             try cluster.waitUntil("all is well", on: "ctl1") { $0.online.count == 3 }
-            for command in ["rotate", "retire"] { try cluster.haven("ctl1", "key", command) }
+            try cluster.haven("ctl1", "key", "rotate")
+            try cluster.wait("the old key is retired") {
+                try cluster.run("ctl1", ["haven", "key", "retire"]).isSuccess
+            }
             for step in [
                 "cp -a /var/lib/haven /run/image", "rm -r /var/lib/haven/*; cp -a /run/image/. /var/lib/haven",
             ] {
