@@ -448,8 +448,8 @@ targets += group(
         shell(
             "AdminIO",
             [
-                "AdminAPI", "Bytes", "CLinux", "ClusterModel", "HTTP1", "LinuxIO", "Placement", "Primitives",
-                "ReplicatedState", sockets,
+                "AdminAPI", "Bytes", "CLinux", "ClusterModel", "Cryptography", "HTTP1", "LinuxIO", "Placement",
+                "Primitives", "ReplicatedState", sockets,
             ]
         ),
         // Routes, checks and forecasts operators' requests; the agent and the simulator both run it.

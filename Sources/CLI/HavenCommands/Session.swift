@@ -93,6 +93,28 @@ public struct Session {
         try conclude(try submit(edit, expected: nil, force: force))
     }
 
+    /// Longer than the agent takes to answer an edit.
+    private static let pendingChangesSeconds: Int = 60
+
+    /// Waits until every earlier change is decided, and returns the version; nil without a running agent.
+    ///
+    /// A command must call it before it concludes from the configuration that it has nothing to do.
+    @discardableResult
+    func awaitPendingChanges() throws(CommandFailure) -> ConfigurationVersion? {
+        let empty: AdminRequest = .edit(.setMaintenance(nodes: [], maintenance: false), expected: nil)
+        switch try? sendWithin?(empty, Self.pendingChangesSeconds) {
+        case .done(let version, _)?: return version
+        case .failed(let failure)? where failure.kind == .timeout:
+            throw CommandFailure(
+                .failed,
+                "an earlier change is still undecided, so nothing was changed; see haven status"
+            )
+        case .failed(let failure)?: throw CommandFailure(failure)
+        // The command's own request reports why the agent does not answer.
+        default: return nil
+        }
+    }
+
     /// How often a change is made anew when others change the configuration at the same time.
     private static let mostRevisions = 8
 

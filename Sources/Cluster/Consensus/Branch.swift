@@ -34,6 +34,11 @@ public struct BranchMark: Hashable, Sendable {
         self.founderLed = founderLed
     }
 
+    /// How many operator changes this branch is taken to share with another.
+    public func changesShared(with other: BranchMark) -> UInt64 {
+        generation == other.generation ? min(base, other.base) : generation > other.generation ? base : other.base
+    }
+
     /// Reads the fields.
     public init(parsing reader: inout ByteReader) throws(WireError) {
         id = try reader.readUInt64()
@@ -62,10 +67,10 @@ struct BranchClaim: Hashable, Sendable {
     var gaveWay: [UInt64] = []
     /// Whether who speaks holds the log of its branch; a newcomer that nobody leads has only the name of it.
     var hasLog = true
+    /// Counts only if both sides have one; a session below protocol level 6 carries neither side's.
+    var service: ServiceStanding?
 
-    /// Whether this history goes on where the two meet: the one whose log is there; else the one that the other gave way
-    /// to before; else the one in which operators changed something since they parted; where that tells nothing, the later
-    /// generation, then that of the node that led before, then the lowest number.
+    /// Whether this branch survives a meeting, by the tests of RULE 4.2-e.
     ///
     /// Of two different branches exactly one goes on, whoever asks. A meeting is decided once: a node of a branch that
     /// gave way may have been away then, and what has happened since must not decide otherwise when it is back. A newcomer
@@ -74,12 +79,13 @@ struct BranchClaim: Hashable, Sendable {
         if hasLog != other.hasLog { return hasLog }
         let (hadOther, otherHadThis) = (gaveWay.contains(other.mark.id), other.gaveWay.contains(mark.id))
         if hadOther != otherHadThis { return hadOther }
-        let parted =
-            mark.generation == other.mark.generation
-            ? min(mark.base, other.mark.base)
-            : mark.generation > other.mark.generation ? mark.base : other.mark.base
+        if let service, let rival = other.service, service.isSurvivor != rival.isSurvivor { return service.isSurvivor }
+        let parted: UInt64 = mark.changesShared(with: other.mark)
         let (isChanged, isOtherChanged) = (changes > parted, other.changes > parted)
         if isChanged != isOtherChanged { return isChanged }
+        if let service, let rival = other.service, service.seconds != rival.seconds {
+            return service.seconds > rival.seconds
+        }
         if mark.generation != other.mark.generation { return mark.generation > other.mark.generation }
         if mark.founderLed != other.mark.founderLed { return mark.founderLed }
         if mark.founder != other.mark.founder { return mark.founder < other.mark.founder }

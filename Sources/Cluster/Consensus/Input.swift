@@ -36,6 +36,8 @@ public enum Input: Sendable {
     /// An operator says that these starts of voters are dead and that this node shall go on without them, in a branch with
     /// this random number; nothing happens where `objectionToActingAlone` is not nil. `Event.beginsAnew` follows.
     case actAlone([Voter], branchID: UInt64)
+    /// Starts a branch without a restart, if this is one of two voters and the other has been lost for long enough.
+    case continueAlone
     /// Whether the disk takes writes. While it does not, the node neither votes nor acknowledges nor leads.
     case storage(working: Bool)
     /// Write the vote again, so that the disk can be timed.
@@ -84,6 +86,8 @@ public struct QuorumSettings: Hashable, Sendable {
     public var isPeerServing: Bool = false
     /// Whether this node cannot serve clients, so that it continues alone later, on a branch that loses a tie.
     public var yields: Bool = false
+    /// Whether this node serves clients; nil unless that decides between branches.
+    public var serves: Bool?
     /// How long a lost peer may take to return before this node continues alone.
     public var branchGrace: Duration = .zero
 

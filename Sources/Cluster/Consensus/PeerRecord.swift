@@ -13,6 +13,10 @@ struct PeerRecord: Sendable {
     var roundTrip: Duration?
     /// Since when this incarnation says that it hears nobody; nil while it hears somebody.
     var deafSince: Instant?
+    /// Whether this node has begun a branch since the peer's last heartbeat.
+    ///
+    /// The peer then counts as lost, because it could mistake the new branch's messages for the old one's.
+    var isLeftBehind: Bool = false
 
     // The rest means something only while this node leads.
 
@@ -40,7 +44,7 @@ struct PeerRecord: Sendable {
     /// Takes a heartbeat for the newest.
     mutating func hear(_ heartbeat: Heartbeat) {
         newest = heartbeat
-        hasSpoken = true
+        (hasSpoken, isLeftBehind) = (true, false)
     }
 
     /// The peer runs as a new incarnation: nothing that the old one said holds.
@@ -77,7 +81,7 @@ struct PeerRecord: Sendable {
             derived = .left
         } else {
             let verdict = detector.verdict(now: now, limits: SilenceLimits(timing, stated: newest.lostAfter))
-            switch isForeign(to: branch) ? .lost : verdict {
+            switch isLeftBehind || isForeign(to: branch) ? .lost : verdict {
             case .alive: derived = .alive(holdsLease: newest.holdsLease)
             case .suspect: derived = .suspect
             case .lost:

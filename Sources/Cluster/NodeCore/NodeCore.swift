@@ -216,6 +216,7 @@ public struct NodeCore: Sendable {
             effects.append(.event(.stalled(duration)))
             disk.agentStalled(for: duration, now: now)
             step(.stalled(duration), now: now, into: &effects)
+            updateService(now: now, into: &effects)
         case .operationEnded(let resource, let operation, let outcome):
             execute(.operationEnded(resource, operation: operation, outcome), now: now, into: &effects)
         case .processExited(let resource, let startedBy, let reason):
@@ -239,6 +240,7 @@ public struct NodeCore: Sendable {
         case .change(let change, let origin): propose(change, origin, now: now, into: &effects)
         case .actAlone(let voters, let branchID):
             step(.actAlone(voters, branchID: branchID), now: now, into: &effects)
+        case .continueAlone: if isLastOfPair { step(.continueAlone, now: now, into: &effects) }
         case .leave: beginLeaving(now: now, into: &effects)
         }
     }

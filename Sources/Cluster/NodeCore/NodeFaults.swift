@@ -23,6 +23,8 @@ package struct NodeFaults: Hashable, Sendable {
     @Planted package var raiseLevelEarly: Bool
     /// A node that cannot write its log sends no reports to a leader that it does not follow.
     @Planted package var reportOnlyToOwnLeader: Bool
+    /// A leader answers a request that changes nothing while an earlier change is undecided.
+    @Planted package var ignoreUndecidedChanges: Bool
     /// A leader plans an edit again that an earlier leader has committed.
     @Planted package var forgetKnownAnswers: Bool
     /// A node keeps a claimed address although another host answers for it.

@@ -76,6 +76,8 @@ public enum NodeInput: Sendable {
     indirect case change(Change, RequestOrigin)
     /// An operator says that these starts of voters are dead, and that this node shall go on alone.
     case actAlone([Voter], branchID: UInt64)
+    /// An operator's change waits for a quorum: start a branch if `NodeCore.isLastOfPair`.
+    case continueAlone
     /// The node shall leave: its resources go to others, then `NodeEffect.left` follows.
     case leave
 }

@@ -221,7 +221,8 @@ struct FenceCoordinator: Sendable {
         let isPostponed: Bool = need.resource == nil && target.mayBeReachedElsewhere(&round)
         let isOff: Bool = provenOff[node].map { $0 >= incarnation } ?? false
         if !isOff, round.state.lacksFencing(node) {
-            if !isPostponed { round.conditions.append(.noFenceDevice(node)) }
+            let isNeeded: Bool = need.resource != nil || round.state.lossNeedsFence(of: node)
+            if isNeeded, !isPostponed { round.conditions.append(.noFenceDevice(node)) }
             return nil
         }
         let hasGrace: Bool = need.resource == nil && !isOff && !faults.skipFenceGrace

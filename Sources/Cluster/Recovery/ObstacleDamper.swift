@@ -114,7 +114,7 @@ struct ObstacleDamper: Sendable {
             return input.obstacles?[resource]?[holder.node] == nil ? nil : settleTime
         }
         // The lost peer may hold it on another branch.
-        return input.configuration.isPairWithoutFencing && input.nodes.values.contains(.unavailable(.lost))
+        return input.configuration.mayContinueAlone && input.nodes.values.contains(.unavailable(.lost))
             ? RecoveryLimits.reconnectTime : nil
     }
 }

@@ -280,6 +280,23 @@ extension RecoveryCore {
         probeObstacle(to: resource, round) ?? obstacle(to: resource, at: target, places, graph, round.state)
             ?? roomObstacle(to: resource, at: target, places, plan)
             ?? startObstacle(to: resource, at: target, places, plan, round)
+            ?? lostPeerObstacle(to: resource, at: target, graph, round.state)
+    }
+
+    /// The lost node of a pair from keepalived may run anything on another branch, whatever this log has assigned.
+    private func lostPeerObstacle(
+        to unit: ResourceName,
+        at target: NodeID,
+        _ graph: ColocationGraph,
+        _ state: ClusterState
+    ) -> BlockReason? {
+        let configuration: ClusterConfiguration = state.configuration
+        guard configuration.isLastNodePair, state.assignments[unit].map({ isAtHome($0, target) }) != true,
+            let peer: Node = configuration.voters.first(where: { !isHeard($0.id, state) && state.mayRun($0.id) }),
+            let resource: Resource = configuration.resource(named: unit),
+            !resource.startsWithoutPeer(requiring: configuration.requirement(of: unit, in: graph))
+        else { return nil }
+        return .needsFenceDevice(peer.id)
     }
 
     /// What is on the wrong node for a resource to be given to this one.

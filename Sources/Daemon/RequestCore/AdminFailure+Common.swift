@@ -21,6 +21,16 @@ extension AdminFailure {
         "the request did not complete in time",
         remedy: "check its result with haven status"
     )
+    static let outcomeUnknown: AdminFailure = AdminFailure(
+        .timeout,
+        "the request did not complete in time, so its outcome is unknown: it may still take effect",
+        remedy: "check its result with haven status"
+    )
+    static let leaderLacksQuorum: AdminFailure = AdminFailure(
+        .noQuorum,
+        "there is no quorum, so nothing was changed",
+        remedy: "haven quorum status shows which nodes are missing"
+    )
     static let noLeader: AdminFailure = AdminFailure(
         .noQuorum,
         "there is no leader, so nothing can be decided",

@@ -23,6 +23,8 @@ struct RequestCoordinator<Work, Response> {
         let terms: RequestTerms
         let arrival: UInt64
         var nextTry: Instant?
+        /// When to check again for a leader; unlike `nextTry` it delays nothing, so waiting requests keep their order.
+        var nextPoll: Instant?
         /// How long the leader has for a response before it is asked again.
         var backOff: Duration = RequestLimits.retryInterval
         /// Whether this node has proposed its changes and follows them.
@@ -47,7 +49,7 @@ struct RequestCoordinator<Work, Response> {
 
     /// When `step` must be called at the latest.
     var nextDeadline: Instant? {
-        entries.values.map { min($0.nextTry ?? $0.terms.deadline, $0.terms.deadline) }.min()
+        entries.values.map { min($0.nextTry ?? $0.nextPoll ?? $0.terms.deadline, $0.terms.deadline) }.min()
     }
 
     /// Takes a request from the admin socket or from a peer.
@@ -59,21 +61,32 @@ struct RequestCoordinator<Work, Response> {
         }
         guard entries.count < RequestLimits.pending else { return .full }
         arrivals += 1
-        entries[id] = Entry(work: work, terms: terms, arrival: arrivals)
+        entries[id] = Entry(work: work, terms: terms, arrival: arrivals, mayHaveEffect: terms.isFromPeer)
         return .admitted
     }
 
-    /// Decides what to do next with a pending request.
-    mutating func step(_ id: Random128, leader: NodeID?, isLeading: Bool, now: Instant) -> RequestStep {
+    /// Decides what to do next with a pending request; one that `isQueued` waits for an earlier one.
+    mutating func step(
+        _ id: Random128,
+        leader: NodeID?,
+        isLeading: Bool,
+        isQueued: Bool = false,
+        now: Instant
+    ) -> RequestStep {
         guard var entry: Entry = entries[id] else { return .wait }
         if now >= entry.terms.deadline { return leader == nil && !entry.mayHaveEffect ? .noLeader : .timedOut }
         if entry.isProposed { return .follow }
+        if entry.terms.isFromPeer, !isLeading {
+            // The peer repeats it. Kept here, it could be served after the peer has reported a failure.
+            entries[id] = nil
+            return .wait
+        }
         if let nextTry: Instant = entry.nextTry, now < nextTry { return .wait }
-        if isLeading { return .serve }
+        if isLeading, !isQueued { return .serve }
         if leader == nil, let fallback: Instant = entry.terms.localFallback, now >= fallback { return .serve }
         defer { entries[id] = entry }
-        guard !entry.terms.isFromPeer, let leader, leader != node else {
-            entry.nextTry = now + RequestLimits.retryInterval
+        guard !isQueued, let leader, leader != node else {
+            (entry.nextTry, entry.nextPoll) = (nil, now + RequestLimits.retryInterval)
             return .wait
         }
         (entry.nextTry, entry.mayHaveEffect) = (now + entry.backOff, true)
@@ -82,12 +95,15 @@ struct RequestCoordinator<Work, Response> {
         return .forward(to: leader)
     }
 
+    func isPending(_ id: Random128) -> Bool { entries[id] != nil }
+
     /// Replaces the caller's state, unless the request has ended.
     mutating func update(_ id: Random128, _ work: Work) { entries[id]?.work = work }
 
     /// Records that this node has proposed the request's changes.
     mutating func proposed(_ id: Random128) {
         entries[id]?.nextTry = nil
+        entries[id]?.nextPoll = nil
         entries[id]?.isProposed = true
         entries[id]?.mayHaveEffect = true
     }

@@ -44,6 +44,8 @@ public struct RequestDesk {
         var settled: UInt64 = 0
         /// Until when a change of keys waits for nodes that are catching up.
         var catchUpDeadline: Instant?
+        /// The end of the log when it was first found to change nothing.
+        var barrier: LogIndex?
         var notes: [String] = []
 
         /// The log's ID for an attempt; every leader derives the same one.
@@ -89,11 +91,12 @@ public struct RequestDesk {
         let declaration: RequestDeclaration = request.declaration
         precondition(declaration.route == .leader, "not a request for the leader")
         let new: Pending = Pending(id: id, request: request, uid: uid, origin: origin)
+        // A query waits for an election, because this node's own state may be old, above all just after its start.
+        let election: Duration = core.isLastOfPair ? .zero : core.consensus.timing.electionTimeout * 2
         let terms: RequestTerms = RequestTerms(
             isFromPeer: origin != .here,
             deadline: now + declaration.timeout(core.state.configuration.properties),
-            // A query waits for an election, because this node's own state may be old, above all just after its start.
-            localFallback: declaration.isChange ? nil : now + core.consensus.timing.electionTimeout * 2
+            localFallback: declaration.isChange ? nil : now + election
         )
         switch coordinator.admit(id, new, terms: terms, isLeading: core.isLeading) {
         case .admitted: return advance(core: core, now: now)
@@ -136,16 +139,22 @@ public struct RequestDesk {
 
     /// Continues every pending request as far as possible.
     public mutating func advance(core: NodeCore, now: Instant) -> [Action] {
+        var hasEarlierEdit: Bool = false
         for (id, var request) in coordinator.pending {
-            // A new cluster is about to raise its protocol level, and would refuse most changes until then.
-            let isNew: Bool =
-                core.state.protocolLevel == ProtocolLevel.first && core.level > ProtocolLevel.first
-                && core.levelHolds.isEmpty
-            let leader: NodeID? = isNew ? nil : core.consensus.leader
-            switch coordinator.step(id, leader: leader, isLeading: core.isLeading && !isNew, now: now) {
-            case .wait: continue
-            case .noLeader: respond(request, .failed(.noLeader))
-            case .timedOut: respond(request, .failed(.timedOut))
+            let leader: NodeID? = Self.leader(for: request.request, core, now: now)
+            let isLeading: Bool = core.isLeading && leader != nil
+            let isOrdered: Bool = request.request.isEdit(upTo: core.state.version)
+            switch coordinator.step(
+                id,
+                leader: leader,
+                isLeading: isLeading,
+                isQueued: isOrdered && hasEarlierEdit,
+                now: now
+            ) {
+            case .wait: break
+            case .noLeader: respond(request, .failed(core.consensus.leader == nil ? .noLeader : .leaderLacksQuorum))
+            case .timedOut:
+                respond(request, .failed(request.request.declaration.isChange ? .outcomeUnknown : .timedOut))
             case .serve where request.request.declaration.isChange: begin(&request, core: core, now: now)
             case .serve:
                 coordinator.remove(id)
@@ -159,8 +168,26 @@ public struct RequestDesk {
             case .follow: if let response: AdminResponse = result(of: request, core) { respond(request, response) }
             }
             coordinator.update(id, request)
+            if isOrdered, coordinator.isPending(id) { hasEarlierEdit = true }
+        }
+        if core.isLastOfPair, coordinator.pending.contains(where: { $0.work.request.isOperatorChange }) {
+            actions.append(.feed(.continueAlone))
         }
         return takeActions()
+    }
+
+    /// The leader that can serve a request now; for a change it needs a quorum, or the entry would commit later.
+    private static func leader(for request: AdminRequest, _ core: NodeCore, now: Instant) -> NodeID? {
+        // A new cluster is about to raise its protocol level, and would refuse most changes until then.
+        if core.state.protocolLevel == ProtocolLevel.first, core.level > ProtocolLevel.first, core.levelHolds.isEmpty {
+            return nil
+        }
+        let leader: NodeID? = core.consensus.leader
+        guard request.declaration.isChange else { return leader }
+        if leader == core.id { return core.consensus.decides(at: now) ? leader : nil }
+        // A confirmation is what gives the leader its quorum.
+        if case .confirmOff = request { return leader }
+        return core.consensus.isQuorate ? leader : nil
     }
 
     /// Why a change cannot be forwarded: an older leader would ignore the part that it cannot read.
@@ -205,7 +232,7 @@ public struct RequestDesk {
             return respond(request, .failed(error.failure))
         }
         request.notes = plan.notes
-        if plan.changes.isEmpty { return respond(request, .done(version: core.state.version, notes: plan.notes)) }
+        if plan.changes.isEmpty { return confirmUnchanged(&request, core: core, now: now) }
         coordinator.proposed(request.id)
         var waiting: Set<Random128> = []
         let source: NodeID = if case .peer(let peer) = request.origin { peer } else { core.id }
@@ -216,6 +243,16 @@ public struct RequestDesk {
             actions.append(.feed(.change(change, RequestOrigin(id: id, node: source, uid: request.uid))))
         }
         request.stage = .proposed(waiting)
+    }
+
+    /// Succeeds only once the log is applied, because it may hold a change whose outcome was reported as unknown.
+    private mutating func confirmUnchanged(_ request: inout Pending, core: NodeCore, now: Instant) {
+        let barrier: LogIndex = min(request.barrier ?? .max, core.consensus.lastIndex)
+        request.barrier = barrier
+        guard core.appliedIndex >= barrier || core.faults.ignoreUndecidedChanges else {
+            return retry(&request, at: now + core.consensus.timing.heartbeatInterval / 2)
+        }
+        respond(request, .done(version: core.state.version, notes: request.notes))
     }
 
     /// Whether a request that needs every node waits for reachable ones whose last heartbeat was behind.
@@ -304,5 +341,16 @@ public struct RequestDesk {
     private mutating func takeActions() -> [Action] {
         defer { actions = [] }
         return actions
+    }
+}
+
+extension AdminRequest {
+    /// Edits are served one at a time, in order; one that waits for a later version must not hold up the others.
+    fileprivate func isEdit(upTo version: ConfigurationVersion) -> Bool {
+        if case .edit(_, let expected) = self { expected ?? 0 <= version } else { false }
+    }
+
+    fileprivate var isOperatorChange: Bool {
+        if case .record = self { false } else { declaration.isChange }
     }
 }

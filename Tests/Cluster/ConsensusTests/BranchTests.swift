@@ -49,6 +49,24 @@ struct BranchTests {
         #expect(!second.prevails(over: first))
     }
 
+    @Test
+    func `Exactly one branch survives for any service, and a level 5 session ignores it`() {
+        let standings: [ServiceStanding?] = [
+            nil, .idle, .init(isSurvivor: false, seconds: 9), .init(isSurvivor: true, seconds: 1),
+        ]
+        func claims(_ mark: BranchMark) -> [BranchClaim] {
+            standings.flatMap { service in [4, 5].map { BranchClaim(mark: mark, changes: $0, service: service) } }
+        }
+        for first in claims(.origin) {
+            for second in claims(Self.mark(2)) {
+                #expect(first.prevails(over: second) != second.prevails(over: first))
+                var (heardFirst, heardSecond) = (first, second)
+                (heardFirst.service, heardSecond.service) = (nil, nil)
+                #expect(first.prevails(over: heardSecond) != heardSecond.prevails(over: heardFirst))
+            }
+        }
+    }
+
     /// Two of three are gone; the last one goes on alone by an operator's word and starts anew with that.
     private func wentOnAlone() throws -> (Bench, alone: Int) {
         var (bench, leader) = try Bench.led(3)

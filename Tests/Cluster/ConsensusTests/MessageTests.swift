@@ -136,6 +136,16 @@ struct MessageTests {
     }
 
     @Test
+    func `A heartbeat reports service from level 6`() throws {
+        var heartbeat = Heartbeat.silence
+        heartbeat.service = ServiceStanding(isSurvivor: true, seconds: 258)
+        let newest = bytes(of: .heartbeat(heartbeat))
+        #expect(try parse(newest) == .heartbeat(heartbeat) && newest.suffix(5) == [1, 0, 0, 1, 2])
+        #expect(bytes(of: .heartbeat(heartbeat), level: 5) == bytes(of: .heartbeat(.silence), level: 5))
+        #expect(throws: WireError.invalid("heartbeat flags")) { try parse(newest, level: 5) }
+    }
+
+    @Test
     func `An acknowledgement reports pledges from level 5`() throws {
         var ack = HeartbeatAck(term: 2, echo: 9, remaining: 0)
         (ack.pledges.recent, ack.pledges.standing, ack.pledges.uptime) = ([NodeID(1), NodeID(3)], [NodeID(2)], 258)

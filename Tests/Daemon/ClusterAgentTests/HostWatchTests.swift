@@ -59,6 +59,28 @@ struct HostWatchTests {
         #expect(marks.interruptedCommand == nil)
     }
 
+    @Test(arguments: [true, false])
+    func `Discarded changes are a finding until they are restored or deleted`(restores: Bool) throws {
+        let directory = try TemporaryDirectory()
+        let paths = AgentPaths(state: directory.path, run: directory.path)
+        func edited(_ timeout: Milliseconds, from old: ClusterState, at time: Int64) throws -> ClusterState {
+            var state = old
+            let wanted = try old.configuration.applying(.setProperty(.stonithTimeout(timeout)))
+            _ = state.apply(Command(change: .configure(expected: old.version, wanted), proposedAt: time))
+            return state
+        }
+        let first = ClusterState(configuration: LoneLeader.configuration, level: ProtocolLevel.newest)
+        let shared = try edited(70_000, from: first, at: 1)
+        var winner = try edited(71_000, from: shared, at: 2)
+        try DiscardedChanges.save(shared, of: 1, paths)
+        try DiscardedChanges.save(try edited(72_000, from: shared, at: 3), of: 2, paths)
+        var discarded = DiscardedChanges(paths)
+        let path = paths.histories + "/2/discarded.backup"
+        #expect(discarded.review(against: winner, node: "a").map(\.subject) == [path])
+        if restores { winner = try edited(72_000, from: winner, at: 4) } else { try DurableFile.remove(path) }
+        #expect(discarded.review(against: winner, node: "a").isEmpty)
+    }
+
     @Test
     func `A closed port is a finding unless a resource has just been disabled`() throws {
         let place = try #require(Endpoint("192.0.2.1:80"))

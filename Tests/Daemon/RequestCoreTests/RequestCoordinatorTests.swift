@@ -72,14 +72,14 @@ struct RequestCoordinatorTests {
     }
 
     @Test
-    func `A proposed request is followed until it is retried, and a peer's is never forwarded`() {
+    func `A proposed request is followed until it is retried, and a peer's ends with the leadership`() {
         var node = Node()
         _ = node.admit(fromPeer: true)
         node.coordinator.proposed(id(0))
         var steps = [node.step(0, leader: 2)]
         node.coordinator.retry(id(0), at: at(300))
         steps += [node.step(299, leader: 1), node.step(300, leader: 2), node.step(600, leader: 1)]
-        #expect(steps == [.follow, .wait, .wait, .serve])
+        #expect(steps == [.follow, .wait, .wait, .wait] && node.coordinator.pending.isEmpty)
     }
 
     @Test

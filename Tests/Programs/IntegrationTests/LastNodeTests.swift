@@ -1,5 +1,6 @@
 import AdminAPI
 import Lab
+import ReplicatedState
 import Testing
 
 extension IntegrationTests {
@@ -33,7 +34,14 @@ extension IntegrationTests {
             try cluster.shell("client", "ip addr del \(Self.address)/32 dev eth0")
             try waitUntilServed(cluster)
 
+            try cluster.waitUntil("only the peer's absence is reported", on: last) {
+                ClusterHealth($0).level == .warning && !ClusterHealth($0).summary.contains("UNCLEAN")
+            }
+            try cluster.haven(last, "property", "set", "stonith-timeout=66s", "--wait=60")
+
             try cluster.lab.power(.on, first)
+            try cluster.waitUntil("the peer has joined", on: first) { $0.quorum.isQuorate && $0.online.count == 2 }
+            #expect(try cluster.haven(first, "property", "show").contains("66s"))
             try cluster.waitUntil("a leader has taken over", on: last) {
                 $0.quorum.isQuorate && $0.quorum.claimed == nil && $0.place(of: "VirtualIP") != nil
             }

@@ -80,6 +80,7 @@ extension ClusterCommand {
                 let origin: String = original.map { "compared with \($0)" } ?? "since it was written or last pushed"
                 return session.print("nothing changes: \(path) has no changes \(origin)")
             }
+            if !dryRun { try session.awaitPendingChanges() }
             for attempt in 1...Self.mostAttempts {
                 do throws(CommandFailure) {
                     try push(file, from: path, base: base, session)

@@ -89,5 +89,8 @@ struct ApplyCommand: AgentCommand {
 
     @OptionGroup var script: WaitOptions
 
-    func run(_ session: Session) throws(CommandFailure) { try Proposal(file: file, session).commit(options, session) }
+    func run(_ session: Session) throws(CommandFailure) {
+        try session.awaitPendingChanges()
+        try Proposal(file: file, session).commit(options, session)
+    }
 }

@@ -97,6 +97,7 @@ struct NodeCommand: ParsableCommand {
         var force: Bool = false
 
         func run(_ session: Session) throws(CommandFailure) {
+            if ifExists { try session.awaitPendingChanges() }
             if ifExists, try session.configuration().0.node(named: node) == nil {
                 return session.reportMissing("there is no node \"\(node)\"")
             }

@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import ArgumentParser
 import ClusterConfig
 import ClusterModel

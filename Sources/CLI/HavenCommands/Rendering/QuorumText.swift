@@ -29,7 +29,11 @@ enum QuorumText {
             lines += ["Cause: \(fault.cause(on: own, peer: peer))", "  -> \(fault.remedy(on: own, peer: peer))"]
         }
         if view.isPeerServing == true { lines.append("Waiting: \(QuorumView.peerServingText).") }
-        if !view.isQuorate { lines += why(view) }
+        if view.isLastOfPair == true {
+            lines.append("This node serves alone (last-node-serves); with the next change it becomes the only voter.")
+        } else if !view.isQuorate {
+            lines += why(view)
+        }
         return TerminalText.joined(lines)
     }
 

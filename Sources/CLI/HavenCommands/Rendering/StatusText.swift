@@ -78,7 +78,7 @@ enum StatusText {
     }
 
     private static func quorumWarning(_ view: StatusView) -> [String] {
-        view.quorum.isQuorate ? [] : ["\(view.answeredBy) is in a partition WITHOUT quorum"]
+        view.quorum.knowsResources ? [] : ["\(view.answeredBy) is in a partition WITHOUT quorum"]
     }
 
     private static func joined(_ sections: [[String]]) -> String {

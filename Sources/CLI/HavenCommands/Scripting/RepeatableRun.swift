@@ -11,6 +11,7 @@ struct RepeatableRun {
     let session: Session
 
     func run(_ command: any AgentCommand) throws(CommandFailure) {
+        try session.awaitPendingChanges()
         var wrapped: Session = session
         wrapped.send = { request throws(AdminClientError) in try send(request) }
         do throws(CommandFailure) {

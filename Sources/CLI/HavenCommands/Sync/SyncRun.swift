@@ -31,6 +31,7 @@ struct SyncRun {
             return session.print("the files are valid")
         }
         try checkCertificates(on: node)
+        if !command.check { try session.awaitPendingChanges() }
         for attempt in 1...Self.mostAttempts {
             do throws(CommandFailure) {
                 return try sync(on: node)

@@ -1,4 +1,5 @@
 import AdminAPI
+import AdminIO
 import Bytes
 import ClusterModel
 import ClusterSetup

@@ -196,6 +196,9 @@ struct ReplacementOptions: ParsableArguments {
         var change: Proposal = try Proposal(steps.first, basedOn: base, source: source)
         change.hasReadInput = source == "-"
         guard dryRun else {
+            if let version: ConfigurationVersion = try session.awaitPendingChanges(), version != base.1 {
+                throw CommandFailure(.failed, "the configuration has just changed to version \(version); try again")
+            }
             let hasChanged: Bool = try change.commit(proposal, session)
             return try steps.commitRest(force: proposal.checks.force, session) || hasChanged
         }

@@ -35,8 +35,20 @@ extension ConsensusCore {
     mutating func considerActingAlone() {
         guard let lostSince = lossToActOn, !isVetoed(lostSince: lostSince), !settings.isPeerServing else { return }
         beginBranch(random.next(), [], yields: settings.yields)
-        // A peer that has sent no heartbeat in its session could mistake the new branch's messages for the old one's.
-        guard settings.usesPledges, !settings.startsAlone, records.allSatisfy({ $0.said != nil }) else { return }
+        if settings.usesPledges { switchInPlace() }
+    }
+
+    /// One of two nodes that hold their leases as halves starts a branch only on demand.
+    mutating func continueAlone() {
+        guard isOneOfTwo, overdueLoss != nil else { return }
+        beginBranch(random.next(), [], yields: settings.yields)
+        switchInPlace()
+    }
+
+    /// Whether this is one of two voters, has lost the other, and could start a branch or is writing one.
+    public var isLeftAlone: Bool { own.nextVoters != nil || isOneOfTwo && peerLostSince != nil }
+
+    private mutating func switchInPlace() {
         own.nextVoters = ListedVoters(index: log.last.index, set: VoterSet(unlisted: [id]))
         outbox.writes.branch = own.branchLeft.map { DurableBranch(mark: $0, voters: own.nextVoters) }
     }
@@ -49,15 +61,20 @@ extension ConsensusCore {
         // The other branch does not ask this one before it serves, so there are no pledges to wait out.
         quorum.sets = history.active
         emit(.branchBegan)
-        for slot in records.indices { updateState(slot) }
+        for slot in records.indices {
+            records[slot].isLeftBehind = true
+            updateState(slot)
+        }
+        reviewService()
         election.deadline = clock + .nanoseconds(1)
     }
 
+    private var isOneOfTwo: Bool { quorum.isOneOfTwo && own.leaveBy == nil && takesPart && !isNewcomer && !isMeeting }
+    private var isListedVoter: Bool { quorum.sets.allSatisfy { $0.incarnation(of: id) == incarnation } }
+    private var isSteady: Bool { clock - own.togetherSince >= Self.leastTimeTogether }
+
     private var mayActAlone: Bool {
-        settings.actsAlone && own.leaveBy == nil && takesPart && !isNewcomer && !isMeeting
-            && quorum.isOneOfTwo
-            && (settings.startsAlone || quorum.sets.allSatisfy { $0.incarnation(of: id) == incarnation })
-            && clock - own.togetherSince >= Self.leastTimeTogether
+        settings.actsAlone && isOneOfTwo && (settings.startsAlone || isListedVoter) && isSteady
     }
 
     /// How long one of two unfenced nodes may extend its lease, because it will continue alone if its peer stays silent.
@@ -69,14 +86,18 @@ extension ConsensusCore {
     }
 
     /// Since when the other of two is lost, once this node would go on alone for it; nil while it would not.
-    var lossToActOn: Instant? {
-        guard mayActAlone, !isQuorate else { return nil }
+    var lossToActOn: Instant? { mayActAlone ? overdueLoss : nil }
+
+    private var overdueLoss: Instant? {
+        peerLostSince.flatMap { isSteady && clock - $0 >= leaseTimeOver + settings.branchDelay ? $0 : nil }
+    }
+
+    private var peerLostSince: Instant? {
+        guard !isQuorate else { return nil }
         var lostSince: Instant?
         for node in votingNodes.nodes where node != id {
-            guard let slot = slot(of: node), case .lost(let since) = records[slot].state,
-                clock - since >= leaseTimeOver + settings.branchDelay
-            else { return nil }
-            lostSince = since
+            guard let slot = slot(of: node), case .lost(let since) = records[slot].state else { return nil }
+            lostSince = max(since, lostSince ?? since)
         }
         return lostSince
     }
@@ -109,6 +130,18 @@ extension ConsensusCore {
     }
 
     // MARK: Meeting
+
+    mutating func reviewService() {
+        guard settings.serves != nil || own.service.standing != nil else { return }
+        if isMeeting { own.service.freeze(until: clock + Self.leastTimeTogether) }
+        own.service.update(
+            serves: settings.serves,
+            isTogether: quorum.isOneOfTwo && isListedVoter && isQuorate,
+            // A half counts the loser's departure as proof. A node that branches by itself does not depend on hearing it.
+            couldLead: votingNodes == NodeSet([id]) || isListedVoter && !settings.actsAlone,
+            now: clock
+        )
+    }
 
     /// Whether a peer's session belongs to another branch.
     func isForeign(_ record: PeerRecord) -> Bool { record.isForeign(to: branch) }
@@ -185,13 +218,15 @@ extension ConsensusCore {
             mark: branch,
             changes: claimedChanges,
             gaveWay: claimedGaveWay,
-            hasLog: !isNewcomer || currentLeader != nil
+            hasLog: !isNewcomer || currentLeader != nil,
+            service: own.service.standing
         )
         let other = BranchClaim(
             mark: heartbeat.branch,
             changes: heartbeat.changes,
             gaveWay: heartbeat.gaveWay,
-            hasLog: !heartbeat.isNewcomer || heartbeat.leader != nil
+            hasLog: !heartbeat.isNewcomer || heartbeat.leader != nil,
+            service: heartbeat.service
         )
         guard !claim.prevails(over: other) else { return }
         own.branchLeft = heartbeat.branch

@@ -16,6 +16,7 @@ extension ConsensusCore {
         }
         reviewPledges()
         heartbeatRounds &+= 1
+        reviewService()
         let message = Message.heartbeat(makeHeartbeat())
         outbox.sendNow.reserveCapacity(outbox.sendNow.count + records.count)
         for slot in records.indices { send(message, to: records[slot].id) }
@@ -49,6 +50,7 @@ extension ConsensusCore {
         heartbeat.branch = branch
         heartbeat.changes = claimedChanges
         heartbeat.meets = metBranch
+        if heartbeat.meets != Self.nobody { heartbeat.service = own.service.standing }
         heartbeat.gaveWay = claimedGaveWay
         return heartbeat
     }

@@ -76,6 +76,7 @@ extension ConsensusCore {
         if settings.arbiters != self.settings.arbiters { own.arbiterAnswers = nil }
         self.settings = settings
         refreshQuorum()
+        reviewService()
     }
 
     /// Keeps a record of every node that votes, gets the log, or is asked; called when nobody holds a place in the list.

@@ -184,6 +184,7 @@ public struct ConsensusCore: Sendable {
             own.changes = changes
             own.gaveWay = gaveWay.suffix(ConsensusLimits.branchesGone)
         case .actAlone(let confirmed, let branchID): actAlone(confirmed, branchID: branchID)
+        case .continueAlone: continueAlone()
         case .storage(let working): setStorage(working: working)
         case .testWrite: if takesPart { saveVote() }
         case .leaving: startLeaving()
@@ -262,6 +263,7 @@ struct OwnStatus: Sendable {
     var branchLeft: BranchMark?
     /// The voters of that branch, while this node writes it in order to continue without a restart.
     var nextVoters: ListedVoters?
+    var service: ServiceRecord = ServiceRecord()
     var denied = NodeSet()
     var storageWorks = true
     /// Something happened that cannot be; it takes no part again, whatever the disk does.

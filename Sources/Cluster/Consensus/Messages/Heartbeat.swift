@@ -57,6 +57,8 @@ public struct Heartbeat: Hashable, Sendable {
     /// Branches that gave way to the sender's, as its applied log says; at most ``ConsensusLimits/branchesGone``, and none
     /// at level 1.
     public var gaveWay: [UInt64]
+    /// From one of two nodes that hears another branch; nil below protocol level 6.
+    var service: ServiceStanding?
 
     /// What somebody says who has said nothing yet.
     static let silence = Heartbeat(
@@ -86,9 +88,9 @@ public struct Heartbeat: Hashable, Sendable {
         hears = try NodeSet(parsing: &reader)
         reaches = try NodeSet(parsing: &reader)
         let flags = try reader.readUInt8()
-        guard flags & ~(level >= Pledge.protocolLevel ? 127 : level >= 2 ? 63 : 31) == 0 else {
-            throw .invalid("heartbeat flags")
-        }
+        let known: UInt8 =
+            level >= ServiceStanding.protocolLevel ? 255 : level >= Pledge.protocolLevel ? 127 : level >= 2 ? 63 : 31
+        guard flags & ~known == 0 else { throw .invalid("heartbeat flags") }
         holdsLease = flags & 1 != 0
         wantsLease = flags & 2 != 0
         hasLeft = flags & 4 != 0
@@ -103,6 +105,7 @@ public struct Heartbeat: Hashable, Sendable {
         changes = try reader.readUInt64()
         meets = try reader.readUInt64()
         gaveWay = level >= 2 ? try Self.branches(&reader) : []
+        service = flags & 128 != 0 ? try ServiceStanding(parsing: &reader) : nil
         guard lostAfter <= Self.longestTime, promise <= Self.longestTime else { throw .invalid("heartbeat times") }
     }
 
@@ -126,9 +129,10 @@ public struct Heartbeat: Hashable, Sendable {
         writer.write(sentAt)
         hears.encode(into: &writer)
         reaches.encode(into: &writer)
+        let service: ServiceStanding? = level >= ServiceStanding.protocolLevel ? self.service : nil
         let flags = [
             holdsLease, wantsLease, hasLeft, isHolder, isNewcomer, lacksQuorum && level >= 2,
-            wantsPledges && level >= Pledge.protocolLevel,
+            wantsPledges && level >= Pledge.protocolLevel, service != nil,
         ]
         writer.write(flags.enumerated().reduce(UInt8(0)) { $0 | ($1.element ? 1 << UInt8($1.offset) : 0) })
         deaths.encode(into: &writer)
@@ -140,6 +144,7 @@ public struct Heartbeat: Hashable, Sendable {
         guard level >= 2 else { return }
         writer.write(UInt8(gaveWay.count))
         for branch in gaveWay { writer.write(branch) }
+        service?.encode(into: &writer)
     }
 
     init(

@@ -183,7 +183,7 @@ struct AddressClaims: Sendable {
             && configuration.clones?.contains { $0.promoted != nil } != true
         let grace: Duration = facts.state.graceTimes.branchGrace(in: configuration)
         if outage != nil, network.wasAnswered(within: grace, now: now) {
-            if configuration.isPairWithoutFencing { peer = .serving }
+            if configuration.mayContinueAlone { peer = .serving }
         } else if startsAlone {
             peer = .absent
         }

@@ -1,12 +1,20 @@
-import Consensus
+public import Consensus
 import Primitives
-import ReplicatedState
+public import ReplicatedState
 
 extension NodeCore {
     /// Whether `state` is still the snapshot that this node started from, because no leader has confirmed its log.
     public var awaitsLogReplay: Bool {
         consensus.leader == nil && appliedIndex == consensus.snapshotIndex && consensus.lastIndex > appliedIndex
             && !claims.usesStoredState
+    }
+
+    /// The state to save when this node yields to another branch; nil if that branch has all its operator changes.
+    public func stateDiscarded(for winner: BranchMark) -> ClusterState? {
+        let last: ClusterState = previewingStoredLog().state
+        // The winner's count may include changes from a branch that a lone voter never saw.
+        let shared: UInt64 = consensus.voters == [id] ? 0 : consensus.branch.changesShared(with: winner)
+        return last.operatorChanges ?? 0 > shared ? last : nil
     }
 
     /// A copy for display whose state includes the stored log, the last entries of which may be uncommitted.

@@ -11,6 +11,7 @@ struct ConsensusSettings: Sendable {
     private(set) var deniedLeases: Set<NodeID> = []
     /// Whether this side of a split lets the other side win.
     private(set) var yields: Bool = false
+    private var serves: Bool = false
     private var fenceable: NodeSet = NodeSet()
     private var profile: TimingProfile
     /// A node that applies two changes at once may end with its old profile while leases of the other one remain.
@@ -36,6 +37,8 @@ struct ConsensusSettings: Sendable {
         fenceable = nodes
         return true
     }
+
+    mutating func update(serves new: Bool) -> Bool { exchange(&serves, with: new) != new }
 
     mutating func update(deniedLeases nodes: Set<NodeID>) -> Bool {
         guard nodes != deniedLeases else { return false }
@@ -81,6 +84,7 @@ struct ConsensusSettings: Sendable {
         settings.actsAlone = isPairWithoutFencing && state.stopped == nil
         settings.arbiters = arbiters
         settings.yields = yields
+        settings.serves = state.configuration.ranksBranchesByService ? serves && !yields : nil
         settings.branchGrace = state.graceTimes.branchGrace(in: state.configuration)
         return settings
     }

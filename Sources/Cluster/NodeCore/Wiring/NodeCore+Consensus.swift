@@ -97,7 +97,12 @@ extension NodeCore {
         step(.settings(QuorumSettings(self)), now: now, into: &effects)
     }
 
+    mutating func updateService(now: Instant, into effects: inout [NodeEffect]) {
+        if settings.update(serves: servesInPair(at: now)) { updateQuorumSettings(now: now, into: &effects) }
+    }
+
     mutating func favorServingNode(now: Instant, into effects: inout [NodeEffect]) {
+        updateService(now: now, into: &effects)
         if settings.updateYielding(state: state, consensus: consensus, reports: peers.reports) {
             updateQuorumSettings(now: now, into: &effects)
         }

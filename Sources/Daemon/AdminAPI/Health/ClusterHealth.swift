@@ -27,7 +27,7 @@ public struct ClusterHealth: Hashable, Codable, Sendable {
         var findings: HealthFindings = HealthFindings()
         findings.addMembership(status)
         // Without quorum a node does not know what runs elsewhere.
-        if status.quorum.isQuorate {
+        if status.quorum.knowsResources {
             findings.addResources(status)
             findings.addListeners(status.listeners, resources: status.resources)
         }

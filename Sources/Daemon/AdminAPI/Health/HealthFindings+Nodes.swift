@@ -5,7 +5,7 @@ import ReplicatedState
 extension HealthFindings {
     /// Quorum and nodes.
     mutating func addMembership(_ status: StatusView) {
-        if !status.quorum.isQuorate { problems.append(Self.noQuorum(status)) }
+        if !status.quorum.knowsResources { problems.append(Self.noQuorum(status)) }
         for node in status.nodes {
             if let condition: String = Self.condition(of: node) {
                 problems.append(Self.absence(of: node, "node \(node.name) \(condition)", in: status))

@@ -55,7 +55,7 @@ struct HealthFindings {
 
     /// Makes one problem of the findings that follow from the loss of one of two nodes.
     mutating func joinLostPeer(_ status: StatusView) {
-        guard !status.quorum.isQuorate, status.nodes.count == 2 else { return }
+        guard !status.quorum.knowsResources, status.nodes.count == 2 else { return }
         for problem in problems where [.noQuorum, .nodeOffline, .fenceFailing].contains(problem.code) {
             causes[problem.id] = .lostPeer
         }

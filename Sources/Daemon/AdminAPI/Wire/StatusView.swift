@@ -107,6 +107,11 @@ public struct QuorumView: Hashable, Codable, Sendable {
     public var peerFaults: [NodeName: PeerFault]?
     /// Whether it is one of two unfenced nodes, and waits because the other answers for a virtual IP; nil for no.
     public var isPeerServing: Bool?
+    /// Whether it is the last node of a pair from keepalived, which serves and takes changes alone; nil for no.
+    public var isLastOfPair: Bool?
+
+    /// Whether the node can tell what runs in the cluster.
+    public var knowsResources: Bool { isQuorate || isLastOfPair == true }
 
     /// One that votes.
     public struct Voter: Hashable, Codable, Sendable {

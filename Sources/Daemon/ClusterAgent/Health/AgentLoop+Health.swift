@@ -55,7 +55,11 @@ extension AgentLoop {
         if addresses.reachability.advance(core, now: now) { health.nextReport = now }
         guard now >= health.nextReport || condition != health.proxy || checks != health.checks else { return }
         (health.proxy, health.checks, health.nextReport) = (condition, checks, now + HealthSampler.interval)
-        hostWatch.refresh(isWitness ? [] : core.state.configuration.listeners, node: core.nodeName(core.id))
+        hostWatch.refresh(
+            isWitness ? [] : core.state.configuration.listeners,
+            node: core.nodeName(core.id),
+            state: core.isKeepingUp(now: now) ? core.state : nil
+        )
         var report: HealthReport = HealthReport()
         report.findings = localFindings
         report.boundAddresses = addresses.present(among: core.state.unlistedBindAddresses)

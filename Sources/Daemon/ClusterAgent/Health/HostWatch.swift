@@ -7,7 +7,7 @@ import ReplicatedState
 import Supervision
 import Synchronization
 
-/// Checks on a thread of its own for other programs on the listeners' ports, and for an interrupted takeover.
+/// Checks in the background for other programs on the listeners' ports, an interrupted takeover and discarded changes.
 final class HostWatch: Sendable {
     private struct Scan {
         var owners: PortOwners = PortOwners()
@@ -25,22 +25,29 @@ final class HostWatch: Sendable {
     private let marks: TakeoverMarks
     /// Only the worker locks it.
     private let scan: Mutex<Scan> = Mutex(Scan())
+    private let discarded: Mutex<DiscardedChanges>
     private let results: Mutex<[Finding]> = Mutex([])
 
     init(paths: AgentPaths) throws(SystemError) {
+        discarded = Mutex(DiscardedChanges(paths))
         marks = TakeoverMarks(paths)
         worker = try JobWorker(name: "host-watch", isBackground: true)
     }
 
     var findings: [Finding] { results.withLock { $0 } }
 
-    /// Updates `findings` in the background, unless an update is waiting.
-    func refresh(_ listeners: [Listener], node: NodeName) {
+    /// Updates `findings` in the background, unless an update is waiting; `state` is nil while it may be outdated.
+    func refresh(_ listeners: [Listener], node: NodeName, state: ClusterState? = nil) {
         _ = worker.offer { [self] in
             var found: [Finding] = sharedPorts(listeners)
             if let command: String = marks.interruptedCommand {
                 let remedy: String = "resume it with \(command) on \(node)"
                 found.append(Finding(.takeoverInterrupted, subject: node, "\(command) was interrupted", remedy: remedy))
+            }
+            if let state {
+                found += discarded.withLock { $0.review(against: state, node: node) }
+            } else {
+                found += findings.filter { $0.code == .changesDiscarded }
             }
             results.withLock { [found] in $0 = found }
         }

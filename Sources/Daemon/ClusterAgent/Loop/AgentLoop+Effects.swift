@@ -58,7 +58,7 @@ extension AgentLoop {
             case .beginAnew: exit = .restart("this node continues alone: its agent restarts")
             case .rejoin(let mark):
                 shutdown.markLeft()
-                exit = storage.recordRejoin(mark, former: core.incarnation)
+                exit = storage.recordRejoin(mark, former: core.incarnation, discarding: core.stateDiscarded(for: mark))
             case .mustStop(let reason): exit = .fault(reason)
             }
         }
@@ -68,6 +68,7 @@ extension AgentLoop {
         switch event {
         case .peer(let peer, let state): addresses.peerChanged(peer, to: state)
         case .branchBegan: membership.follow(core.consensus.branch)
+        case .quorumFencingFails where core.awaitedFences.isEmpty && !core.wantedDead.isEmpty: return
         case .branchLost: shutdown.beginLeaving()
         case .stopsWithAll:
             shutdown.markAwaited()

@@ -13,7 +13,7 @@ extension VersionReader {
         let own: NodeName = core.nodeName(core.id)
         self.init(
             state: core.state,
-            hasLeader: core.consensus.leader != nil,
+            hasLeader: core.consensus.leader != nil || core.isLastOfPair,
             summary: { ConfigurationChanges(from: $0, to: $1).text },
             userName: { LocalEvents.userName($0.uid, isLocal: $0.node == own) }
         )

@@ -180,12 +180,13 @@ final class StatsCommandRunner {
 
     // MARK: Changes for the cluster
 
-    /// Refuses a change at once in a minority; during an election it waits for the leader.
+    /// Refuses a change at once in a minority or after a failed fence; during an election it waits for the leader.
     ///
     /// `socat` gives up after half a second, and to a script no output means success.
     private func requireQuorum(uid: UInt32, done: @escaping Completion, then proceed: @escaping () -> Void) {
         submit(.quorumStatus, uid: uid) { response in
-            guard case .quorum(let view) = response, !view.isQuorate, view.leader == nil,
+            guard case .quorum(let view) = response, !view.isQuorate, view.isLastOfPair != true,
+                view.leader == nil || view.fencingFailure != nil || view.isPeerServing == true,
                 view.voters.filter({ $0.isHeard }).count < view.needed
             else { return proceed() }
             done(Self.line("The change failed: this node has no quorum; see haven quorum status."))
@@ -251,7 +252,7 @@ final class StatsCommandRunner {
             do throws(RuntimeError) { changed = try revision(server) } catch {
                 return change.done(Self.line(error.message))
             }
-            if changed == server { return handle(changed, response) }
+            // Also if nothing differs: only the leader knows whether an earlier change is still undecided.
             let edit: ConfigurationEdit = .replaceServer(listener: change.listener, changed)
             submit(.edit(edit, expected: version), uid: change.uid) { [self] response in
                 guard response.failureKind == .conflict, attempt < StatsSocketLimits.conflictAttempts else {
@@ -278,7 +279,8 @@ final class StatsCommandRunner {
     }
 
     private static func text(of failure: AdminFailure) -> String {
-        "The change failed: \(failure.message)\(failure.remedy.isEmpty ? "" : "; \(failure.remedy)")."
+        let verdict: String = failure.kind == .timeout ? "The change is unconfirmed" : "The change failed"
+        return "\(verdict): \(failure.message)\(failure.remedy.isEmpty ? "" : "; \(failure.remedy)")."
     }
 
     /// Delays the reply until `show stat` has the change, because scripts read it back at once.

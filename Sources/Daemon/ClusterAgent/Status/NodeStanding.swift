@@ -19,7 +19,7 @@ struct NodeStanding {
         let hasEnded: Bool = core.hasEnded(node.id, newest)
         state = Self.state(of: node.id, newest: newest, hasEnded: hasEnded, core: core)
         isStopped = state == .lost && hasEnded
-        let needsFence: Bool = core.state.configuration.properties.stonithEnabled && node.role.runsResources
+        let needsFence: Bool = core.state.lossNeedsFence(of: node.id) && node.role.runsResources
         isUnclean = state == .fencing || (state == .lost && !hasEnded && newest > 0 && needsFence)
     }
 
@@ -37,7 +37,7 @@ struct NodeStanding {
         if case .alive? = peer?.state { return .online }
         // Half of the voters fences before it can write to the log.
         if core.consensus.isProvenOff(id, newest) { return .fenced }
-        if core.wantedDead.contains(where: { $0.node == id }), !hasEnded, core.quorumFencingFailure == nil,
+        if core.awaitedFences.contains(where: { $0.node == id }), !hasEnded, core.quorumFencingFailure == nil,
             !core.awaitsOtherHalf
         {
             return .fencing
@@ -50,6 +50,11 @@ struct NodeStanding {
 }
 
 extension NodeCore {
+    /// The part of `wantedDead` that concerns an operator; a pair from keepalived does without a quorum.
+    var awaitedFences: [Voter] {
+        wantedDead.filter { !state.configuration.isLastNodePair || state.lossNeedsFence(of: $0.node) }
+    }
+
     /// Whether an incarnation of a node is known to run nothing any more: it was stopped or fenced.
     func hasEnded(_ node: NodeID, _ incarnation: Incarnation) -> Bool {
         if hasDeparted(node) || state.isProvenDead(node, incarnation) { return true }

@@ -87,8 +87,9 @@ struct StatusBuilder {
         view.holdsLease = consensus.holdsLease(at: now)
         view.claimed = core.claimedAddresses.isEmpty ? nil : core.claimedAddresses.sorted()
         view.isListed = set.incarnation(of: core.id) == core.incarnation
-        view.wantedDead = core.wantedDead.map { name(of: $0.node) }
-        view.fencingFailure = core.quorumFencingFailure
+        view.isLastOfPair = core.isLastOfPair ? true : nil
+        view.wantedDead = core.awaitedFences.map { name(of: $0.node) }
+        view.fencingFailure = core.awaitedFences.isEmpty ? nil : core.quorumFencingFailure
         let silent: NodeSet = NodeSet(zip(set.voters, voters).filter { !$1.isHeard }.map(\.0.node))
         if case .knowsMore(let node)? = consensus.objectionToActingAlone(confirmed: silent) {
             view.newerLogOn = name(of: node)
@@ -332,7 +333,7 @@ struct StatusBuilder {
 
     private func warnings(quorum: QuorumView) -> [String] {
         var warnings = ownWarnings + levelWarnings + ClusterFindings(core: core).slowDisks
-        if !quorum.isQuorate {
+        if !quorum.knowsResources {
             let missing = quorum.voters.filter { !$0.isHeard }.map(\.node)
             let cause: String =
                 quorum.newerLogOn.map { "\($0) has a newer log, see haven quorum status" }

@@ -36,12 +36,18 @@ final class NodeStorage {
     }
 
     /// Makes the next agent start on another branch of the log.
-    func recordRejoin(_ mark: BranchMark, former: Incarnation) -> AgentExit {
+    func recordRejoin(_ mark: BranchMark, former: Incarnation, discarding state: ClusterState?) -> AgentExit {
         do {
             try BranchRecord(mark, former: former).write(paths)
-            return .restart("the cluster continues on another branch of the log: the agent restarts on it")
         } catch {
             return .fault("the cluster continues on another branch, and \(paths.rejoin) cannot be written: \(error)")
+        }
+        let text: String = "the cluster continues on another branch of the log: the agent restarts on it"
+        do {
+            if let state { try DiscardedChanges.save(state, of: former, paths) }
+            return .restart(text)
+        } catch {
+            return .restart("\(text); the discarded changes cannot be saved in \(paths.histories): \(error)")
         }
     }
 

@@ -115,7 +115,7 @@ public struct ForecastAnswer {
     /// Adds what stands in the way only for now, so that the forecast is still of use.
     private func addRefusal(of wanted: ClusterConfiguration, to forecast: inout Forecast) {
         let addresses: AddressCheck = AddressCheck(core)
-        if !core.isLeading {
+        if !core.isLeading, !core.isLastOfPair {
             forecast.refusal = .noLeader
         } else if let refusal: Refusal = addresses.objection(toVirtualIPsOf: wanted) {
             forecast.refusal = refusal.failure

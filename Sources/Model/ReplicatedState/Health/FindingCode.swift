@@ -114,6 +114,8 @@ extension Finding.Code {
     public static let versionMismatch: Self = Self(rawValue: "version-mismatch")
     /// A node with a diverged log is reachable.
     public static let divergedLog: Self = Self(rawValue: "diverged-log")
+    /// A node has saved changes that were discarded with its branch of the log.
+    public static let changesDiscarded: Self = Self(rawValue: "changes-discarded")
     /// Pacemaker or keepalived manages resources of this cluster.
     public static let otherManager: Self = Self(rawValue: "other-manager")
     /// A node's agent crashed within 10 minutes.
@@ -180,6 +182,7 @@ extension Finding.Code {
         .statsSocketFailing: (.agent, "check the property stats-socket"),
         .versionMismatch: (.agent, "install the same version on both"),
         .divergedLog: (.agent, "see haven quorum status"),
+        .changesDiscarded: (.agent, "compare the saved configuration with haven config diff"),
         .otherManager: (.agent, "see haven takeover --check"),
         .agentCrashed: (.agent, "see journalctl -u havend, and keep a haven report"),
         .safeMode: (.agent, "undo the last edit or attribute change; see haven config log"),

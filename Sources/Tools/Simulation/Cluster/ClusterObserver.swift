@@ -21,6 +21,9 @@ struct ClusterObserver: Sendable {
     /// How many requests of operators were answered.
     private(set) var responses: Int = 0
     var owners: ClaimWatch = ClaimWatch()
+    private(set) var lastResponse: AdminResponse?
+    /// The edits whose outcome was reported as unknown, each with the newest request at that time.
+    private var undecided: [UInt64: UInt64] = [:]
     @Indirect private var initial: ClusterState
     private let addresses: Set<ResourceName>
     private var configuration: ClusterConfiguration { initial.configuration }
@@ -136,9 +139,14 @@ struct ClusterObserver: Sendable {
     mutating func left(_ host: SimulatedHost) { histories[host.history].left(host) }
 
     /// S13: the response to an edit tells the truth.
-    mutating func responds(_ response: AdminResponse, to request: AdminRequest, number: UInt64) {
+    mutating func responds(_ response: AdminResponse, to request: AdminRequest, number: UInt64, newest: UInt64) {
         responses += 1
+        lastResponse = response
         guard case .edit = request else { return }
+        if case .done = response, histories.count == 1 {
+            // A later success settles them: what is not applied by now must never be.
+            histories[0].rejected.formUnion(undecided.filter { $0.value < number }.keys)
+        }
         let isApplied: Bool = histories.contains { $0.edited.contains(number) }
         switch response {
         case .done(_, let notes) where notes.isEmpty:
@@ -148,6 +156,7 @@ struct ClusterObserver: Sendable {
             guard histories.count == 1 else { return }
             if isApplied { fail("S13: request \(number) was applied, but is rejected: \(failure.message)") }
             histories[0].rejected.insert(number)
+        case .failed: undecided[number] = newest
         default: break
         }
     }

@@ -175,7 +175,9 @@ struct ObservedHistory: Sendable {
                 let number: UInt64 = command.request.flatMap({ SimulatedRequests.number(of: $0.id) })
             {
                 if !edited.insert(number).inserted { fail("S13: request \(number) is applied twice") }
-                if rejected.contains(number) { fail("S13: request \(number) is applied after it was rejected") }
+                if rejected.contains(number) {
+                    fail("S13: request \(number) is applied after it was rejected or overtaken")
+                }
             }
             switch command.change {
             case .assign(let assignments):

@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Consensus
 import NodeCore
 import Primitives
 import ReplicatedState
@@ -73,7 +74,7 @@ enum SimulatedRequests {
         execute(agent.requests.takeOutcome(of: change, outcome, core: agent.core, now: now), index, &cluster)
     }
 
-    private static func submit(_ request: AdminRequest, _ index: Int, _ cluster: inout ClusterSimulator) {
+    static func submit(_ request: AdminRequest, _ index: Int, _ cluster: inout ClusterSimulator) {
         guard let agent: SimulatedHost.Agent = cluster.hosts[index].agent else { return }
         let number: UInt64 = cluster.nextRequest().low
         let id: Random128 = Random128(high: cluster.seed, low: number << attemptBits)
@@ -91,7 +92,11 @@ enum SimulatedRequests {
         guard let agent: SimulatedHost.Agent = cluster.hosts[index].agent else { return }
         for action in actions {
             switch action {
-            case .feed(let input): cluster.queue.insert(.tell(index, agent.core.incarnation, input), at: cluster.now)
+            case .feed(let input):
+                if case .change = input, !agent.core.consensus.isQuorate {
+                    cluster.observer.fail("S13: \(agent.core.id) proposes a request without a quorum")
+                }
+                cluster.queue.insert(.tell(index, agent.core.incarnation, input), at: cluster.now)
             case .forward(let id, let request, _, let leader):
                 send(.request(id, request, from: agent.core.id), from: agent.core.id, to: leader, &cluster)
             case .respond(let id, let response, .peer(let peer)):
@@ -101,7 +106,12 @@ enum SimulatedRequests {
                     return cluster.observer.fail("S13: \(agent.core.id) responds to a request twice")
                 }
                 cluster.note(index, "answers request \(id.low >> attemptBits): \(response)")
-                cluster.observer.responds(response, to: request, number: id.low >> attemptBits)
+                cluster.observer.responds(
+                    response,
+                    to: request,
+                    number: id.low >> attemptBits,
+                    newest: cluster.requestCount
+                )
             case .read: cluster.observer.fail("S13: \(agent.core.id) takes a change for a query")
             }
         }

@@ -1,3 +1,4 @@
+import AdminIO
 import ClusterModel
 import TestSupport
 import Testing

@@ -1,25 +1,32 @@
 import Bytes
-import ClusterModel
+public import ClusterModel
 import Cryptography
 import FoundationEssentials
-import Primitives
-import ReplicatedState
+public import Primitives
+public import ReplicatedState
 
 /// The file of `haven config backup`: a header line, one line of JSON and the SHA-256 of both.
 ///
 /// The JSON has the configuration as nodes store it, so nothing is lost and every later version reads it.
-struct BackupFile: Codable {
+public struct BackupFile: Codable, Sendable {
+    /// Why a backup cannot be read or written.
+    public struct Failure: Error {
+        /// For an operator.
+        public let message: String
+    }
+
     private static let magic: String = "haven-backup "
     private static let format: Int = 1
     private static let checksumPrefix: String = "sha256 "
 
     /// The configuration with its secrets.
-    let configuration: ClusterConfiguration
+    public let configuration: ClusterConfiguration
     /// The stored certificates with their keys; nil for none.
-    let certificates: [StoredCertificate]?
-    let version: ConfigurationVersion
+    public let certificates: [StoredCertificate]?
+    /// The version of the configuration.
+    public let version: ConfigurationVersion
     /// When the backup was made, in milliseconds since 1970.
-    let time: Int64
+    public let time: Int64
     /// The protocol level that the content needs.
     private let protocolLevel: UInt8
 
@@ -28,7 +35,8 @@ struct BackupFile: Codable {
         let protocolLevel: UInt8
     }
 
-    init(
+    /// Creates a backup.
+    public init(
         _ configuration: ClusterConfiguration,
         certificates: [StoredCertificate] = [],
         version: ConfigurationVersion,
@@ -44,8 +52,8 @@ struct BackupFile: Codable {
     /// Checks and reads a file.
     ///
     /// Errors never quote it, because it holds secrets.
-    init(parsing text: String, name: String) throws(CommandFailure) {
-        func refusal(_ reason: String) -> CommandFailure { CommandFailure(.failed, "\(name): \(reason)") }
+    public init(decoding text: String, name: String) throws(Failure) {
+        func refusal(_ reason: String) -> Failure { Failure(message: "\(name): \(reason)") }
         // Tolerates what a transfer in text mode, or copying and pasting, does to line ends.
         let lines: [String] = text.utf8.split { $0 == 0x0A || $0 == 0x0D }.compactMap { line in
             line.lastIndex { $0 > 0x20 }.map { String(decoding: line[...$0], as: UTF8.self) }
@@ -54,7 +62,7 @@ struct BackupFile: Codable {
         guard Self.isBackup(header) else {
             throw refusal("not a file from haven config backup; for a cluster file, use haven apply -f")
         }
-        let newer: CommandFailure = refusal("the backup needs a newer version of Haven; install the one that made it")
+        let newer: Failure = refusal("the backup needs a newer version of Haven; install the one that made it")
         if let format: Int = Int(header.dropFirst(Self.magic.count)), format > Self.format { throw newer }
         guard lines.count >= 3 else { throw refusal("the backup is truncated: its checksum is missing") }
         guard lines.count == 3, lines[2] == (try Self.checksumLine(header, lines[1])) else {
@@ -71,28 +79,26 @@ struct BackupFile: Codable {
         self = file
     }
 
-    static func isBackup(_ text: String) -> Bool { text.utf8.starts(with: magic.utf8) }
-
-    /// `version 12, saved 2026-11-22 18:04:05 UTC`.
-    var origin: String { "version \(version), saved \(TimeText.date(time))" }
+    /// Whether a text begins like a backup.
+    public static func isBackup(_ text: String) -> Bool { text.utf8.starts(with: magic.utf8) }
 
     /// The content, without the last line end.
-    func text() throws(CommandFailure) -> String {
+    public func encoded() throws(Failure) -> String {
         let encoder: JSONEncoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         encoder.userInfo[Secret.reveal] = true
         guard let data: Data = try? encoder.encode(self) else {
-            throw CommandFailure(.failed, "cannot encode the configuration")
+            throw Failure(message: "cannot encode the configuration")
         }
         let (header, body): (String, String) = ("\(Self.magic)\(Self.format)", String(decoding: data, as: UTF8.self))
         return [header, body, try Self.checksumLine(header, body)].joined(separator: "\n")
     }
 
-    private static func checksumLine(_ header: String, _ body: String) throws(CommandFailure) -> String {
+    private static func checksumLine(_ header: String, _ body: String) throws(Failure) -> String {
         do throws(CryptographyError) {
             return checksumPrefix + Hex.encode(try SHA256.digest("\(header)\n\(body)\n".utf8))
         } catch {
-            throw CommandFailure(.failed, "cannot compute a checksum: \(error)")
+            throw Failure(message: "cannot compute a checksum: \(error)")
         }
     }
 }

@@ -1,0 +1,51 @@
+import Bytes
+import Primitives
+
+/// How one of two nodes has served clients, which decides between their branches (RULE 4.2-e).
+struct ServiceStanding: Hashable, Sendable {
+    /// The lowest protocol level of a session whose heartbeats carry it.
+    static let protocolLevel: UInt8 = 6
+    static let idle: ServiceStanding = ServiceStanding(isSurvivor: false, seconds: 0)
+
+    /// Whether it serves, and its agent has run since the two last had a quorum together.
+    let isSurvivor: Bool
+    /// For how long it has served without a break, rounded up.
+    let seconds: UInt32
+}
+
+extension ServiceStanding {
+    init(parsing reader: inout ByteReader) throws(WireError) {
+        isSurvivor = try reader.readFlag("survivor flag")
+        seconds = try reader.readUInt32()
+    }
+
+    func encode(into writer: inout ByteWriter) {
+        writer.write(isSurvivor)
+        writer.write(seconds)
+    }
+}
+
+/// Tracks this node's `ServiceStanding`.
+struct ServiceRecord: Sendable {
+    /// Nil unless the cluster is a pair that continues alone.
+    private(set) var standing: ServiceStanding?
+    private var servesSince: Instant?
+    private var wasTogether: Bool = false
+    private var frozenUntil: Instant?
+
+    /// Keeps `standing` as the other branch has heard it, so that both compare the same values.
+    mutating func freeze(until end: Instant) { frozenUntil = end }
+
+    /// `couldLead` is whether this node would have a quorum once its peer has yielded.
+    mutating func update(serves: Bool?, isTogether: Bool, couldLead: Bool, now: Instant) {
+        wasTogether = wasTogether || isTogether
+        servesSince = serves == true ? servesSince ?? now : nil
+        guard now >= frozenUntil ?? now else { return }
+        if let servesSince, couldLead {
+            let seconds: UInt32 = UInt32(clamping: (now - servesSince).components.seconds + 1)
+            standing = ServiceStanding(isSurvivor: wasTogether, seconds: seconds)
+        } else {
+            standing = serves == nil ? nil : .idle
+        }
+    }
+}

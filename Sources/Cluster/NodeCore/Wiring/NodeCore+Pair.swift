@@ -1,0 +1,39 @@
+import ClusterModel
+import Consensus
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// What one of two nodes without fencing knows about continuing alone (RULE 4.2-e).
+extension NodeCore {
+    /// Whether this node has lost the other of a pair from keepalived, and would start a branch for a change.
+    ///
+    /// Until then it stays without a quorum, so its claims still yield and the peer returns to the same log.
+    public var isLastOfPair: Bool {
+        state.configuration.isLastNodePair && consensus.isLeftAlone && retainsAddresses && claims.peer != .serving
+            && !departure.hasBegun
+            // A leader ends the claims, and takes nothing from a node in maintenance.
+            && claimedAddresses.allSatisfy { address in
+                state.assignments[address].map { $0.node == id || state.configuration.isManaged(address, on: $0.node) }
+                    ?? true
+            }
+    }
+
+    /// Whether this node has a claim, or a resource other than its own instance of a clone.
+    func servesInPair(at now: Instant) -> Bool {
+        guard state.configuration.ranksBranchesByService,
+            ServingAbility.canServe(id, obstacles: circumstances.reported.obstacles, in: state)
+        else { return false }
+        guard claimedAddresses.isEmpty else { return true }
+        return consensus.holdsLease(at: now)
+            && state.assignments.contains { unit, assignment in
+                assignment.node == id && assignment.incarnation == incarnation
+                    && (UnitName.resource(ofCopy: unit) == nil || UnitName.isPromotion(unit))
+            }
+    }
+}
+
+extension ClusterConfiguration {
+    /// With a third node, two speakers of one branch could reach different verdicts.
+    var ranksBranchesByService: Bool { nodes.count == 2 && mayContinueAlone }
+}
