@@ -56,7 +56,7 @@ public enum Announcement {
         return padded(bytes)
     }
 
-    private static func padded(_ bytes: [UInt8]) -> Frame {
+    static func padded(_ bytes: [UInt8]) -> Frame {
         Frame(bytes: bytes + [UInt8](repeating: 0, count: max(0, shortest - bytes.count)))
     }
 }

@@ -13,15 +13,10 @@ struct AddressContention {
     var timer: EventLoop.Token?
     let began: Instant
     /// Who was told of already, so that the log is not filled.
-    var told: Set<Rival> = []
-
-    struct Rival: Hashable {
-        let address: IPAddress
-        let hardwareAddress: [UInt8]
-    }
+    var told: Set<AddressConflict> = []
 
     /// The time between announcements at first: what a client may lose when the other one gets an answer in.
-    static let firstInterval = Duration.milliseconds(100)
+    static let firstInterval: Duration = AnnouncementQueue.spacing
     /// For how long that lasts; most fences have ended by then.
     static let firstPart = Duration.seconds(20)
     /// The time between announcements after that: a fence that fails for hours must not flood a network for hours.
@@ -42,7 +37,6 @@ extension AddressOperations {
         } else {
             loop.remove(contention?.timer)
             contention = nil
-            network.endQuestions()
             // Whoever believed the other one last hears the truth now that it is gone.
             announceAgain()
         }
@@ -50,35 +44,25 @@ extension AddressOperations {
 
     private func contend() {
         guard let contention else { return }
-        tellOfRivals()
-        for entry in held.values {
-            announceIfActive(entry)
-            // What cannot be asked now is asked the next time; the announcement is what matters.
-            try? network.askForRivals(of: entry.virtual.address, on: entry.link)
-        }
+        for entry in held.values { queueAnnouncement(entry) }
+        for link in Set(held.values.map(\.link)) { findRivals(on: link, since: contention.began) }
         let now = Clock.monotonic()
         self.contention?.timer = loop.schedule(at: now + contention.interval(now: now)) { [weak self] in
             self?.contend()
         }
     }
 
-    private func tellOfRivals() {
-        let answers = network.rivals()
-        guard !answers.isEmpty, let links = try? network.list().links else { return }
-        // A machine with two cables to one network may answer by the other one.
-        let own = Set(links.map(\.hardwareAddress))
-        for (address, rivals) in answers {
-            guard let name = held.first(where: { $0.value.virtual.address == address })?.key else { continue }
-            for rival in rivals.subtracting(own)
-            where contention?.told.contains(.init(address: address, hardwareAddress: rival)) == false {
-                contention?.told.insert(.init(address: address, hardwareAddress: rival))
-                sink(
-                    .rival(
-                        name,
-                        address,
-                        hardwareAddress: AddressConflict(address: address, hardwareAddress: rival).host
-                    )
-                )
+    private func findRivals(on link: Link, since: Instant) {
+        guard let origin: ProbeOrigin = origin(on: link) else { return }
+        let addresses: [IPAddress] = held.values.filter { $0.link == link }.map(\.virtual.address)
+        network.prober.probe(addresses, for: .conflict, from: origin)
+        let verdicts: [IPAddress: ProbeVerdict] =
+            network.prober.verdicts(on: addresses, for: .conflict, from: origin, since: since).verdicts
+        for (name, entry) in held {
+            guard case .answered(let hosts) = verdicts[entry.virtual.address] else { continue }
+            for rival in hosts.map({ AddressConflict(address: entry.virtual.address, hardwareAddress: $0) })
+            where contention?.told.insert(rival).inserted == true {
+                sink(.rival(name, rival.address, hardwareAddress: rival.host))
             }
         }
     }

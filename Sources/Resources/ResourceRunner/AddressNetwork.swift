@@ -6,20 +6,9 @@ internal import Primitives
 /// This node's interfaces and addresses, through sockets that are opened when first needed and then kept.
 final class AddressNetwork {
     private var route: RouteSocket?
-    private var announcer: Announcer?
-    private var questions: [Channel: Question] = [:]
+    let prober: AddressProber
 
-    private struct Channel: Hashable {
-        let link: Link
-        let family: IPAddress.Family
-    }
-
-    /// A class, because a dictionary cannot hold the socket itself.
-    private final class Question {
-        let rivals: RivalQuestion
-
-        init(rivals: consuming RivalQuestion) { self.rivals = rivals }
-    }
+    init(prober: AddressProber = AddressProber()) { self.prober = prober }
 
     /// All interfaces and addresses now.
     func list() throws(SystemError) -> NetworkSnapshot {
@@ -45,31 +34,6 @@ final class AddressNetwork {
         if route == nil { route = try RouteSocket() }
         return try route?.isLocal(ipv6: address, on: link.index) == true
     }
-
-    /// Tells the neighbours once.
-    func announce(_ address: IPAddress, on link: Link) throws(SystemError) {
-        if announcer == nil { announcer = try Announcer() }
-        try announcer?.announce(address, on: link)
-    }
-
-    /// Asks a link who else has an address.
-    func askForRivals(of address: IPAddress, from source: IPAddress? = nil, on link: Link) throws(SystemError) {
-        let channel: Channel = Channel(link: link, family: address.family)
-        if questions[channel] == nil {
-            questions[channel] = Question(rivals: try RivalQuestion(on: link, family: address.family))
-        }
-        questions[channel]?.rivals.ask(address, from: source)
-    }
-
-    /// Who else has answered since the last call.
-    func rivals() -> [IPAddress: Set<[UInt8]>] {
-        questions.values.reduce(into: [:]) { all, question in
-            all.merge(question.rivals.answers()) { $0.union($1) }
-        }
-    }
-
-    /// Asks nobody any more.
-    func endQuestions() { questions = [:] }
 
     /// Lets an IPv4 address stay when another one of its subnet, added before it, is removed.
     ///

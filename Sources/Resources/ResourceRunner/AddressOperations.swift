@@ -21,8 +21,10 @@ final class AddressOperations {
     private(set) var allVirtual: Set<IPAddress> = []
     /// Announcements that are repeated because somebody else may answer too; nil while nobody is expected to.
     var contention: AddressContention?
+    /// By link; a queue exists while its timer runs.
+    var announcementQueues: [UInt32: AnnouncementQueue] = [:]
     private lazy var watch: AddressWatch = AddressWatch(loop: loop, operations: self) { [sink] in sink(.network($0)) }
-    private lazy var conflicts: ConflictProbes = ConflictProbes(loop: loop, network: network)
+    private lazy var conflicts: ConflictProbes = ConflictProbes(loop: loop, prober: network.prober)
 
     /// When the neighbours are told after a start: at once, and again because a switch or host may lose the first ones.
     static let announcements: [Duration] = [0, 50, 200, 500, 1000].map { .milliseconds($0) }
@@ -105,8 +107,11 @@ final class AddressOperations {
     func findConflicts(with virtual: VirtualIP, completion: @escaping ([AddressConflict]) -> Void) {
         guard !allVirtual.contains(virtual.address), case .usable(let binding)? = try? network.list().choose(virtual)
         else { return completion([]) }
-        conflicts.probe(virtual.address, on: binding.link, completion: completion)
+        conflicts.probe(virtual.address, from: origin(on: binding.link)) { completion($0 ?? []) }
     }
+
+    /// Nil if the link cannot carry probes now.
+    func origin(on link: Link) -> ProbeOrigin? { try? network.list().origin(on: link.index, allVirtual: allVirtual) }
 
     /// Why a start would fail here now; nil also if the interfaces cannot be listed.
     func obstacle(toStartOf virtual: VirtualIP) -> String? { try? network.list().obstacle(to: virtual, isHeld: false) }
@@ -120,13 +125,14 @@ final class AddressOperations {
 
     /// Records that a link was down, gone or without carrier.
     func noteOutage(of link: UInt32) {
+        network.prober.noteOutage(of: link)
         for entry in held.values where entry.link.index == link { entry.hadOutage = true }
     }
 
     /// Attends to a held address on a working link after netlink events.
     func keep(_ entry: HeldAddress, at binding: NetworkSnapshot.Binding, in snapshot: NetworkSnapshot, announces: Bool)
     {
-        entry.link = binding.link
+        rebind(entry, to: binding.link)
         entry.hadOutage = false
         guard entry.finishStart == nil else { return }
         if announces { announceAfterLinkEvent(entry) }
@@ -175,7 +181,7 @@ final class AddressOperations {
                 sink(.network(.warning("another program removed \(address) from \(entry.link.name); adding it again")))
             }
             guard try add(entry.virtual, at: binding, in: snapshot, drops: entry.drops) else { return .notRunning }
-            entry.link = binding.link
+            rebind(entry, to: binding.link)
             entry.hadOutage = false
             announce(entry, after: entry.virtual.announcements)
             return .succeeded
@@ -318,11 +324,12 @@ final class AddressOperations {
     private func serve(_ name: ResourceName, _ entry: HeldAddress, resumes: Bool) {
         let address: IPAddress = entry.virtual.address
         let delays: [Duration] = entry.virtual.announcements
+        network.prober.noteStart(of: address, on: entry.link)
         do throws(SystemError) {
-            if !delays.isEmpty { try network.announce(address, on: entry.link) }
+            if !resumes { try announceMove(entry) } else if !delays.isEmpty { queueAnnouncement(entry) }
         } catch {
             // Neighbours would keep sending to the former holder.
-            if !resumes { return abortStart(name, outcome(of: error, entry.virtual)) }
+            return abortStart(name, outcome(of: error, entry.virtual))
         }
         tracker?.hold(address, link: entry.link.index, tickles: !resumes) { [gate, keeper, drops = entry.drops] in
             keeper?.holds(address) ?? (gate.count == drops)
@@ -338,9 +345,10 @@ final class AddressOperations {
     private func watchForConflicts(_ name: ResourceName, _ entry: HeldAddress, after delay: Duration) {
         loop.schedule(at: Clock.monotonic() + delay) { [weak self] in
             guard let self, held[name] === entry, isActive(entry) else { return }
-            conflicts.probe(entry.virtual.address, on: entry.link) { [weak self] found in
+            conflicts.probe(entry.virtual.address, from: origin(on: entry.link)) { [weak self] found in
                 // After a stop, the host that answers is the next holder.
                 guard let self, held[name] === entry, isActive(entry) else { return }
+                guard let found else { return watchForConflicts(name, entry, after: AddressConflict.interval) }
                 guard let conflict: AddressConflict = found.first else {
                     return watchForConflicts(
                         name,

@@ -25,6 +25,8 @@ final class HeldAddress {
     var startTimer: EventLoop.Token?
     /// The next periodic announcement.
     var repeatTimer: EventLoop.Token?
+    /// The number of packets that have announced it.
+    var announcedPackets: Int = 0
     /// When another program removed the address, within `removalWindow`.
     private var removals: [Instant] = []
 
@@ -54,6 +56,14 @@ extension VirtualIP {
     var announcements: [Duration] {
         guard options?.arpCount != nil || options?.arpInterval != nil else { return AddressOperations.announcements }
         return announcements(count: options?.arpCount ?? Self.defaultARPCount)
+    }
+
+    /// The number of `Announcement.frames`.
+    var packetsPerAnnouncement: Int { address.family == .v4 ? 2 : 1 }
+
+    /// Repetitions that have to wait are merged, unless their number is configured.
+    var mostQueuedPackets: Int {
+        packetsPerAnnouncement * max(1, options?.arpCount ?? 0, options?.arpRefreshCount ?? 0)
     }
 
     /// Whether announcements are repeated periodically; `arp_count_refresh` replaces that.

@@ -14,7 +14,7 @@ public enum NetworkEvent: Hashable, Sendable {
     case portFaults([Endpoint: PortFault])
     /// Parts of this node's list of long-lived connections, for all peers.
     case connections([ConnectionBucket])
-    /// Whether another host answers for each virtual IP of `probeOwners` that could be probed.
+    /// Whether another host answers for each virtual IP of `probeOwners` that the round has decided.
     case probed([ResourceName: Bool])
     /// A line for the log.
     case warning(String)

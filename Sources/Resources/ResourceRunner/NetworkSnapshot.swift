@@ -31,6 +31,12 @@ struct NetworkSnapshot {
         return (link, present)
     }
 
+    /// Nil if the link cannot carry probes now.
+    func origin(on index: UInt32, allVirtual: Set<IPAddress>) -> ProbeOrigin? {
+        links.first { $0.index == index }
+            .flatMap { ProbeOrigin($0, links: links, addresses: addresses, virtual: allVirtual) }
+    }
+
     /// Where a start would put a virtual IP.
     func choose(_ virtual: VirtualIP) -> Choice {
         do throws(InterfaceChoice.Failure) {

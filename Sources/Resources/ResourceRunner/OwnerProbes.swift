@@ -6,50 +6,68 @@ internal import Supervision
 
 /// Finds out, round by round, which virtual IPs another host answers for.
 final class OwnerProbes {
-    /// How long a probe waits for answers; later ones count in the next round.
-    private static let answerTimeout: Duration = .milliseconds(40)
-    /// The sockets are closed after this long without a round, so that old answers do not count.
-    private static let idleTimeout: Duration = .seconds(1)
+    private struct Round {
+        let origin: ProbeOrigin
+        let link: UInt32
+        let names: [IPAddress: ResourceName]
+        let since: Instant
+    }
+
+    /// Late answers count in the next round, if that begins within this time.
+    private static let longestGap: Duration = .milliseconds(400)
 
     private let addresses: AddressOperations
-    private let sockets: AddressNetwork = AddressNetwork()
     private var isWaiting: Bool = false
-    private var idleTimer: EventLoop.Token?
+    /// When the last round ended on each link.
+    private var ends: [UInt32: Instant] = [:]
 
     init(_ addresses: AddressOperations) { self.addresses = addresses }
 
-    /// Probes the virtual IPs that have a working link with ARP or NDP, and reports `NetworkEvent.probed`.
+    /// Probes the virtual IPs that have a working Ethernet link, and reports `NetworkEvent.probed`.
     func probe(_ resources: [Resource]) {
-        guard !isWaiting, let snapshot: NetworkSnapshot = try? sockets.list() else { return }
-        var asked: [ResourceName: IPAddress] = [:]
+        guard !isWaiting, let snapshot: NetworkSnapshot = try? addresses.network.list() else { return }
+        var groups: [Link: [IPAddress: ResourceName]] = [:]
         for resource in resources {
-            guard case .virtualIP(let virtual) = resource.kind, case .usable(let binding) = snapshot.choose(virtual),
-                binding.link.isEthernet
+            guard case .virtualIP(let virtual) = resource.kind, case .usable(let binding) = snapshot.choose(virtual)
             else { continue }
-            // A solicitation without a source would fail the duplicate address detection of a starting owner.
-            let own: [IPAddress] = snapshot.addresses.filter { $0.link == binding.link.index }.map(\.address)
-            let source: IPAddress? = own.first { $0.family == .v6 && !addresses.allVirtual.contains($0) }
-            let sender: IPAddress? = virtual.address.family == .v6 ? source : nil
-            if (try? sockets.askForRivals(of: virtual.address, from: sender, on: binding.link)) != nil {
-                asked[resource.name] = virtual.address
-            }
+            groups[binding.link, default: [:]][virtual.address] = resource.name
+        }
+        let rounds: [Round] = groups.compactMap { link, names in
+            guard let origin = snapshot.origin(on: link.index, allVirtual: addresses.allVirtual.union(names.keys)),
+                let start: Instant = addresses.network.prober.probe(names.keys.sorted(), for: .takeover, from: origin)
+            else { return nil }
+            let end: Instant = ends[link.index] ?? start
+            return Round(
+                origin: origin,
+                link: link.index,
+                names: names,
+                since: start - end < Self.longestGap ? end : start
+            )
         }
         isWaiting = true
-        let (loop, now): (EventLoop, Instant) = (addresses.loop, Clock.monotonic())
-        loop.schedule(at: now + Self.answerTimeout) { [self] in
-            finish(asked, own: snapshot.links.map(\.hardwareAddress))
-        }
-        loop.remove(idleTimer)
-        idleTimer = loop.schedule(at: now + Self.idleTimeout) { [sockets] in sockets.endQuestions() }
+        addresses.loop.schedule(at: Clock.monotonic() + AddressProber.answerTimeout) { [self] in finish(rounds) }
     }
 
-    private func finish(_ asked: [ResourceName: IPAddress], own: [[UInt8]]) {
-        isWaiting = false
-        let hosts: [IPAddress: Set<[UInt8]>] = sockets.rivals()
-        let answers: [ResourceName: Bool] = asked.mapValues { hosts[$0]?.subtracting(own).isEmpty == false }
+    private func finish(_ rounds: [Round]) {
+        (isWaiting, ends) = (false, [:])
+        var answers: [ResourceName: Bool] = [:]
+        for round in rounds {
+            let (verdicts, end): ([IPAddress: ProbeVerdict], Instant) = addresses.network.prober
+                .verdicts(on: Array(round.names.keys), for: .takeover, from: round.origin, since: round.since)
+            ends[round.link] = end
+            for (address, name) in round.names {
+                switch verdicts[address] ?? .unknown {
+                case .answered: answers[name] = true
+                case .silent: answers[name] = false
+                // A holder yields only to an answer.
+                case .presumed: if addresses.held[name] == nil { answers[name] = true }
+                case .unknown: break
+                }
+            }
+        }
         for (name, entry) in addresses.held where answers[name] == true && entry.finishStart == nil {
             // One of the two yields. If this one stays, the neighbours must return to it.
-            addresses.announce(entry, after: entry.virtual.announcements.map { $0 + Self.answerTimeout * 3 })
+            addresses.announce(entry, after: entry.virtual.announcements.map { $0 + AddressProber.answerTimeout * 3 })
         }
         addresses.sink(.network(.probed(answers)))
     }

@@ -1,5 +1,6 @@
 public import ClusterModel
 public import LinuxIO
+public import Netlink
 public import OCF
 public import Primitives
 internal import Processes
@@ -16,6 +17,8 @@ public final class ResourceRunner: Sendable {
     private let sink: @Sendable (RunnerEvent) -> Void
     private let tracker: ConnectionTracker
     let gate: AddressGate
+    /// Every probe and announcement of this node goes through it.
+    public let prober: AddressProber
 
     /// Starts the thread.
     ///
@@ -35,6 +38,8 @@ public final class ResourceRunner: Sendable {
         try ProcessTable.check()
         let gate = AddressGate()
         self.gate = gate
+        let prober: AddressProber = AddressProber()
+        self.prober = prober
         let tracker: ConnectionTracker = try ConnectionTracker { sink(.network($0)) }
         self.tracker = tracker
         worker = try Worker(name: "resources", limit: RunnerLimits.mailbox, isVital: true) { loop in
@@ -43,7 +48,7 @@ public final class ResourceRunner: Sendable {
         addresses = try Worker(name: "addresses", limit: RunnerLimits.mailbox, isVital: true) { loop in
             let operations: AddressOperations = AddressOperations(
                 loop: loop,
-                network: AddressNetwork(),
+                network: AddressNetwork(prober: prober),
                 gate: gate,
                 keeper: keeper,
                 tracker: tracker,

@@ -15,6 +15,7 @@ struct ReachabilityTests {
         var filtered: Set<Int> = []
         var isStarted = true
         var hasClient = true
+        var hasBudget = true
         private(set) var mostProbes = 0
         private(set) var hasYielded = false
         private let virtual: [IPAddress]
@@ -42,6 +43,7 @@ struct ReachabilityTests {
             var alive = Set([ip(99)] + cores.indices.filter { !deaf.contains($0) }.map(ip))
             if isStarted, !deaf.contains(holder), !filtered.contains(node) { alive.formUnion(virtual) }
             input.answers = deaf.contains(node) ? [] : alive.intersection(outputs[node].probes)
+            if !hasBudget { (input.answers, input.undecided) = ([], Set(outputs[node].probes)) }
             for peer in cores.indices where peer != node {
                 let id = NodeID(.init(peer))
                 input.peers[id] = ip(peer)
@@ -73,6 +75,14 @@ struct ReachabilityTests {
         #expect(network.run(20) == [nil, .cutOff])
         network.deaf = []
         #expect(network.run(5) == [nil, nil] && !network.hasYielded)
+    }
+
+    @Test
+    func `Probes that wait for the budget are no misses`() {
+        var network = Network(nodes: 3)
+        network.run(2)
+        network.hasBudget = false
+        #expect(network.run(30) == [nil, nil, nil])
     }
 
     @Test

@@ -45,30 +45,22 @@ struct MessageTests {
             String(repeating: "00", count: 18),
         ].joined()
         let address = try #require(IPAddress("10.0.0.100"))
-        let question = Announcement.question(about: address, hardwareAddress: [2, 0, 0, 0, 0, 1])
-        #expect(Hex.encode(question.bytes) == golden)
+        let probe = Probe(kind: .anonymousRequest, address: address, host: Probe.broadcast)
+        #expect(Hex.encode(try #require(probe.frame(from: IPAddress("10.0.0.1"), [2, 0, 0, 0, 0, 1])).bytes) == golden)
     }
 
-    @Test
-    func `An ARP reply or a neighbour advertisement claims an address, and nothing else does`() throws {
-        let address = try #require(IPAddress("10.0.0.100"))
+    @Test(arguments: [("10.0.0.100", "10.0.0.1", 42), ("2001:db8::100", "2001:db8::1", 78)])
+    func `An announcement is an answer, unlike a probe or a short frame`(text: String, own: String, size: Int) throws {
+        let address = try #require(IPAddress(text))
         let mine: [UInt8] = [2, 0, 0, 0, 0, 1]
-        let claim = Announcement.claim(
-            in: Announcement.arp(operation: 2, address: address, hardwareAddress: mine).bytes[...]
-        )
-        #expect(claim?.address == address && claim?.hardwareAddress == mine)
-        let question = Announcement.question(about: address, hardwareAddress: mine)
-        #expect(Announcement.claim(in: question.bytes[...]) == nil)
-        let reply = Announcement.arp(operation: 2, address: address, hardwareAddress: mine).bytes
-        for length in 0..<42 { #expect(Announcement.claim(in: reply.prefix(length)) == nil) }
-        #expect(
-            Announcement.claim(
-                in: Announcement.neighbourAdvertisement(
-                    address: IPAddress(bytes: [UInt8](repeating: 1, count: 16)) ?? address,
-                    hardwareAddress: mine
-                ).bytes[...]
-            )?.address.bytes == [UInt8](repeating: 1, count: 16)
-        )
+        for frame in Announcement.frames(for: address, hardwareAddress: mine) {
+            #expect(ProbeAnswer(frame: frame.bytes) == ProbeAnswer(kind: .announcement, address: address, host: mine))
+            for length in 0..<size { #expect(ProbeAnswer(frame: Array(frame.bytes.prefix(length))) == nil) }
+        }
+        for kind in [Probe.Kind.echo, .request, .anonymousRequest] {
+            let frame = Probe(kind: kind, address: address, host: Probe.broadcast).frame(from: IPAddress(own), mine)
+            #expect(ProbeAnswer(frame: try #require(frame).bytes) == nil)
+        }
     }
 
     @Test

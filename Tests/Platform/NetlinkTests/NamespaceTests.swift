@@ -127,17 +127,18 @@ struct NamespaceTests {
             let link = try #require(links.first { $0.name == "one" })
             let other = try #require(links.first { $0.name == "two" })
             let capture = try Capture(on: other)
-            let announcer = try Announcer()
+            let prober = AddressProber()
             for text in ["10.9.0.100", "2001:db8:9::100"] {
                 let address = try #require(IPAddress(text))
-                try announcer.announce(address, on: link)
-                for frame in Announcement.frames(for: address, hardwareAddress: link.hardwareAddress) {
+                let frames = Announcement.frames(for: address, hardwareAddress: link.hardwareAddress)
+                for (sequence, frame) in frames.enumerated() {
+                    #expect(try prober.announce(address, on: link, sequence: sequence, isMove: false))
                     #expect(capture.sees(frame.bytes), "\(text)")
                 }
             }
             // Nothing is sent, and nothing fails, on a link without Ethernet.
             let loopback = try #require(links.first { $0.isLoopback })
-            try announcer.announce(try #require(IPAddress("10.9.0.100")), on: loopback)
+            _ = try prober.announce(try #require(IPAddress("10.9.0.100")), on: loopback, sequence: 0, isMove: true)
         }
     }
 }

@@ -15,9 +15,16 @@ private func addressResource(
     _ name: String,
     _ text: String,
     prefix: Int = 24,
-    on interface: String? = nil
+    on interface: String? = nil,
+    burst: Int? = nil
 ) throws -> Resource {
-    let address = VirtualIP(address: try address(text), prefixLength: prefix, interface: interface)
+    var address = VirtualIP(address: try address(text), prefixLength: prefix, interface: interface)
+    if let burst {
+        // Without periodic announcements, every packet belongs to a burst.
+        var options = VirtualIPOptions()
+        (options.arpCount, options.arpRefreshCount) = (burst, 0)
+        address.options = options
+    }
     return Resource(name: name, kind: .virtualIP(address))
 }
 
@@ -38,7 +45,7 @@ struct AddressTests {
 
     @Test(arguments: [("10.9.9.100", 24, 2), ("2001:db8::100", 64, 1)])
     func `An address comes, is announced, seen, and goes`(text: String, prefix: Int, frames: Int) async throws {
-        let vip = try addressResource("vip", text, prefix: prefix)
+        let vip = try addressResource("vip", text, prefix: prefix, burst: 5)
         let ear = try await network.listen()
         #expect(try await stand.run(.probe, vip) == .notRunning)
         #expect(try await stand.run(.start, vip) == .succeeded)
@@ -47,8 +54,8 @@ struct AddressTests {
         #expect(try await stand.run(.probe, vip) == .succeeded)
         #expect(try await isHere(text))
         #expect(try await !network.ip("-o addr show to \(text)").contains("tentative"))
-        // The second start's whole burst, and the first of the first one.
-        let wanted = frames * (AddressOperations.announcements.count + 1)
+        // The second start's whole burst, and the first packet of the first one.
+        let wanted = frames * 5 + 1
         #expect(try ear.announcements(of: try address(text), wanted: wanted, within: .seconds(10)) >= wanted)
         #expect(try await stand.run(.stop, vip) == .succeeded)
         #expect(try await !isHere(text))
@@ -57,32 +64,45 @@ struct AddressTests {
     }
 
     @Test
+    func `Each of many addresses is announced before its start ends`() async throws {
+        for host in 100..<120 {
+            let ear = try await network.listen()
+            let vip = try addressResource("vip\(host)", "10.9.9.\(host)")
+            #expect(try await stand.run(.start, vip) == .succeeded)
+            #expect(try await stand.run(.stop, vip) == .succeeded)
+            #expect(try ear.announcements(of: try address("10.9.9.\(host)"), wanted: 1, within: .seconds(10)) >= 1)
+        }
+    }
+
+    @Test
     func `After a partition healed the neighbours are told again`() async throws {
-        let vip = try addressResource("vip", "10.9.9.100")
-        #expect(try await stand.run(.start, vip) == .succeeded)
         let ear = try await network.listen()
-        let burst = 2 * AddressOperations.announcements.count
-        // Nothing but the rest of the first burst, which ends after a second.
-        #expect(try ear.announcements(of: try address("10.9.9.100"), wanted: 1000, within: .milliseconds(1500)) < burst)
+        #expect(try await stand.run(.start, try addressResource("vip", "10.9.9.100", burst: 3)) == .succeeded)
+        let burst = 6
+        #expect(try ear.announcements(of: try address("10.9.9.100"), wanted: burst, within: .seconds(10)) == burst)
         stand.runner.announceAgain()
         #expect(try ear.announcements(of: try address("10.9.9.100"), wanted: burst, within: .seconds(10)) >= burst)
     }
 
     @Test
     func `While somebody else may answer announcements are repeated, and who does is told once`() async throws {
-        let vip = try addressResource("vip", "10.9.9.100", on: "v0")
+        let vip = try addressResource("vip", "10.9.9.100", on: "v0", burst: 1)
         #expect(try await stand.run(.start, vip) == .succeeded)
         let text = try address("10.9.9.100")
         let ear = try await network.listen()
         let burst = 2 * AddressOperations.announcements.count
         stand.runner.keepAnnouncing(true)
         #expect(try ear.announcements(of: text, wanted: 3 * burst, within: .seconds(20)) >= 3 * burst)
-        for _ in 0..<3 { try ear.claim(text, as: [2, 0, 0, 0, 0, 9]) }
-        #expect(await stand.next() == .rival("vip", text, hardwareAddress: "02:00:00:00:00:09"))
-        try ear.claim(text, as: [2, 0, 0, 0, 0, 9])
-        // A second rival is told, so the first one was not told again before it.
-        try ear.claim(text, as: [2, 0, 0, 0, 0, 10])
-        #expect(await stand.next() == .rival("vip", text, hardwareAddress: "02:00:00:00:00:0a"))
+        // The last rival is reported, so the first one was not reported again before it.
+        for (hosts, name) in [([9], "09"), ([9, 10], "0a")] as [([UInt8], String)] {
+            let event = RunnerEvent.rival("vip", text, hardwareAddress: "02:00:00:00:00:\(name)")
+            let isReported = try await eventually {
+                for host in hosts { try ear.claim(text, as: [2, 0, 0, 0, 0, host]) }
+                return stand.history.contains(event)
+            }
+            try #require(isReported)
+            #expect(await stand.next() == event)
+        }
         stand.runner.keepAnnouncing(false)
         #expect(try await stand.run(.monitor, vip) == .succeeded)
         // One burst more, for whoever believed the other one last; frames that wait in the ear are from before.

@@ -163,13 +163,15 @@ struct AddressWatchTests {
     }
 
     @Test
-    func `A start in the foreground ends after its announcements, and a monitor refreshes them`() async throws {
+    func `A start in the foreground ends when its announcements are due, and a monitor refreshes them`() async throws {
         let vip = try configure("10.9.9.100") {
             ($0.arpCount, $0.arpInterval, $0.arpBackground, $0.arpRefreshCount) = (7, 10, false, 3)
         }
         let ear = try await network.listen()
         #expect(try await stand.run(.start, vip) == .succeeded)
-        #expect(try ear.announcements(of: try ip("10.9.9.100"), wanted: 1, within: .seconds(10)) >= 14)
+        let early = try ear.announcements(of: try ip("10.9.9.100"), wanted: 1, within: .seconds(10))
+        let late = try ear.announcements(of: try ip("10.9.9.100"), wanted: 14 - early, within: .seconds(20))
+        #expect(early >= 2 && early + late >= 14)
         #expect(try await stand.run(.monitor, vip) == .succeeded)
         #expect(try ear.announcements(of: try ip("10.9.9.100"), wanted: 6, within: .seconds(10)) >= 6)
     }
@@ -203,6 +205,32 @@ struct AddressWatchTests {
         #expect(try await stand.run(.start, try configure(text)) == .succeeded)
         #expect(try await stand.sees(.conflict(conflict)))
         withExtendedLifetime(other) {}
+    }
+
+    @Test(arguments: [
+        ("10.9.9.100", "arp saddr ip 0.0.0.0 drop; ip protocol icmp drop"),
+        ("10.9.9.100", "arp saddr ip 10.9.9.1 drop; ip protocol icmp drop"),
+        ("10.9.9.100", "arp operation request drop"), ("2001:db8::100", "icmpv6 type echo-request drop"),
+        ("2001:db8::100", "icmpv6 type nd-neighbor-solicit drop"),
+    ])
+    func `Each kind of probe finds another owner by itself`(text: String, rules: String) async throws {
+        let other = try await otherHost(with: text + (text.contains(":") ? "/64 nodad" : "/24"))
+        let filter = "table netdev port { chain in { type filter hook ingress device v1 priority 0; \(rules); }; }"
+        _ = try await other.output(of: "/usr/sbin/nft", [filter])
+        // This kernel ignores ARP requests from an address that it has too, and its own requests may be filtered.
+        try await network.ip("link set v0 address 02:00:00:00:00:01")
+        try await other.ip("neigh replace 10.9.9.1 lladdr 02:00:00:00:00:01 dev v1")
+        let vip = try configure(text)
+        #expect(try await stand.run(.start, vip) == .succeeded)
+        for isServed in [true, false] {
+            let earlier = stand.history.count
+            let isReported = try await eventually {
+                stand.runner.probeOwners(of: [vip])
+                return stand.history.dropFirst(earlier).contains(.network(.probed(["vip": isServed])))
+            }
+            #expect(isReported)
+            try await other.ip("addr flush dev v1 scope global")
+        }
     }
 
     @Test(arguments: [("10.9.9.100", "0.0.0.0"), ("10.9.9.100", "::"), ("2001:db8::100", "::")])

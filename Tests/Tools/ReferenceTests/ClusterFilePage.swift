@@ -184,7 +184,7 @@ enum ClusterFilePage {
                 after 0, 50, 200, 500 and 1000 ms.
                 """,
                 "arp_count_refresh": "The number of announcements at each monitor, 0 to 1000.",
-                "arp_bg": "`false` makes a start wait for its last announcement.",
+                "arp_bg": "`false` makes a start wait until its last announcement is due.",
                 "native": """
                 `false` runs the distribution's `ocf:heartbeat:IPaddr2` with any of its parameters. The address then
                 moves from a lost node only after fencing, is not drained, and is no virtual IP to the load balancer.

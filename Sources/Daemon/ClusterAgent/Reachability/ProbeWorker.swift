@@ -2,6 +2,7 @@ import ClusterModel
 import LinuxIO
 import Netlink
 import Primitives
+import Supervision
 
 /// Runs rounds of probes on the networks of all virtual IPs, off the core thread.
 final class ProbeWorker {
@@ -11,6 +12,7 @@ final class ProbeWorker {
         /// All virtual IPs, which are neither sources nor references.
         var virtual: Set<IPAddress> = []
         var peers: [NodeID: [IPAddress]] = [:]
+        var witnesses: Set<NodeID> = []
         var reports: [IPAddress: [NodeID: ProbeReport]] = [:]
     }
 
@@ -30,9 +32,16 @@ final class ProbeWorker {
     /// How many rounds share one listing while all probes pass; a node may have thousands of interfaces.
     private static let roundsPerListing: Int = 10
 
+    private let prober: AddressProber
+    private let loop: EventLoop
     private var networks: [Key: ProbedNetwork] = [:]
     private var tables: Tables = Tables()
     private var rounds: Int = 0
+
+    init(prober: AddressProber, loop: EventLoop) {
+        self.prober = prober
+        self.loop = loop
+    }
 
     /// Returns the reports and verdicts of all networks.
     func advance(_ demand: Demand) -> ReachabilityCore.Output {
@@ -59,7 +68,7 @@ final class ProbeWorker {
         networks = networks.filter { groups[$0.key] != nil }
         var all: ReachabilityCore.Output = ReachabilityCore.Output()
         for (key, group) in groups {
-            let network: ProbedNetwork = networks[key] ?? ProbedNetwork()
+            let network: ProbedNetwork = networks[key] ?? ProbedNetwork(prober: prober, loop: loop)
             networks[key] = network
             let output: ReachabilityCore.Output = network.advance(group.holders, on: group.link, tables, demand)
             all.reports += output.reports

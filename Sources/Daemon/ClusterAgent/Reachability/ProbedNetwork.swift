@@ -1,14 +1,26 @@
 import LinuxIO
 import Netlink
 import Primitives
+import Supervision
 
 /// Sends the probes of one interface and address family, and passes the answers to its `ReachabilityCore`.
 final class ProbedNetwork {
+    /// A host that drops ICMP has to be found and then asked, so a round repeats its unanswered probes.
+    private static let repetitions: Int = 3
+    private static let repeatInterval: Duration = .milliseconds(100)
+
+    private let prober: AddressProber
+    private let loop: EventLoop
     private var core: ReachabilityCore = ReachabilityCore()
-    private var socket: RivalQuestion?
+    private var round: (addresses: [IPAddress], start: Instant) = ([], .zero)
     private var link: Link?
     /// The ports of a bridge behind which other nodes have answered; the others lead to containers and guests.
     private var uplinks: Set<UInt32> = []
+
+    init(prober: AddressProber, loop: EventLoop) {
+        self.prober = prober
+        self.loop = loop
+    }
 
     var isTroubled: Bool { core.isTroubled }
 
@@ -20,23 +32,19 @@ final class ProbedNetwork {
         _ demand: ProbeWorker.Demand
     ) -> ReachabilityCore.Output {
         let family: IPAddress.Family = holders.keys.first?.family ?? .v4
-        if exchange(&self.link, with: link) != link || socket == nil {
-            core.reset()
-            socket = nil
-            if link.isUp, link.hasCarrier { socket = try? RivalQuestion(on: link, family: family) }
-        }
-        guard let answers: [IPAddress: Set<[UInt8]>] = socket?.answers() else { return ReachabilityCore.Output() }
-        let own: [InterfaceAddress] = tables.addresses.filter {
-            $0.link == link.index && $0.address.family == family && !$0.isTentative
-                && !demand.virtual.contains($0.address)
-        }
-        func source(for target: IPAddress) -> IPAddress? {
-            own.first { $0.address.shares(prefix: Int($0.prefix), with: target) }?.address
-        }
+        if exchange(&self.link, with: link) != link { reset() }
+        guard let origin = ProbeOrigin(link, links: tables.links, addresses: tables.addresses, virtual: demand.virtual)
+        else { return ReachabilityCore.Output() }
+        let peers: [NodeID: [IPAddress]] = demand.peers.mapValues { $0.filter { origin.neighbour(of: $0) != nil } }
+        let anchors: [IPAddress?] = peers.filter { !demand.witnesses.contains($0.key) }.map(\.value.first)
+        prober.follow(Array(holders.keys), peers: anchors, from: origin)
+        let verdicts: [IPAddress: ProbeVerdict] = verdicts(from: origin)
+        let answers: [IPAddress: Set<[UInt8]>] = verdicts.mapValues(\.hosts)
         var input: ReachabilityCore.Input = ReachabilityCore.Input(holders: holders, reports: demand.reports)
-        input.peers = demand.peers.compactMapValues { $0.first { source(for: $0) != nil } }
+        input.undecided = Set(verdicts.filter { $1 == .unknown }.keys)
+        input.peers = peers.compactMapValues { $0.first { $0.family == family } }
         let ofCluster: Set<IPAddress> = demand.virtual.union(demand.peers.values.joined())
-        // A holder sends no probes, but those of its peers put them into its neighbour table.
+        // A holder does not probe its address, but its peers' probes put them into its neighbour table.
         let nodes: Set<[UInt8]> = Set(answers.filter { ofCluster.contains($0.key) }.values.joined())
             .union(tables.neighbours.filter { $0.address.map(ofCluster.contains) == true }.map(\.hardwareAddress))
         let local: Set<[UInt8]> = localHosts(on: link, nodes: nodes, tables)
@@ -44,12 +52,32 @@ final class ProbedNetwork {
         input.neighbours = tables.neighbours.filter { $0.link == link.index && !local.contains($0.hardwareAddress) }
             .sorted { $0.age < $1.age }.compactMap(\.address).filter { $0.family == family && !ofCluster.contains($0) }
         let output: ReachabilityCore.Output = core.advance(input)
-        for target in output.probes {
-            // A solicitation without a source would make the target's duplicate address detection fail.
-            let sender: IPAddress? = source(for: target) ?? (family == .v6 ? own.last?.address : nil)
-            if sender != nil || family == .v4 { socket?.ask(target, from: sender) }
+        guard let start: Instant = prober.probe(output.probes, for: .reachability, from: origin) else {
+            reset()
+            return ReachabilityCore.Output()
         }
+        round = (output.probes, start)
+        if !output.probes.isEmpty { repeatUnanswered(from: origin, times: Self.repetitions) }
         return output
+    }
+
+    private func reset() {
+        core.reset()
+        round.addresses = []
+    }
+
+    private func verdicts(from origin: ProbeOrigin) -> [IPAddress: ProbeVerdict] {
+        prober.verdicts(on: round.addresses, for: .reachability, from: origin, since: round.start).verdicts
+    }
+
+    private func repeatUnanswered(from origin: ProbeOrigin, times: Int) {
+        loop.schedule(at: Clock.monotonic() + Self.repeatInterval) { [weak self] in
+            guard let self else { return }
+            let unanswered: [IPAddress] = verdicts(from: origin).filter(\.value.hosts.isEmpty).keys.sorted()
+            guard !unanswered.isEmpty else { return }
+            prober.probe(unanswered, for: .reachability, from: origin)
+            if times > 1 { repeatUnanswered(from: origin, times: times - 1) }
+        }
     }
 
     /// The hardware addresses inside this node, whose answers prove nothing about the network.

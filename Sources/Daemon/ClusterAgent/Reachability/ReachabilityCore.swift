@@ -1,6 +1,6 @@
 import Primitives
 
-/// Decides from ARP or NDP probes whether this node is cut off from one network of virtual IPs.
+/// Decides from probes whether this node is cut off from one network of virtual IPs.
 ///
 /// Nodes probe the addresses that others hold. Silence does not show which end is at fault, so both then probe
 /// *references*: their peers and other neighbours. See docs/internals/scheduler.md.
@@ -32,6 +32,8 @@ struct ReachabilityCore {
         var neighbours: [IPAddress] = []
         /// The addresses that have answered since the last round.
         var answers: Set<IPAddress> = []
+        /// The addresses whose probes had to wait for the packet budget.
+        var undecided: Set<IPAddress> = []
         /// The peers' recent reports.
         var reports: [IPAddress: [NodeID: ProbeReport]] = [:]
     }
@@ -57,7 +59,7 @@ struct ReachabilityCore {
         var isFiltered: Bool = false
     }
 
-    /// The most probes of virtual IPs in a round, and of references: switches limit ARP to as few as 15 packets a second.
+    /// The most probes of virtual IPs in a round, and of references.
     private static let probesPerRound: Int = 3
     /// The rounds after which a failure counts.
     private static let fall: Int = 3
@@ -82,7 +84,8 @@ struct ReachabilityCore {
     /// Takes the answers to the last round's probes, and begins the next round.
     mutating func advance(_ input: Input) -> Output {
         let reached: [IPAddress] = references.filter(input.answers.contains)
-        silentRounds = isTroubled && reached.isEmpty ? silentRounds + 1 : 0
+        let isDecided: Bool = references.isEmpty || !input.undecided.isSuperset(of: references)
+        if isDecided { silentRounds = isTroubled && reached.isEmpty ? silentRounds + 1 : 0 }
         records = records.filter { input.holders[$0.key] != nil }
         // With many addresses, the failures of the others would outlast a repair by several rounds.
         if records.contains(where: { $1.misses > 0 && $1.holder == input.holders[$0] && input.answers.contains($0) }) {
@@ -106,7 +109,9 @@ struct ReachabilityCore {
             } else {
                 record.isHeld = reports.values.contains { $0.result == .holding }
                 if !record.isHeld { record.strikes = 0 }
-                count(&record, isAnswered: input.answers.contains(address), reachesNetwork: !reached.isEmpty, input)
+                if !input.undecided.contains(address) {
+                    count(&record, isAnswered: input.answers.contains(address), reachesNetwork: !reached.isEmpty, input)
+                }
                 output.verdicts[address] = judgeOther(record)
                 result = Self.result(of: record, isDoubted: isDoubted || record.isHeld)
             }

@@ -1,6 +1,7 @@
 import ClusterModel
 import LinuxIO
 import Logging
+import Netlink
 import NodeCore
 import Primitives
 import ReplicatedState
@@ -30,10 +31,10 @@ final class ReachabilityService {
     private var verdicts: [IPAddress: ReachabilityCore.Verdict] = [:]
     private var recent: ReadinessTracker.RecentFailures = ReadinessTracker.RecentFailures()
 
-    init(links: PeerLinks, log: Logger) throws(SystemError) {
+    init(prober: AddressProber, links: PeerLinks, log: Logger) throws(SystemError) {
         (self.links, self.log) = (links, log)
         worker = try Worker(name: "address-probes", limit: 1) { [results] loop in
-            let probes: ProbeWorker = ProbeWorker()
+            let probes: ProbeWorker = ProbeWorker(prober: prober, loop: loop)
             return { demand in
                 guard let demand else { return loop.stop() }
                 let output: ReachabilityCore.Output = probes.advance(demand)
@@ -111,6 +112,7 @@ final class ReachabilityService {
         }
         for node in configuration.nodes where node.id != core.id {
             demand.peers[node.id] = node.addresses + (core.state.addresses?[node.id] ?? [])
+            if !node.role.runsResources { demand.witnesses.insert(node.id) }
         }
         reports = reports.mapValues { $0.filter { now < $1.end } }.filter { !$1.isEmpty }
         demand.reports = reports.mapValues { $0.mapValues(\.report) }

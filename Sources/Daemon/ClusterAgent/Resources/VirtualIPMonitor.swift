@@ -19,7 +19,7 @@ final class VirtualIPMonitor {
     private var lostPeers: Set<NodeID> = []
 
     init(operations: OperationDesk, links: PeerLinks, log: Logger) throws(SystemError) {
-        reachability = try ReachabilityService(links: links, log: log)
+        reachability = try ReachabilityService(prober: operations.runner.prober, links: links, log: log)
         self.operations = operations
         self.links = links
         self.log = log

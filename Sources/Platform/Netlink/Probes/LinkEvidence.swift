@@ -1,0 +1,226 @@
+import Primitives
+
+/// Chooses the probes of one link, and decides from their answers who serves an address.
+///
+/// A broadcast request, or *search*, only finds hosts to ask, because a switch may answer it from a cache. See
+/// docs/internals/address-probes.md.
+struct LinkEvidence {
+    private struct Target {
+        var wantedAt: Instant = .zero
+        var probedAt: Instant?
+        var broadcastEchoAt: Instant = .zero
+        var searchedAt: Instant = .zero
+        var searchKind: Probe.Kind?
+        var isSearching: Bool = false
+        /// Also final once a holder is known, because the next one announces itself.
+        var searches: Misses = Misses()
+    }
+
+    private static let mostHosts: Int = 64
+    /// How many hosts get an echo request for an address without a holder.
+    private static let mostCandidates: Int = 3
+    private static let broadcastsPerRound: Int = 3
+    /// The pause after a host's reply, for each peer: together they draw four replies a second.
+    private static let replyPause: Duration = .milliseconds(250)
+    private static let longestReplyPause: Duration = .seconds(1)
+    /// The pause after an answered search, and between those that no verdict waits for.
+    private static let searchPause: Duration = .milliseconds(300)
+    private static let anchorInterval: Duration = .seconds(10)
+    /// An announcement that may have waited longer in the socket is no answer.
+    private static let announcementLifetime: Duration = .milliseconds(250)
+    /// How long an address is remembered that no caller wants.
+    static let retention: Duration = .seconds(60)
+
+    var budget: PacketBudget = PacketBudget()
+    private var targets: [IPAddress: Target] = [:]
+    private var hosts: [HardwareAddress: HostEvidence] = [:]
+    private var peers: [IPAddress] = []
+    private var peerCount: Int = 0
+    private var readAt: Instant = .zero
+    private var nextSearch: Instant = .zero
+    private var nextBackgroundSearch: Instant = .zero
+
+    /// Takes the link's virtual IPs, and each peer's own address on it, if it has one.
+    mutating func follow(_ addresses: [IPAddress], peers: [IPAddress?], now: Instant) {
+        (self.peers, peerCount) = (peers.compactMap { $0 }.sorted(), peers.count)
+        for address in addresses { targets[address, default: Target()].wantedAt = now }
+    }
+
+    /// Records that announcements may have been missed.
+    mutating func noteOutage() {
+        for address in targets.keys { targets[address]?.searches = Misses() }
+    }
+
+    /// Records that this node serves an address, and whether it has just started it.
+    mutating func noteHeld(_ address: IPAddress, isNew: Bool, now: Instant) {
+        targets[address, default: Target()].wantedAt = now
+        targets[address]?.searches = .final
+        if isNew { release(address) }
+    }
+
+    /// Takes all answers that have arrived; precedes `plan` and `verdicts`.
+    mutating func receive(_ answers: [ProbeAnswer], now: Instant) {
+        for answer in answers { take(answer, now: now) }
+        readAt = now
+        for host in hosts.keys { hosts[host]?.settle(peers: peers, now: now) }
+        for (address, target) in targets where target.isSearching && now >= target.searchedAt + Probe.timeout {
+            targets[address]?.isSearching = false
+            targets[address]?.searches.add(now: now)
+        }
+    }
+
+    /// Begins a round, and returns its packets.
+    mutating func plan(_ wanted: [IPAddress], _ purpose: ProbePurpose, now: Instant) -> [Probe] {
+        let addresses: [IPAddress] = dueAnchors(wanted, purpose, now: now).filter { !wanted.contains($0) } + wanted
+        for address in addresses {
+            targets[address, default: Target()].wantedAt = now
+            targets[address]?.probedAt = now
+        }
+        expire(now: now)
+        let vacant: [IPAddress] = addresses.filter { address in !hosts.values.contains { $0.mayServe(address) } }
+        var probes: [Probe] = []
+        let pause: Duration = min(Self.replyPause * max(1, peerCount), Self.longestReplyPause)
+        for host in hosts.values.sorted(by: { $0.askedAt < $1.askedAt }) {
+            guard let probe: Probe = host.nextRequest(among: addresses, purpose, peers: peers, pause: pause, now: now),
+                budget.admit(purpose.priority, now: now)
+            else { continue }
+            hosts[host.host]?.note(sent: probe, now: now)
+            probes.append(probe)
+        }
+        probes += search(vacant, purpose, now: now)
+        return probes + echo(addresses, vacant: vacant, now: now)
+    }
+
+    func verdicts(
+        on addresses: [IPAddress],
+        _ purpose: ProbePurpose,
+        since: Instant,
+        now: Instant
+    ) -> [IPAddress: ProbeVerdict] {
+        let isAlone: Bool = purpose != .conflict && isAlone(since: since)
+        return addresses.reduce(into: [:]) { verdicts, address in
+            let all: [ProbeVerdict] = hosts.values.map { $0.verdict(on: address, since: since, now: now) }
+            let answered: Set<HardwareAddress> = Set(all.filter { $0 == .answered($0.hosts) }.flatMap(\.hosts))
+            let presumed: Set<HardwareAddress> = Set(all.flatMap(\.hosts))
+            let searches: Misses = targets[address]?.searches ?? Misses()
+            // A host that should not have the address need not announce it.
+            let isSearched: Bool = purpose == .conflict ? searches.latest > since : searches.showSilence(since: since)
+            if !presumed.isEmpty {
+                verdicts[address] = answered.isEmpty ? .presumed(presumed) : .answered(answered)
+            } else {
+                verdicts[address] = !all.contains(.unknown) && (isSearched || isAlone) ? .silent : .unknown
+            }
+        }
+    }
+
+    /// Whether every peer's own address is silent, which saves waiting for a search of each virtual IP.
+    private func isAlone(since: Instant) -> Bool {
+        !peers.isEmpty && peers.count == peerCount && !hosts.values.contains { $0.servesAny || $0.answers(for: peers) }
+            && peers.allSatisfy { targets[$0]?.searches.showSilence(since: since) == true }
+    }
+
+    private func isLocated(_ address: IPAddress) -> Bool { targets[address]?.searches.isFinal == true }
+
+    private mutating func take(_ answer: ProbeAnswer, now: Instant) {
+        let address: IPAddress = answer.address
+        guard let target: Target = targets[address] else { return }
+        var host: HostEvidence = hosts[answer.host] ?? HostEvidence(answer.host)
+        switch answer.kind {
+        case .echo: host.takeEcho(from: address, now: now)
+        case .announcement:
+            host.reopen(address, now: now)
+            if now <= readAt + Self.announcementLifetime { host.confirm(address, now: now) }
+            release(address)
+        case .reply(let sender):
+            let oldest: Instant = now - Probe.lifetime
+            if host.takeReply(for: address, from: sender, after: max(oldest, target.searchedAt), now: now) { break }
+            guard target.probedAt ?? oldest > oldest else { return }
+            if !target.searches.isFinal { host.reopen(address, now: now) }
+            host.hint(address)
+            if target.isSearching, address.family == .v4, let kind: Probe.Kind = target.searchKind { host.prefer(kind) }
+            nextSearch = max(nextSearch, target.searchedAt + Self.searchPause)
+        }
+        if !target.searches.isFinal { targets[address]?.searches = .final }
+        if hosts[answer.host] == nil, hosts.count >= Self.mostHosts,
+            let oldest: HostEvidence = hosts.values.min(by: { $0.heardAt < $1.heardAt })
+        {
+            for lost in targets.keys where oldest.mayServe(lost) { targets[lost]?.searches = Misses() }
+            hosts[oldest.host] = nil
+        }
+        hosts[answer.host] = host
+    }
+
+    private mutating func release(_ address: IPAddress) {
+        for host in hosts.keys { hosts[host]?.release(address) }
+    }
+
+    private mutating func expire(now: Instant) {
+        let kept: [IPAddress: Target] = targets.filter { now < $1.wantedAt + Self.retention }
+        guard kept.count < targets.count else { return }
+        targets = kept
+        for host in hosts.keys { hosts[host]?.keep { kept[$0] != nil } }
+        hosts = hosts.filter { !$1.isEmpty }
+    }
+
+    /// The hosts' own addresses that join a round, so that they are known before a failure.
+    private func dueAnchors(_ wanted: [IPAddress], _ purpose: ProbePurpose, now: Instant) -> [IPAddress] {
+        guard purpose == .reachability else {
+            return purpose == .takeover && wanted.count(where: { !isLocated($0) }) > 1 ? peers : []
+        }
+        let others: [HostEvidence] = hosts.values.filter { $0.needsAnchor && !peers.contains(where: $0.knows) }
+        return (peers + others.map { IPAddress.linkLocal(of: $0.host) }).filter { address in
+            guard isLocated(address), let last: Instant = targets[address]?.probedAt else { return true }
+            let isUnproven: Bool = hosts.values.contains { $0.mayServe(address) && $0.anchor(among: peers) == nil }
+            return isUnproven || now >= last + Self.anchorInterval
+        }
+    }
+
+    private mutating func search(_ vacant: [IPAddress], _ purpose: ProbePurpose, now: Instant) -> [Probe] {
+        guard now >= nextSearch else { return [] }
+        let isAlone: Bool = purpose == .takeover && isAlone(since: now)
+        func rank(_ address: IPAddress) -> (Int, Instant) {
+            (isLocated(address) ? 2 : peers.contains(address) ? 0 : 1, targets[address]?.searchedAt ?? .zero)
+        }
+        let due: [IPAddress] = vacant.filter { targets[$0]?.isSearching == false }.sorted { rank($0) < rank($1) }
+        var probes: [Probe] = []
+        for address in due.prefix(Self.broadcastsPerRound) {
+            let isAwaited: Bool = !isLocated(address) && !isAlone
+            guard isAwaited || now >= nextBackgroundSearch,
+                budget.admit(isAwaited ? purpose.priority : .background, now: now)
+            else { break }
+            nextBackgroundSearch = now + Self.searchPause
+            let first: Probe.Kind = purpose == .takeover ? .anonymousRequest : .request
+            // A router with proxy ARP is no conflict.
+            let kind: Probe.Kind =
+                purpose == .conflict ? .anonymousRequest : targets[address]?.searchKind?.alternative ?? first
+            targets[address]?.searchKind = kind
+            targets[address]?.searchedAt = now
+            targets[address]?.isSearching = true
+            probes.append(Probe(kind: kind, address: address, host: Probe.broadcast))
+        }
+        return probes
+    }
+
+    private mutating func echo(_ addresses: [IPAddress], vacant: [IPAddress], now: Instant) -> [Probe] {
+        let known: [HostEvidence] = hosts.values.sorted { $0.heardAt > $1.heardAt }
+        var probes: Set<Probe> = []
+        for host in known {
+            let due: [IPAddress] = addresses.filter(host.mayServe) + host.untried
+            probes.formUnion(due.map { Probe(kind: .echo, address: $0, host: host.host) })
+        }
+        let nodes: [HostEvidence] = known.filter { peers.contains(where: $0.knows) }
+        for address in vacant {
+            let candidates: [HostEvidence] = known.filter { $0.knows(address) } + nodes.filter { !$0.knows(address) }
+            for host in candidates.prefix(Self.mostCandidates) {
+                probes.insert(Probe(kind: .echo, address: address, host: host.host))
+            }
+        }
+        for probe in probes { hosts[probe.host]?.note(sent: probe, now: now) }
+        func rank(_ address: IPAddress) -> Instant { targets[address]?.broadcastEchoAt ?? .zero }
+        for address in vacant.sorted(by: { rank($0) < rank($1) }).prefix(Self.broadcastsPerRound) {
+            targets[address]?.broadcastEchoAt = now
+            probes.insert(Probe(kind: .echo, address: address, host: Probe.broadcast))
+        }
+        return Array(probes)
+    }
+}
