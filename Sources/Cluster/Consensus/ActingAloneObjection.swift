@@ -19,25 +19,4 @@ public enum ActingAloneObjection: Hashable, Sendable {
     case heard(NodeID)
     /// This voter is heard and has more of the log.
     case knowsMore(NodeID)
-
-    static func first(for core: ConsensusCore, confirmed: NodeSet) -> ActingAloneObjection? {
-        if core.isQuorate { return .quorate }
-        // Its leases go on, so it is the one that can continue without a break.
-        if let leader: NodeID = core.leader, leader != core.id { return .led(leader) }
-        if core.isMeeting { return .meeting }
-        if core.isNewcomer || !core.takesPart { return .unfit }
-        let others: [NodeID] = core.votingNodes.nodes.filter { $0 != core.id }
-        if others.isEmpty { return .alone }
-        for node in others {
-            guard let peer: PeerRecord = core.records.first(where: { $0.id == node }), case .alive = peer.state else {
-                let listed: [Voter] = core.quorum.sets.flatMap(\.voters).filter { $0.node == node }
-                if !confirmed.contains(node), !listed.allSatisfy(core.deaths.cover) { return .unconfirmed(node) }
-                continue
-            }
-            if confirmed.contains(node) { return .heard(node) }
-            // A learner could not continue instead, and nothing was committed with its help.
-            if core.counts(peer), !core.isForeign(peer), peer.lastPosition > core.log.last { return .knowsMore(node) }
-        }
-        return nil
-    }
 }

@@ -68,6 +68,8 @@ extension NodeCore {
     public var hasReplayedLog: Bool { knowsItsPeers || isPastStoredLog || claims.usesStoredState }
     /// The virtual IPs that this node serves without an instruction of a leader.
     public var claimedAddresses: Set<ResourceName> { claims.published.addresses }
+    /// Whether the silent peer of a pair still answers for a virtual IP, which keeps this node from continuing alone.
+    public var isPeerServing: Bool { claims.peer == .serving }
     /// What must happen before each virtual IP moves away from a lost node.
     public var addressRules: AddressRules { recovery?.addressRules ?? addresses.rules }
 

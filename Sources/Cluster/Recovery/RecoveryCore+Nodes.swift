@@ -115,7 +115,7 @@ extension RecoveryCore {
         for node in round.state.moves.values { flaps.trust(node) }
         if flaps.refresh(&round) || situation != input {
             situation = input
-            SafeModeRound.springPlantedTrap(in: input)
+            Self.springPlantedTrap(in: input)
             let next: PlacementPlan = flaps.damp(
                 PlacementPlan(waivingObstaclesFor: input, graph, sequence),
                 graph,

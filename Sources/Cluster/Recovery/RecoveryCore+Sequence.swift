@@ -170,7 +170,7 @@ extension RecoveryCore {
             nodes[assignment.node]?.awaitsPrerequisite(resource, sequence, round.state) != true
         else { return nil }
         var reason = step(beforeStopping: resource, round)
-        if reason == nil { reason = StandbyCatchUp(self, round).obstacle(to: resource, on: assignment.node) }
+        if reason == nil { reason = catchUpObstacle(to: resource, on: assignment.node, round) }
         for order in sequence.orders(after: resource) where order.symmetrical {
             guard standing.active.contains(order.then), let other = round.state.assignments[order.then] else {
                 continue

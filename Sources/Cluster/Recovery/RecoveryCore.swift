@@ -180,7 +180,7 @@ public struct RecoveryCore: Sendable {
         round.adoptable = adoptionCandidates(&round)
         proposeAdoptions(&round)
         if isInSafeMode {
-            SafeModeRound.decide(&self, &round)
+            decideInSafeMode(&round)
         } else if isSettled(now: now, &round), !awaitsAbsentNodes(&round) {
             judgeFindings(&round)
             replan(&round)

@@ -99,6 +99,8 @@ struct ClusterStoryTests {
         let leader = try #require(simulator.leader)
         simulator.change(.move(resource: "vip", to: leader), on: leader)
         #expect(try simulator.run(for: .seconds(2)) { $0.places(of: "vip") == [leader] && $0.state.moves.isEmpty })
+        // Voters that have just started cannot yet rule out a pledge.
+        try simulator.run(for: .seconds(2))
         simulator.powerOff(leader)
         let death = simulator.now
         #expect(

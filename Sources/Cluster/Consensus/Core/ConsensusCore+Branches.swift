@@ -10,7 +10,24 @@ extension ConsensusCore {
     /// - Parameter confirmed: The nodes that an operator says are dead.
     /// - Returns: The first reason.
     public func objectionToActingAlone(confirmed: NodeSet) -> ActingAloneObjection? {
-        ActingAloneObjection.first(for: self, confirmed: confirmed)
+        if isQuorate { return .quorate }
+        // Its leases go on, so it is the one that can continue without a break.
+        if let leader, leader != id { return .led(leader) }
+        if isMeeting { return .meeting }
+        if isNewcomer || !takesPart { return .unfit }
+        let others: [NodeID] = votingNodes.nodes.filter { $0 != id }
+        if others.isEmpty { return .alone }
+        for node in others {
+            guard let peer: PeerRecord = records.first(where: { $0.id == node }), case .alive = peer.state else {
+                let listed: [Voter] = quorum.sets.flatMap(\.voters).filter { $0.node == node }
+                if !confirmed.contains(node), !listed.allSatisfy(deaths.cover) { return .unconfirmed(node) }
+                continue
+            }
+            if confirmed.contains(node) { return .heard(node) }
+            // A learner could not continue instead, and nothing was committed with its help.
+            if counts(peer), !isForeign(peer), peer.lastPosition > log.last { return .knowsMore(node) }
+        }
+        return nil
     }
 
     /// Whether all other voters are heard and have lost their disks.

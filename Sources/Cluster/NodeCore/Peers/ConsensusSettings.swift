@@ -49,18 +49,9 @@ struct ConsensusSettings: Sendable {
     /// A side yields if none of its nodes can serve clients.
     ///
     /// That lasts until it has a quorum, because a switch port may forward nothing for a while after its carrier returns.
-    mutating func updateYielding(state: ClusterState, consensus: ConsensusCore, reports: [NodeID: NodeReport]) -> Bool {
-        func canServe(_ node: NodeID) -> Bool {
-            // Only a leader gets the current reports of its peers.
-            let isCurrent: Bool = node == consensus.id || consensus.role == .leader
-            return ServingAbility.canServe(
-                node,
-                obstacles: isCurrent ? reports[node]?.obstacles ?? [:] : [:],
-                in: state
-            )
-        }
+    mutating func updateYielding(isQuorate: Bool, canServe: Bool) -> Bool {
         let former: Bool = yields
-        yields = !consensus.isQuorate && (former || !([consensus.id] + consensus.hears.nodes).contains(where: canServe))
+        yields = !isQuorate && (former || !canServe)
         return yields != former
     }
 

@@ -1,7 +1,5 @@
 import ClusterModel
-import Consensus
 import Primitives
-import Recovery
 import ReplicatedState
 
 /// Decides when a leader hands over to a node that matters more to clients.
@@ -10,7 +8,7 @@ import ReplicatedState
 /// follows the resources. Each transfer raises the leader's rank without lowering its reach, so it cannot oscillate.
 struct LeaderPreference: Sendable {
     /// How much a node matters to clients, by the replicated state alone.
-    private struct Rank: Comparable {
+    struct Rank: Comparable {
         let acceptsResources: Bool
         var priority: Int = 0
         var promoted: Int = 0
@@ -51,73 +49,25 @@ struct LeaderPreference: Sendable {
     /// The last transfer, until its target has been seen to lead.
     private var attempt: (target: NodeID, at: Instant)?
 
-    /// Returns the node to transfer leadership to now, if any.
-    mutating func successor(
-        _ state: ClusterState,
-        _ consensus: ConsensusCore,
-        _ recovery: RecoveryCore?,
-        _ reports: [NodeID: NodeReport],
-        now: Instant
-    ) -> NodeID? {
-        if consensus.leader == attempt?.target { attempt = nil }
-        guard let recovery else { return nil }
-        if exchange(&term, with: consensus.term) != consensus.term {
+    /// Whether to compare the nodes now; `ownTerm` is nil unless this node leads.
+    mutating func isReviewDue(leader: NodeID?, ownTerm: Term?, now: Instant) -> Bool {
+        if leader == attempt?.target { attempt = nil }
+        guard let ownTerm else { return false }
+        if exchange(&term, with: ownTerm) != ownTerm {
             (candidate, nextReview) = (nil, attempt.map { $0.at + Self.lostElectionPause })
         }
-        guard now >= nextReview ?? now else { return nil }
+        guard now >= nextReview ?? now else { return false }
         (nextReview, attempt) = (now + Self.reviewInterval, nil)
-        let best: NodeID? = Self.betterLeader(state, consensus, reports)
+        return true
+    }
+
+    /// Takes the better leader, and returns it once it has been that for long enough.
+    mutating func settled(on best: NodeID?, now: Instant) -> NodeID? {
         if best != candidate?.node { candidate = best.map { ($0, now) } }
-        guard let candidate, now >= candidate.since + Self.settleTime, consensus.acceptsTransfer(to: candidate.node),
-            Self.isCalm(state, consensus, recovery, reports)
-        else { return nil }
-        // A successor would not know which nodes flap, and would move resources back to them.
-        if ServingAbility.acceptsResources(consensus.id, in: state), recovery.progress.watchesFlapsUntil ?? now > now {
-            return nil
-        }
-        (self.candidate, nextReview, attempt) = (nil, now + Self.retryPause, (candidate.node, now))
-        return candidate.node
+        return candidate.flatMap { now >= $0.since + Self.settleTime ? $0.node : nil }
     }
 
-    private static func betterLeader(
-        _ state: ClusterState,
-        _ consensus: ConsensusCore,
-        _ reports: [NodeID: NodeReport]
-    ) -> NodeID? {
-        let voters: [Voter] = consensus.listedVoters.set.voters
-        let isPair: Bool = voters.count == 2
-        guard state.protocolLevel >= 5, isPair || !ServingAbility.acceptsResources(consensus.id, in: state) else {
-            return nil
-        }
-        var best: NodeID?
-        var highest: Rank = Rank(of: consensus.id, in: state, countsResources: isPair)
-        for voter in voters where state.configuration.node(voter.node)?.role.votes == true {
-            guard let peer: PeerView = consensus.peer(voter.node), peer.state == .alive(holdsLease: true),
-                peer.incarnation == voter.incarnation, consensus.hears.nodes.allSatisfy(peer.reaches.contains),
-                let report: NodeReport = reports[voter.node], report.storageFault == nil, report.diskDelay == nil
-            else { continue }
-            let rank: Rank = Rank(of: voter.node, in: state, countsResources: true)
-            if rank.acceptsResources, rank > highest { (best, highest) = (voter.node, rank) }
-        }
-        return best
-    }
-
-    /// Whether a transfer would delay no recovery, and end within a lease.
-    private static func isCalm(
-        _ state: ClusterState,
-        _ consensus: ConsensusCore,
-        _ recovery: RecoveryCore,
-        _ reports: [NodeID: NodeReport]
-    ) -> Bool {
-        let progress: RecoveryProgress = recovery.progress
-        guard consensus.isQuorate, consensus.commitIndex == consensus.lastIndex, state.stopped == nil,
-            progress.isPlanned, progress.lagging.isEmpty, reports[consensus.id]?.diskDelay == nil,
-            state.nodesBeingFenced.isEmpty,
-            state.assignments.values.allSatisfy({ $0.drain == nil && consensus.isHeard($0.node) })
-        else { return false }
-        return !reports.values.contains { report in
-            consensus.isHeard(report.node)
-                && (report.leaving || report.resources.contains { $0.state == .starting || $0.state == .stopping })
-        }
+    mutating func transferBegan(to node: NodeID, now: Instant) {
+        (candidate, nextReview, attempt) = (nil, now + Self.retryPause, (node, now))
     }
 }

@@ -103,11 +103,33 @@ extension NodeCore {
 
     mutating func favorServingNode(now: Instant, into effects: inout [NodeEffect]) {
         updateService(now: now, into: &effects)
-        if settings.updateYielding(state: state, consensus: consensus, reports: peers.reports) {
+        if settings.updateYielding(isQuorate: consensus.isQuorate, canServe: consensus.isQuorate || sideCanServe) {
             updateQuorumSettings(now: now, into: &effects)
         }
-        let next: NodeID? = leadership.preference.successor(state, consensus, recovery, peers.reports, now: now)
-        if let next { step(.transferLeadership(to: next), now: now, into: &effects) }
+        guard
+            leadership.preference.isReviewDue(
+                leader: consensus.leader,
+                ownTerm: recovery == nil ? nil : consensus.term,
+                now: now
+            )
+        else { return }
+        guard let next: NodeID = leadership.preference.settled(on: betterLeader, now: now),
+            mayTransfer(to: next, now: now)
+        else { return }
+        leadership.preference.transferBegan(to: next, now: now)
+        step(.transferLeadership(to: next), now: now, into: &effects)
+    }
+
+    private var sideCanServe: Bool {
+        ([id] + consensus.hears.nodes).contains { node in
+            // Only a leader gets the current reports of its peers.
+            let isCurrent: Bool = node == id || consensus.role == .leader
+            return ServingAbility.canServe(
+                node,
+                obstacles: isCurrent ? reports[node]?.obstacles ?? [:] : [:],
+                in: state
+            )
+        }
     }
 
     mutating func updateFenceableNodes(now: Instant, into effects: inout [NodeEffect]) {

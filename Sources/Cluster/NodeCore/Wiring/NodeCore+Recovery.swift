@@ -64,7 +64,7 @@ extension NodeCore {
     }
 
     mutating func updateLiveness(of node: NodeID, now: Instant, into effects: inout [NodeEffect]) {
-        guard leadership.isElected, let liveness: NodeLiveness = .of(node, self, now: now) else { return }
+        guard leadership.isElected, let liveness: NodeLiveness = liveness(of: node, now: now) else { return }
         // First, because recovery acts on a loss at once.
         if case .lost = liveness { updateHeardElsewhere(now: now, into: &effects) }
         recover(.node(node, liveness), now: now, into: &effects)

@@ -78,7 +78,7 @@ extension AgentLoop {
         report.readiness.localPools =
             health.localPools.report(condition, planned: proxy.planned, state: core.state, on: core.id, now: now)
         if exchange(&health.report, with: report) != report { feed(.health(report)) }
-        storage.handover.observe(core, now: now)
+        storage.handover.observe(core.servingFaults, now: now)
     }
 
     /// The current faults that only this node can see, the worst first.

@@ -218,7 +218,7 @@ final class AgentLoop {
         case .snapshot(let index, let data): feed(.snapshot(upTo: index, data: data))
         case .disk(.failing(let reason)):
             feed(.writeFailed(reason))
-            if storage.handover.isDue(on: core, now: Clock.monotonic()) {
+            if storage.handover.isDue(core.servingFaults, isPeerFit: core.isPeerFit, now: Clock.monotonic()) {
                 exit = .fault("a service is failing too, so the other node must take over: \(reason)")
             }
         case .disk(.broken(let reason)): exit = .fault(reason)

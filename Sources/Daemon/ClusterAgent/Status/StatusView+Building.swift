@@ -97,7 +97,7 @@ struct StatusBuilder {
         view.meetsOtherHistory = core.consensus.isMeeting ? true : nil
         view.arbiter = ArbiterView(configuration, arbiterWatch, isVetoed: consensus.isVetoed, now: now)
         view.node = name(of: core.id)
-        view.isPeerServing = !view.isQuorate && PairStanding(core).isPeerServing ? true : nil
+        view.isPeerServing = !view.isQuorate && core.isPeerServing ? true : nil
         var evidence: [NodeName: PeerFault] = [:]
         for peer in configuration.nodes where peer.id != core.id { evidence[peer.name] = peerFault(of: peer) }
         view.peerFaults = evidence.isEmpty ? nil : evidence

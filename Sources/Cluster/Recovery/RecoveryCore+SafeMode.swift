@@ -4,22 +4,22 @@ import Primitives
 import ReplicatedState
 
 /// What a leader decides about assignments while it must not plan.
-enum SafeModeRound {
+extension RecoveryCore {
     /// Lets nodes stop their resources and leave, so that they can be rebooted or upgraded; all else stays as it is.
-    static func decide(_ core: inout RecoveryCore, _ round: inout Round) {
-        core.withdrawals.review(core.nodes, round.state)
+    mutating func decideInSafeMode(_ round: inout Round) {
+        withdrawals.review(nodes, round.state)
         for (unit, assignment) in round.state.assignments.sorted(by: { $0.key < $1.key })
-        where core.report(of: assignment.node)?.leaving == true && core.isHeard(assignment.node, round.state) {
-            core.withdrawals.insert(unit, assignment, isForGood: true, isUrgent: false)
-            guard core.activity(of: unit, assignment, &round) == nil else { continue }
-            core.want(.release(unit, assignment.epoch), .release(resource: unit, epoch: assignment.epoch), &round)
+        where report(of: assignment.node)?.leaving == true && isHeard(assignment.node, round.state) {
+            withdrawals.insert(unit, assignment, isForGood: true, isUrgent: false)
+            guard activity(of: unit, assignment, &round) == nil else { continue }
+            want(.release(unit, assignment.epoch), .release(resource: unit, epoch: assignment.epoch), &round)
         }
-        for (unit, nodes) in core.survey.found.sorted(by: { $0.key < $1.key }) {
-            for node in nodes where core.report(of: node)?.leaving == true {
+        for (unit, nodes) in survey.found.sorted(by: { $0.key < $1.key }) {
+            for node in nodes where report(of: node)?.leaving == true {
                 round.unwanted[node, default: []].append(unit)
             }
         }
-        core.endLeaves(&round)
+        endLeaves(&round)
     }
 
     /// Crashes a build with planted bugs if a rule reads the node attribute `planted-trap=armed`.
