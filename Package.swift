@@ -234,13 +234,15 @@ targets += group(
 targets += group(
     "Cluster",
     [
-        pure("Consensus", ["Bytes", "ClusterModel", "FaultInjection", "Primitives", "ReplicatedState"]),
+        // The fixed durations of the cores.
+        pure("Timing"),
+        pure("Consensus", ["Bytes", "ClusterModel", "FaultInjection", "Primitives", "ReplicatedState", "Timing"]),
         pure("Placement", ["ClusterModel", "Primitives", "ReplicatedState"]),
         pure(
             "Recovery",
             [
                 "ClusterModel", "ConfigurationSchema", "FaultInjection", "LoadBalancerModel", "Placement", "Primitives",
-                "ReplicatedState",
+                "ReplicatedState", "Timing",
             ]
         ),
         // One node's cores wired together: the value that both the agent and the simulator run.
@@ -248,7 +250,7 @@ targets += group(
             "NodeCore",
             [
                 "ClusterModel", "ConfigurationSchema", "Consensus", "FaultInjection", "LoadBalancerModel", "Placement",
-                "Primitives", "Recovery", "ReplicatedState",
+                "Primitives", "Recovery", "ReplicatedState", "Timing",
             ]
         ),
         // The cluster-wide event timeline: merging, bounds, exchange and failover summaries.
@@ -272,13 +274,16 @@ targets += group(
         tests("PlacementTests", ["ClusterModel", "Placement", "Primitives", "ReplicatedState"]),
         tests(
             "NodeCoreTests",
-            ["ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "Primitives", "Recovery", "ReplicatedState"]
+            [
+                "ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "Primitives", "Recovery",
+                "ReplicatedState", "Timing",
+            ]
         ),
         tests(
             "RecoveryTests",
             [
                 "ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Placement", "Primitives", "Recovery",
-                "ReplicatedState",
+                "ReplicatedState", "Timing",
             ],
             exclude: ["Golden"]
         ),
@@ -305,7 +310,7 @@ targets += group(
             "ResourceRunner",
             [
                 "CLinux", "ClusterModel", "ConfigurationSchema", "LinuxIO", "Netlink", "OCF", "OCFOperations",
-                "Primitives", "Processes", "Recovery", "Supervision",
+                "Primitives", "Processes", "Recovery", "Supervision", "Timing",
             ]
         ),
         // Releases what a lease covered when the agent cannot.
@@ -575,7 +580,7 @@ targets += group(
             "Simulation",
             [
                 "AdminAPI", "Bytes", "ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "OCF",
-                "OCFOperations", "Primitives", "Recovery", "ReplicatedState", "RequestCore", "TransportCore",
+                "OCFOperations", "Primitives", "Recovery", "ReplicatedState", "RequestCore", "TransportCore", "Timing",
             ]
         ),
         program("simulate", ["FaultInjection", "Simulation", argumentParser]),

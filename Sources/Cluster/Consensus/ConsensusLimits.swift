@@ -24,10 +24,6 @@ public enum ConsensusLimits {
     public static let uncommittedEntries = 1024
     /// Command bytes that a leader accepts beyond its commit index.
     public static let uncommittedBytes = 16 * 1024 * 1024
-    /// The longest sync of a disk that elections allow for.
-    public static let slowestSync: Duration = .seconds(2)
-    /// How long a candidate waits for votes that are being written; a vote can queue behind other writes.
-    public static let longestCampaign: Duration = slowestSync * 5
     /// Log entries above which the shell is asked for a snapshot.
     public static let logEntries = 4096
     /// Command bytes in the log above which the shell is asked for a snapshot.

@@ -1,5 +1,6 @@
 public import ClusterModel
 import Primitives
+import Timing
 
 /// Every time that consensus uses.
 ///
@@ -77,10 +78,7 @@ public struct ConsensusTiming: Hashable, Sendable {
     ///
     /// Whoever gets all links back at once reaches the arbiter sooner than it has a session with the other node again,
     /// and must not go on alone in between.
-    public var arbiterReturn: Duration { max(.seconds(5), arbiterWindow) }
-
-    /// The coarsest step in which a shell notices that a time has come.
-    static let tick = Duration.milliseconds(10)
+    public var arbiterReturn: Duration { max(CoreTimes.shortestArbiterReturn, arbiterWindow) }
 
     /// A lease as another clock may measure it: L(1+ρ)/(1−ρ).
     ///
@@ -95,7 +93,7 @@ public struct ConsensusTiming: Hashable, Sendable {
     /// The first rule that these times break, in words for an operator; nil when they fit each other.
     public func violation() -> String? {
         guard (0..<50).contains(clockRateErrorPercent) else { return "the clock rate error must be 0 to 49 percent" }
-        guard heartbeatInterval >= .milliseconds(10) else { return "the heartbeat interval is below 10 ms" }
+        guard heartbeatInterval >= CoreTimes.timerResolution else { return "the heartbeat interval is below 10 ms" }
         guard suspectAfter >= heartbeatInterval * 2 else {
             return "a peer would become suspect after less than two heartbeat intervals"
         }
@@ -106,7 +104,7 @@ public struct ConsensusTiming: Hashable, Sendable {
         guard lease >= heartbeatInterval * 2 else { return "a lease is shorter than two heartbeat intervals" }
         guard grace >= .zero else { return "the grace period is negative" }
         let promise = electionTimeout * (100 - clockRateErrorPercent) / 100
-        let longestLease = lease * (100 + clockRateErrorPercent) / 100 + Self.tick
+        let longestLease = lease * (100 + clockRateErrorPercent) / 100 + CoreTimes.timerResolution
         guard promise > longestLease else {
             return
                 "the election timeout minus the clock rate error (\(promise.milliseconds) ms) must exceed the "

@@ -1,4 +1,5 @@
 public import Primitives
+import Timing
 
 /// What can happen to a core.
 public enum Input: Sendable {
@@ -92,7 +93,7 @@ public struct QuorumSettings: Hashable, Sendable {
     public var branchGrace: Duration = .zero
 
     /// How much longer this node waits before it continues alone, so that a serving peer has its branch first.
-    var branchDelay: Duration { branchGrace + (yields ? .seconds(5) : .zero) }
+    var branchDelay: Duration { branchGrace + (yields ? CoreTimes.yieldingBranchDelay : .zero) }
 
     /// States everything.
     public init(

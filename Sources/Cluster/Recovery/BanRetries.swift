@@ -3,6 +3,7 @@ import LoadBalancerModel
 import Placement
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Retries a resource that its failures have banned from every node, instead of waiting for `failure-timeout`.
 ///
@@ -67,8 +68,8 @@ struct BanRetries: Sendable {
         due = due.filter { bans[$0.key] != nil }
         for (subject, list) in bans {
             let backOff: Duration = RecoveryLimits.pause(
-                RecoveryLimits.banRetryInterval,
-                longest: RecoveryLimits.longestBanRetryInterval,
+                CoreTimes.banRetryInterval,
+                longest: CoreTimes.longestBanRetryInterval,
                 repetition: retries[subject] ?? 0
             )
             let time: Instant = due[subject] ?? round.now + backOff

@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// What the leader knows in one round of the instances of a clone with `ClonePhases`.
 struct CloneCensus: Sendable {
@@ -113,8 +114,8 @@ struct CloneTimeouts: Sendable {
     init(_ settings: OperationSettings) {
         let start: Duration = max(settings.startTimeout, settings.promoteTimeout ?? 0).duration
         let stop: Duration = max(settings.stopTimeout, settings.demoteTimeout ?? 0).duration
-        notification = max(start, (settings.notifyTimeout ?? 0).duration) + ExecutorLimits.answerGrace
-        action = max(start, stop) + ExecutorLimits.answerGrace
+        notification = max(start, (settings.notifyTimeout ?? 0).duration) + CoreTimes.answerGrace
+        action = max(start, stop) + CoreTimes.answerGrace
     }
 
     /// How long a node waits for the leader to allow a stop: for the phase in progress, and for the demotion.

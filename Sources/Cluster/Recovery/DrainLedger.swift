@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// What a leader remembers about drains: when each began, and which stops an operator wants without one.
 struct DrainLedger: Sendable {
@@ -12,7 +13,7 @@ struct DrainLedger: Sendable {
     var isIdle: Bool { began.isEmpty && request == nil && skipped.isEmpty }
 
     mutating func skip(_ target: DrainTarget, now: Instant) {
-        request = (target, now + RecoveryLimits.skipDrainTimeout)
+        request = (target, now + CoreTimes.skipDrainTimeout)
     }
 
     func isSkipped(_ unit: ResourceName, _ assignment: Assignment) -> Bool { skipped[unit] == assignment.epoch }

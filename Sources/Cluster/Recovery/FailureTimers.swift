@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// The timers that failures start: `failure-timeout`, and the back-off before a failed start is repeated.
 ///
@@ -40,8 +41,8 @@ struct FailureTimers: Sendable {
     ) -> Bool {
         if pauses[resource]?.epoch != assignment.epoch {
             let pause: Duration = RecoveryLimits.pause(
-                RecoveryLimits.startPause,
-                longest: RecoveryLimits.longestStartPause,
+                CoreTimes.startPause,
+                longest: CoreTimes.longestStartPause,
                 repetition: failures - 1
             )
             pauses[resource] = (assignment.epoch, round.now + pause)

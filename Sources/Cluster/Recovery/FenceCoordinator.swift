@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Powers nodes off: ordered in the log first, then done; once per incarnation, repeated while it fails.
 struct FenceCoordinator: Sendable {
@@ -70,8 +71,8 @@ struct FenceCoordinator: Sendable {
         if let failure {
             attempt.result = .failed(String(failure.prefix(RecoveryLimits.longestReason)))
             let pause: Duration = RecoveryLimits.pause(
-                RecoveryLimits.fencePause,
-                longest: RecoveryLimits.longestFencePause,
+                CoreTimes.fencePause,
+                longest: CoreTimes.longestFencePause,
                 repetition: attempt.failures
             )
             attempt.failures += 1
@@ -282,18 +283,18 @@ struct FenceCoordinator: Sendable {
             target.view.holdsLease || round.state.configuration.isInMaintenance(target.node)
             || round.state.isProvenDead(target.node, target.incarnation)
         if !isOver, let since: Instant = target.view.presentSince {
-            round.wake(at: since + RecoveryLimits.returnTime)
-            isOver = round.now >= since + RecoveryLimits.returnTime
+            round.wake(at: since + CoreTimes.returnTime)
+            isOver = round.now >= since + CoreTimes.returnTime
         }
         if isOver { grace.reset(target.node) }
     }
 
     private mutating func stepDown(because resource: ResourceName?, _ round: inout Round) {
-        if let steppedDownAt, round.now < steppedDownAt + RecoveryLimits.stepDownInterval {
-            return round.wake(at: steppedDownAt + RecoveryLimits.stepDownInterval)
+        if let steppedDownAt, round.now < steppedDownAt + CoreTimes.stepDownInterval {
+            return round.wake(at: steppedDownAt + CoreTimes.stepDownInterval)
         }
         steppedDownAt = round.now
-        round.wake(at: round.now + RecoveryLimits.stepDownInterval)
+        round.wake(at: round.now + CoreTimes.stepDownInterval)
         round.effects.append(.stepDown(.mustBeFenced(because: resource)))
     }
 }

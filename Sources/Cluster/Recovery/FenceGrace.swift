@@ -1,5 +1,6 @@
 public import ClusterModel
 public import Primitives
+import Timing
 
 /// A request to read the power state of a lost node.
 public struct PowerQuery: Hashable, Sendable {
@@ -38,9 +39,6 @@ public struct FenceGrace: Sendable {
         var power: Power
     }
 
-    /// The time between a reading of "on" and the next query.
-    public static let pollInterval: Duration = .seconds(1)
-
     private var waits: [NodeID: Wait] = [:]
 
     /// Begins without waits.
@@ -70,7 +68,7 @@ public struct FenceGrace: Sendable {
     /// Takes the answer to a query; nil if the power could not be read.
     public mutating func answered(_ query: PowerQuery, isOff: Bool?, now: Instant) {
         guard waits[query.node]?.power == .asked(query) else { return }
-        waits[query.node]?.power = isOff.map { $0 ? .off : .due(now + Self.pollInterval) } ?? .unreadable
+        waits[query.node]?.power = isOff.map { $0 ? .off : .due(now + CoreTimes.powerPollInterval) } ?? .unreadable
     }
 
     /// Ends the wait of a node, so that its next loss gets a whole grace.

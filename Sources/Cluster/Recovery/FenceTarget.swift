@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// The facts about one node that decide whether it must be fenced, and whether its watchdog has done that already.
 struct FenceTarget {
@@ -79,7 +80,7 @@ struct FenceTarget {
     /// Only the fence waits: what needs no more than the end of a lease is recovered meanwhile.
     func mayBeReachedElsewhere(_ round: inout Round) -> Bool {
         guard heardElsewhere != nil, let since: Instant = view.lostSince else { return false }
-        let end: Instant = since + RecoveryLimits.heardElsewherePatience
+        let end: Instant = since + CoreTimes.heardElsewherePatience
         guard round.now < end else { return false }
         round.wake(at: end)
         round.conditions.append(.fencePostponed(node))
@@ -106,8 +107,8 @@ struct FenceTarget {
         if case .lost(let end, _)? = view.liveness { return end }
         guard !view.holdsLease, let deniedSince: Instant = view.deniedSince else { return nil }
         // Pledges may have extended the lease of an earlier incarnation after the denial.
-        let pledged: Instant? = view.provenLeaseEnd ?? view.presentSince.map { $0 + RecoveryLimits.longestLease }
-        return max(deniedSince + RecoveryLimits.longestLease, pledged ?? deniedSince)
+        let pledged: Instant? = view.provenLeaseEnd ?? view.presentSince.map { $0 + CoreTimes.longestLease }
+        return max(deniedSince + CoreTimes.longestLease, pledged ?? deniedSince)
     }
 }
 

@@ -1,6 +1,7 @@
 public import ClusterModel
 public import Primitives
 public import ReplicatedState
+import Timing
 
 /// Looks after the fence devices that could power off other nodes: asks each for real, again and again, so that a device
 /// that would not work is known before it is needed, and an odd set of voters can shrink (RULE 4.2-d).
@@ -74,16 +75,8 @@ public struct FenceWatch: Sendable {
 
     /// How many devices are asked at once; each check is a process of its own.
     public static let mostChecks = 4
-    /// How long each question of a check may take without `pcmk_monitor_timeout`; never longer than the interval.
-    public static let longestCheck = Duration.seconds(20)
-    /// How long beyond its time-out an answer is waited for: whoever runs the agent needs time to end it.
-    public static let answerGrace = Duration.seconds(5)
-    /// The longest time between two checks of a device that fails; never shorter than the interval.
-    public static let longestPause = Duration.seconds(900)
     /// For how many intervals a check that passed counts.
     public static let intervalsCounted = 3
-    /// Within what time the first checks of all nodes and devices are spread.
-    public static let firstWindow = Duration.seconds(5)
 
     /// Watches nothing before the first configuration.
     public init(node: NodeID) { self.node = node }
@@ -142,7 +135,7 @@ public struct FenceWatch: Sendable {
                 continue
             }
             let slot = Int64(index * configuration.nodes.count + own)
-            let dueAt = now + .nanoseconds(Self.firstWindow.nanoseconds * slot / Int64(slots))
+            let dueAt = now + .nanoseconds(CoreTimes.firstDeviceCheckWindow.nanoseconds * slot / Int64(slots))
             kept[device.name] = Entry(device: device, dueAt: dueAt)
         }
         // An answer about a device that was changed meanwhile says nothing about what it is now.
@@ -179,7 +172,7 @@ public struct FenceWatch: Sendable {
             entry.failures = 0
             return
         }
-        let pause = max(interval, min(Self.longestPause, interval * (1 << min(entry.failures, 8))))
+        let pause = max(interval, min(CoreTimes.longestDeviceCheckPause, interval * (1 << min(entry.failures, 8))))
         entry.failures += 1
         // It is due an interval after it was asked, as if it had passed.
         entry.dueAt = max(entry.dueAt, now) + (pause - interval)
@@ -195,10 +188,10 @@ public struct FenceWatch: Sendable {
             return ($0.dueAt, $0.device.name) < ($1.dueAt, $1.device.name)
         }
         for entry in due.prefix(max(0, Self.mostChecks - running.count)) {
-            let timeout: Duration = entry.device.monitorTimeout?.duration ?? min(Self.longestCheck, interval)
+            let timeout: Duration = entry.device.monitorTimeout?.duration ?? min(CoreTimes.longestDeviceCheck, interval)
             let name = entry.device.name
             let nodes = levels.values.filter { $0.devices.contains { $0.contains(name) } }.map(\.name).sorted()
-            let whole = timeout * (nodes.count + 1) + Self.answerGrace
+            let whole = timeout * (nodes.count + 1) + CoreTimes.deviceCheckGrace
             running[nextNumber] = Running(device: name, until: now + whole)
             entries[name]?.dueAt = now + interval
             effects.append(.check(number: nextNumber, entry.device, nodes: nodes, timeout: timeout))

@@ -1,6 +1,7 @@
 import ClusterModel
 import Placement
 import Primitives
+import Timing
 
 /// Keeps resources from returning to a node that fails and recovers repeatedly, until it is steady.
 struct FlapDamper: Sendable {
@@ -12,10 +13,6 @@ struct FlapDamper: Sendable {
         var watchedUntil: Instant?
     }
 
-    /// A node flaps if it recovers twice within this time.
-    static let window: Duration = .seconds(60)
-    /// How long a flapping node must then stay healthy.
-    static let steadyTime: Duration = .seconds(30)
     /// How many further plans one decision may cost.
     private static let mostAttempts: Int = 2
     private static let reason: String = "the node is flapping, and has not been steady for 30s yet"
@@ -30,10 +27,10 @@ struct FlapDamper: Sendable {
         var record: Record = records[node] ?? Record()
         guard faults != record.faults else { return }
         if record.isImpaired, faults < record.faults {
-            if let last: Instant = record.recoveredAt, now - last < Self.window {
-                record.steadyAt = now + Self.steadyTime
+            if let last: Instant = record.recoveredAt, now - last < CoreTimes.flapWindow {
+                record.steadyAt = now + CoreTimes.flapSteadyTime
             }
-            (record.recoveredAt, record.watchedUntil) = (now, now + Self.steadyTime)
+            (record.recoveredAt, record.watchedUntil) = (now, now + CoreTimes.flapSteadyTime)
         }
         (record.isImpaired, record.faults) = (faults > record.faults, faults)
         records[node] = record

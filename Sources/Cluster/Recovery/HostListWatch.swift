@@ -1,5 +1,6 @@
 public import ClusterModel
 public import Primitives
+import Timing
 
 /// Decides when a node asks the fence devices without a static host list for their nodes.
 ///
@@ -16,8 +17,6 @@ public struct HostListWatch: Sendable {
 
     /// The most requests that run at a time; each is a process.
     public static let mostRequests: Int = 4
-    /// The back-off after the first failure.
-    public static let firstRetry: Duration = .seconds(5)
 
     private var entries: [String: Entry] = [:]
     /// When each running request, which may be for an earlier definition, counts as lost.
@@ -75,8 +74,8 @@ public struct HostListWatch: Sendable {
         for device in chosen {
             entries[device.name]?.dueAt = nil
             // One agent call for each node, two for an unknown name, and one for the metadata.
-            let timeout: Duration = device.monitorTimeout?.duration ?? FenceWatch.longestCheck
-            running[device.name] = now + timeout * (nodes.count + 3) + FenceWatch.answerGrace
+            let timeout: Duration = device.monitorTimeout?.duration ?? CoreTimes.longestDeviceCheck
+            running[device.name] = now + timeout * (nodes.count + 3) + CoreTimes.deviceCheckGrace
         }
         return chosen
     }
@@ -89,8 +88,12 @@ public struct HostListWatch: Sendable {
         guard var entry: Entry = entries[name], entry.dueAt == nil else { return }
         entry.answer = hosts
         entry.failures = hosts.failure == nil ? 0 : entry.failures + 1
-        let longest: Duration = max(interval, FenceWatch.longestPause)
-        let backOff: Duration = RecoveryLimits.pause(Self.firstRetry, longest: longest, repetition: entry.failures - 1)
+        let longest: Duration = max(interval, CoreTimes.longestDeviceCheckPause)
+        let backOff: Duration = RecoveryLimits.pause(
+            CoreTimes.hostListRetry,
+            longest: longest,
+            repetition: entry.failures - 1
+        )
         entry.dueAt = now + (entry.failures == 0 ? interval : backOff)
         entries[name] = entry
     }

@@ -1,6 +1,7 @@
 import ClusterModel
 public import Primitives
 public import ReplicatedState
+import Timing
 
 /// Runs an executor through the end of its lease, to forecast what `no-quorum-policy` leaves running.
 public enum LeaseExpiry {
@@ -14,7 +15,7 @@ public enum LeaseExpiry {
         if running.isEmpty || state.configuration.properties.resetsWithoutQuorum { return [] }
         var executor: NodeExecutor = NodeExecutor(node: node, incarnation: 1, session: SessionID(high: 0, low: 0))
         var effects: [ExecutorEffect] = []
-        let end: Instant = .zero + .seconds(1)
+        let end: Instant = .zero + CoreTimes.longestLease
         (executor.fenceHosts, executor.claims) = (state.fenceHosts, claims)
         executor.circumstances.clusterLevel = state.protocolLevel
         executor.prepare(state.graceTimes, retainsAddresses: true, now: .zero)

@@ -2,6 +2,7 @@ import ClusterModel
 import Placement
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Deciding what each resource needs next.
 extension NodeExecutor {
@@ -117,7 +118,7 @@ extension NodeExecutor {
             cell.phase = .stopping(.rest)
             return stop(&cell, name, pass.now, into: &effects)
         }
-        let due = cell.nextMonitorAt ?? pass.now + ExecutorLimits.foundInterval
+        let due = cell.nextMonitorAt ?? pass.now + CoreTimes.foundInterval
         cell.nextMonitorAt = due
         guard pass.isDue(due) else { return }
         cell.nextMonitorAt = nil
@@ -212,7 +213,7 @@ extension NodeExecutor {
             cell.needsRestart = true
         }
         if notify(&cell, &pass, into: &effects) { return }
-        if let since = cell.runningSince, cell.repetition > 0, pass.now >= since + ExecutorLimits.stableTime {
+        if let since = cell.runningSince, cell.repetition > 0, pass.now >= since + CoreTimes.stableTime {
             cell.repetition = 0
         }
         if cell.isCheckDue {
@@ -366,9 +367,9 @@ extension ResourceCell {
         case .stop: settings.stopTimeout.duration
         case .probe where isDown && !isProbeDue:
             (settings.stoppedMonitor?.timeout ?? settings.monitorTimeout).duration
-        case .monitor where isStopping: min(settings.monitorTimeout.duration, RecoveryRecheck.time)
+        case .monitor where isStopping: min(settings.monitorTimeout.duration, CoreTimes.recheckTime)
         case .probe, .monitor: settings.monitorTimeout.duration
-        case .kill: ExecutorLimits.killTimeout
+        case .kill: CoreTimes.killTimeout
         }
     }
 

@@ -1,5 +1,6 @@
 import ClusterModel
 import Primitives
+import Timing
 
 /// Units of one node that cannot be treated alone: what runs on top of another one, and what one agent looks after.
 extension NodeExecutor {
@@ -76,7 +77,7 @@ extension NodeExecutor {
         if let instance { cells[name] = instance }
         // This pass may have passed the instance, which can also end without an operation.
         let hasChanged: Bool = instance?.phase != before || role.isDown
-        _ = pass.isDue(pass.now + (hasChanged ? .nanoseconds(1) : ExecutorLimits.reportInterval))
+        _ = pass.isDue(pass.now + (hasChanged ? .nanoseconds(1) : CoreTimes.reportInterval))
         return role.awaitsInstanceStop
     }
 

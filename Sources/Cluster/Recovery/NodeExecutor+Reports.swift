@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// When the node's report was made and when it is due again.
 struct ReportOutbox: Sendable {
@@ -11,7 +12,7 @@ struct ReportOutbox: Sendable {
     private var sequence: UInt64 = 0
 
     /// When an unchanged report is repeated.
-    var deadline: Instant? { sentAt.map { $0 + ExecutorLimits.reportInterval } }
+    var deadline: Instant? { sentAt.map { $0 + CoreTimes.reportInterval } }
 
     /// Whether a report should be made even if nothing changed.
     func wantsOffer(now: Instant) -> Bool { isDue || deadline.map { now >= $0 } ?? true }

@@ -2,6 +2,7 @@ import ClusterModel
 import Placement
 public import Primitives
 public import ReplicatedState
+import Timing
 
 /// Keeping virtual IPs, and what depends on them, through a loss of quorum or a restart of the agent.
 ///
@@ -23,8 +24,8 @@ extension NodeExecutor {
     mutating func suspendAddresses(since end: Instant, now: Instant, into effects: inout [ExecutorEffect]) {
         effects.append(lease.isRetaining ? .suspendVirtualIPs : .dropAllVirtualIPs)
         // An agent that has stalled has yet to hear of the claims that other nodes have made meanwhile.
-        let listens: Bool = configuration?.properties.lastNodeServes == true && now - end > ExecutorLimits.claimWait
-        let until: Instant? = listens ? now + ExecutorLimits.claimWait : nil
+        let listens: Bool = configuration?.properties.lastNodeServes == true && now - end > CoreTimes.claimWait
+        let until: Instant? = listens ? now + CoreTimes.claimWait : nil
         for name in names where lease.isRetaining ? !outlastsLease(name) : isFrozen(name) || outlastsLease(name) {
             cells[name]?.suspendAddress(until: until)
         }
@@ -135,7 +136,7 @@ extension NodeExecutor {
         guard lease.isHeld, sheet != nil || faults.resumeWithoutSheet else { return }
         if mayBeClaimedElsewhere(cell), isHeld(cell.resource.name) {
             // The leader adopts the other node's address once this one has stopped.
-            return lease.limitRetention(to: pass.now + ExecutorLimits.resumeTimeout)
+            return lease.limitRetention(to: pass.now + CoreTimes.resumeTimeout)
         }
         if let retry = cell.nextMonitorAt, !pass.isDue(retry) { return }
         run(.start, &cell, pass.now, into: &effects)
@@ -147,11 +148,11 @@ extension NodeExecutor {
             cell.isSuspended = false
             cell.nextMonitorAt = nil
         } else if isFrozen(cell.resource.name), outcome != .cancelled, !isCancelled {
-            cell.nextMonitorAt = now + ExecutorLimits.resumeTimeout
+            cell.nextMonitorAt = now + CoreTimes.resumeTimeout
         } else {
-            cell.nextMonitorAt = now + ExecutorLimits.resumeInterval
+            cell.nextMonitorAt = now + CoreTimes.resumeInterval
             guard lease.isHeld, !isCancelled else { return }
-            lease.limitRetention(to: now + ExecutorLimits.resumeTimeout)
+            lease.limitRetention(to: now + CoreTimes.resumeTimeout)
         }
     }
 }

@@ -1,5 +1,6 @@
 import Primitives
 import ReplicatedState
+import Timing
 
 /// The node's permission to run resources, and the timers that start when it ends.
 ///
@@ -20,11 +21,6 @@ struct NodeLease: Sendable {
         case orderly
         case immediate
     }
-
-    /// How long the guard may need to act for a stalled agent.
-    private static let guardTime: Duration = .milliseconds(500)
-    /// How long an agent that has stalled past the timeout of `no-quorum-policy` gets to find a quorum.
-    private static let rejoinTime: Duration = .seconds(3)
 
     /// When the last lease ended, while something runs on without one.
     private(set) var endedAt: Instant?
@@ -89,7 +85,7 @@ struct NodeLease: Sendable {
         let end: Instant = min(now, grant?.until ?? now)
         (grant, endedAt) = (nil, end)
         // The guard has killed the resources by now. A crashed database can be recovered, but its plain stop fails.
-        rejoinDeadline = now > end + times.noQuorumTimeout + Self.guardTime ? now + Self.rejoinTime : nil
+        rejoinDeadline = now > end + times.noQuorumTimeout + CoreTimes.guardTime ? now + CoreTimes.rejoinTime : nil
         retainedUntil = mayRetain && now < end + retention ? end + retention : nil
         return end
     }

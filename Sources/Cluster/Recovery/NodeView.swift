@@ -1,6 +1,7 @@
 import Placement
 import Primitives
 import ReplicatedState
+import Timing
 
 /// What the leader knows of one node.
 struct NodeView {
@@ -102,7 +103,7 @@ struct NodeView {
     /// What a resource waits for while the end of this lost node's lease is not proven.
     func unprovenLease(of node: NodeID, _ round: inout Round) -> BlockReason {
         // Timed pledges are over by then.
-        let overdue: Instant = (lostSince ?? round.now) + RecoveryLimits.longestLease * 2
+        let overdue: Instant = (lostSince ?? round.now) + CoreTimes.longestLease * 2
         guard round.now < overdue else { return .mayBeKept(node) }
         round.wake(at: overdue)
         return .waitsForLease(node)
@@ -112,7 +113,7 @@ struct NodeView {
     mutating func requestReport(now: Instant) {
         owesReport = true
         sent?.answered = false
-        sent?.at = now - RecoveryLimits.sheetInterval
+        sent?.at = now - CoreTimes.sheetInterval
     }
 
     /// Whether the newest report is from before the node was lost.
@@ -136,7 +137,7 @@ struct NodeView {
     }
 
     /// When the wait for its probes ends: a node with neither a lease nor reports cannot hear the leader.
-    var probeDeadline: Instant? { leaselessSince.map { (reportedAt ?? $0) + RecoveryLimits.returnTime } }
+    var probeDeadline: Instant? { leaselessSince.map { (reportedAt ?? $0) + CoreTimes.returnTime } }
 
     /// Whether it has answered the newest actions, and has no lease to carry them out.
     var declinesActions: Bool { sent?.answered == true && !holdsLease }

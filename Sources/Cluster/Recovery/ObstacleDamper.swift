@@ -2,17 +2,10 @@ import ClusterModel
 import Placement
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Keeps virtual IPs in place during network faults that are shared by all nodes, or shorter than a move.
 struct ObstacleDamper: Sendable {
-    /// How long the holder gets to recover after another node has.
-    private static let settleTime: Duration = .milliseconds(500)
-    /// How long failed network probes do not demote an instance.
-    ///
-    /// A primary that is cut off waits for its standbys before it shuts down: PostgreSQL for 60 s by default. An earlier
-    /// demotion would end no sooner, and would prolong the outage if the network returns.
-    private static let demotionDelay: Duration = .seconds(60)
-
     private struct Entry {
         let reason: String
         /// Nil while the node reports the obstacle.
@@ -47,8 +40,8 @@ struct ObstacleDamper: Sendable {
                 guard Self.movesPromotedRole(address, on: node, graph, round.state) else { continue }
                 let since: Instant = former[address] ?? round.now
                 cutOffSince[address] = since
-                guard round.now < since + Self.demotionDelay else { continue }
-                round.wake(at: since + Self.demotionDelay)
+                guard round.now < since + CoreTimes.demotionDelay else { continue }
+                round.wake(at: since + CoreTimes.demotionDelay)
                 input.readiness?[node]?.networks?.failed.remove(address)
                 input.readiness?[node]?.networks?.uncertain.insert(address)
             }
@@ -111,10 +104,10 @@ struct ObstacleDamper: Sendable {
 
     private static func wait(for resource: ResourceName, _ input: PlacementInput) -> Duration? {
         if let holder: CurrentPlace = input.current[resource], holder.active {
-            return input.obstacles?[resource]?[holder.node] == nil ? nil : settleTime
+            return input.obstacles?[resource]?[holder.node] == nil ? nil : CoreTimes.obstacleSettleTime
         }
         // The lost peer may hold it on another branch.
         return input.configuration.mayContinueAlone && input.nodes.values.contains(.unavailable(.lost))
-            ? RecoveryLimits.reconnectTime : nil
+            ? CoreTimes.reconnectTime : nil
     }
 }

@@ -1,6 +1,7 @@
 public import ClusterModel
 public import Primitives
 public import ReplicatedState
+import Timing
 
 /// One thing that a node's runner shall do with one resource.
 public struct Operation: Hashable, Sendable {
@@ -45,8 +46,8 @@ public struct Operation: Hashable, Sendable {
 
     /// How long the executor waits for the runner to report its end.
     var longestWait: Duration {
-        let reloads: Duration = if case .systemd = resource.kind { ExecutorLimits.systemdReloadTime } else { .zero }
-        return (drainTimeout ?? .zero) + timeout + reloads + ExecutorLimits.answerGrace
+        let reloads: Duration = if case .systemd = resource.kind { CoreTimes.systemdReloadTime } else { .zero }
+        return (drainTimeout ?? .zero) + timeout + reloads + CoreTimes.answerGrace
     }
 }
 

@@ -1,5 +1,6 @@
 import ClusterModel
 import Primitives
+import Timing
 
 /// One look at all resources.
 struct Pass {
@@ -40,9 +41,9 @@ struct Pass {
 
     mutating func countStop(_ cell: ResourceCell) {
         guard let began: Instant = cell.operation?.stopBegan else { return }
-        if now < began + ExecutorLimits.stopSlotTime { stopSlots.append(began + ExecutorLimits.stopSlotTime) }
+        if now < began + CoreTimes.stopSlotTime { stopSlots.append(began + CoreTimes.stopSlotTime) }
         if urgentStops.contains(cell.resource.name) {
-            urgentUntil = max(urgentUntil, began + ExecutorLimits.addressStopTime)
+            urgentUntil = max(urgentUntil, began + CoreTimes.addressStopTime)
         }
     }
 

@@ -1,5 +1,6 @@
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Changes that were proposed and whose effect has not been seen, so that none is proposed twice in a row.
 ///
@@ -42,7 +43,7 @@ struct Proposals {
         for (key, end) in until where now >= end {
             let index: UInt64 = overdue.removeValue(forKey: key) ?? log.last
             if log.applied < index {
-                (overdue[key], until[key]) = (index, now + RecoveryLimits.overdueProposalInterval)
+                (overdue[key], until[key]) = (index, now + CoreTimes.overdueProposalInterval)
             }
         }
     }
@@ -66,7 +67,7 @@ struct Proposals {
     mutating func want(_ key: Key, now: Instant) -> Bool {
         wanted.insert(key)
         if let until = until[key], now < until { return false }
-        until[key] = now + RecoveryLimits.proposalPatience
+        until[key] = now + CoreTimes.proposalPatience
         return true
     }
 }

@@ -2,6 +2,7 @@ import ClusterModel
 import Placement
 import Primitives
 import ReplicatedState
+import Timing
 
 /// The leader's side of `AddressRule`.
 extension RecoveryCore {
@@ -46,6 +47,6 @@ extension RecoveryCore {
         let isSilent: Bool = nodes.values.contains {
             !$0.isLost && $0.report?.silentAddresses?[name] == assignment.epoch
         }
-        return isSilent ? .zero : RecoveryLimits.toleratedPause
+        return isSilent ? .zero : CoreTimes.toleratedPause
     }
 }

@@ -2,6 +2,7 @@ import ClusterModel
 import Placement
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Letting a restarted agent keep what its predecessor ran (protocol level 3).
 ///
@@ -17,7 +18,7 @@ extension RecoveryCore {
             }
             // With a lease, only the timeouts of its probes limit the wait.
             let hasJoined: Bool = round.state.probesDecide && nodes.values[index].holdsLease
-            guard hasJoined || round.now < since + RecoveryLimits.adoptionTimeout else { continue }
+            guard hasJoined || round.now < since + CoreTimes.adoptionTimeout else { continue }
             let node: NodeID = nodes.keys[index]
             var own: Set<ResourceName> = []
             for (unit, assignment) in round.state.assignments
@@ -25,7 +26,7 @@ extension RecoveryCore {
                 if isAdoptable(unit, assignment, round.state) { own.insert(unit) }
             }
             if own.isEmpty { continue }
-            round.wake(at: since + RecoveryLimits.adoptionTimeout)
+            round.wake(at: since + CoreTimes.adoptionTimeout)
             func primaries(of unit: ResourceName) -> [ResourceName] {
                 graph.mandatoryPrimaries(of: unit, on: node, in: round.state)
             }

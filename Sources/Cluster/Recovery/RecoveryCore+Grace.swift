@@ -2,6 +2,7 @@ import ClusterModel
 import Placement
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Waiting for a disturbed node, and leaving the rest of the cluster undisturbed meanwhile.
 extension RecoveryCore {
@@ -9,10 +10,10 @@ extension RecoveryCore {
     func awaitsAbsentNodes(_ round: inout Round) -> Bool {
         guard round.state.graceTimes.fence > .zero else { return false }
         for (index, node) in nodes.keys.enumerated() where nodes.values[index].isLost {
-            guard let since: Instant = absences.since(node), round.now < since + RecoveryLimits.regainSettleTime,
+            guard let since: Instant = absences.since(node), round.now < since + CoreTimes.regainSettleTime,
                 round.state.assignments.values.contains(where: { $0.node == node })
             else { continue }
-            round.wake(at: since + RecoveryLimits.regainSettleTime)
+            round.wake(at: since + CoreTimes.regainSettleTime)
             return true
         }
         return false

@@ -3,6 +3,7 @@ import ConfigurationSchema
 import Placement
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Which nodes can be used, and what is written down about them.
 extension RecoveryCore {
@@ -82,7 +83,7 @@ extension RecoveryCore {
             return isAdopting || round.state.hasAssignments(node, incarnation) ? .keepsOnly : .unavailable(.starting)
         }
         if holdsLease { return .available }
-        let patience = (view.leaselessSince ?? round.now) + RecoveryLimits.leasePatience
+        let patience = (view.leaselessSince ?? round.now) + CoreTimes.leasePatience
         guard round.now < patience else { return .unavailable(.withoutLease) }
         // Leases begin with the next heartbeat, so orders may already be on their way.
         round.wake(at: patience)
@@ -108,7 +109,7 @@ extension RecoveryCore {
         input.readiness = nodes.readiness(round.state, faults)
         obstacleDamper.damp(&input, graph, leader: leader, &nodes, &round)
         if let change = round.state.configuration.nextDateChange(after: wallTime) {
-            round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), RecoveryLimits.dateInterval))
+            round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), CoreTimes.dateInterval))
         }
         guard let graph else { return }
         spareDisturbedNodes(in: &input, graph, &round)

@@ -1,5 +1,6 @@
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Telling nodes what to run, and the operator what is wrong.
 extension RecoveryCore {
@@ -58,7 +59,7 @@ extension RecoveryCore {
         sheet.answers = seen
         nodes[node]?.sent = SentSheet(sheet: sheet, at: round.now, answered: false)
         round.effects.append(.send(sheet, to: node))
-        round.wake(at: round.now + RecoveryLimits.sheetInterval)
+        round.wake(at: round.now + CoreTimes.sheetInterval)
     }
 
     /// Tells what is wrong now, each thing once when it begins.
@@ -76,8 +77,8 @@ extension RecoveryCore {
 extension RecoveryLimits {
     /// How long a sheet waits for its answer before it is sent again.
     fileprivate static func repetition(of sheet: OrderSheet, seen: UInt64) -> Duration {
-        if seen == sheet.answers { return sheetInterval }
+        if seen == sheet.answers { return CoreTimes.sheetInterval }
         // The first sheet of a leader is refused by every node that it had not heard a report of.
-        return sheet.answers == 0 ? .zero : shortestSheetInterval
+        return sheet.answers == 0 ? .zero : CoreTimes.shortestSheetInterval
     }
 }

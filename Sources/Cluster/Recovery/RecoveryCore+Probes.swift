@@ -2,6 +2,7 @@ import ClusterModel
 import Placement
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Decides about what probes have found: it is adopted, waits, or is stopped (docs/internals/safety.md).
 extension RecoveryCore {
@@ -124,7 +125,7 @@ extension RecoveryCore {
             report.storageFault == nil, round.state.configuration.node(node)?.role.runsResources == true
         else { return .stop }
         if let since: Instant = view.leaselessSince {
-            let end: Instant = since + (resource.isAddress ? RecoveryLimits.returnTime : RecoveryLimits.adoptionTimeout)
+            let end: Instant = since + (resource.isAddress ? CoreTimes.returnTime : CoreTimes.adoptionTimeout)
             round.wake(at: end)
             return round.now < end || !report.probed ? .wait : .stop
         }

@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// What a lost node's watchdog proves: the last means, where no fence device works or there is none.
 ///
@@ -32,7 +33,7 @@ extension RecoveryCore {
         guard round.state.configuration.properties.watchdog != nil, round.state.configuration.properties.stonithEnabled,
             round.state.lacksFencing(node)
         else { return false }
-        let end = (view.leasedSince ?? view.leaselessSince ?? round.now) + RecoveryLimits.watchdogArming
+        let end = (view.leasedSince ?? view.leaselessSince ?? round.now) + CoreTimes.watchdogArming
         round.wake(at: end)
         return round.now < end
     }

@@ -2,6 +2,7 @@ import ClusterModel
 public import Placement
 public import Primitives
 import ReplicatedState
+import Timing
 
 /// What the leader does about the difference between what should run and what does.
 ///
@@ -229,7 +230,7 @@ public struct RecoveryCore: Sendable {
     /// Until then nothing is moved: a decision on half of the picture would be corrected by a second move.
     private func isSettled(now: Instant, _ round: inout Round) -> Bool {
         let isCold = round.state.assignments.isEmpty
-        let end = startedAt + (isCold ? RecoveryLimits.coldSettleTime : RecoveryLimits.settleTime)
+        let end = startedAt + (isCold ? CoreTimes.coldSettleTime : CoreTimes.settleTime)
         guard now < end else { return true }
         let isSettled = round.state.configuration.nodes.allSatisfy { node in
             switch nodes[node.id]?.liveness {

@@ -1,15 +1,13 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// One more monitor before a clone instance is restarted for a monitor timeout, if its permit was long in coming.
 ///
 /// The notification of a hung service often returns only when the service has resumed. The monitor follows that
 /// notification and checks the present role, so an instance that the notification has made read-only fails it.
 enum RecoveryRecheck {
-    /// The shortest wait for a permit that leads to the monitor, and the most time that the monitor adds.
-    static let time: Duration = .seconds(2)
-
     /// Takes the end of an operation; `before` is its unit while it ran.
     static func record(
         _ outcome: OperationOutcome,
@@ -28,7 +26,7 @@ enum RecoveryRecheck {
         if operation.isRecheck, outcome == .succeeded {
             for unit in units { cells[unit]?.callOffRestart(now: now) }
         } else if cell.failures > before.failures, cell.cause == FailureCause(.monitor, .timedOut) {
-            cells[instance]?.recheckFrom = now + time
+            cells[instance]?.recheckFrom = now + CoreTimes.recheckTime
         }
     }
 }

@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// What follows a stop or a demotion (docs/internals/safety.md#proof-of-a-stop).
 extension ResourceCell {
@@ -114,8 +115,8 @@ extension ResourceCell {
     private mutating func leaveInDoubt(now: Instant) {
         if failedStops == 0 { fail(reason, remainingResponse) }
         let pause: Duration = RecoveryLimits.pause(
-            ExecutorLimits.stopPause,
-            longest: ExecutorLimits.longestStopPause,
+            CoreTimes.stopPause,
+            longest: CoreTimes.longestStopPause,
             repetition: failedStops
         )
         failedStops += 1
@@ -136,8 +137,8 @@ extension ResourceCell {
     private var restartPause: Duration {
         guard repetition > 1 else { return .zero }
         return RecoveryLimits.pause(
-            ExecutorLimits.restartPause,
-            longest: ExecutorLimits.longestRestartPause,
+            CoreTimes.restartPause,
+            longest: CoreTimes.longestRestartPause,
             repetition: repetition - 2
         )
     }

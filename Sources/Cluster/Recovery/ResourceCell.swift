@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// One resource on one node, as its executor knows it.
 struct ResourceCell: Sendable {
@@ -231,7 +232,7 @@ struct ResourceCell: Sendable {
 
     /// Counts a run that ended by itself; one that was long and good starts the count again.
     mutating func noteRun(now: Instant) {
-        if let since = runningSince, now >= since + ExecutorLimits.stableTime { repetition = 0 }
+        if let since = runningSince, now >= since + CoreTimes.stableTime { repetition = 0 }
         repetition += 1
         runningSince = nil
         nextMonitorAt = nil

@@ -5,6 +5,7 @@ public import Primitives
 public import Recovery
 internal import Supervision
 import Synchronization
+internal import Timing
 
 /// Keeps the kernel's lease of this node's virtual IPs (`AddressLease`) up with the node's own.
 ///
@@ -38,7 +39,7 @@ public final class AddressKeeper: Sendable {
     ) throws(SystemError) {
         let kernel: KernelSide
         do throws(SystemError) {
-            kernel = KernelSide(try AddressLease(overtime: RecoveryLimits.toleratedPause), remark: remark)
+            kernel = KernelSide(try AddressLease(overtime: CoreTimes.toleratedPause), remark: remark)
         } catch {
             // Tables of an earlier agent would never be renewed, and would keep every virtual IP silent here.
             try? AddressLease.removeTables()
@@ -182,7 +183,7 @@ public final class AddressKeeper: Sendable {
         let now = Clock.monotonic()
         return kernel.change { wish in
             guard wish.held.contains(address) else { return false }
-            if wish.exempt.extended.contains(address) { return now < wish.lastEnd + RecoveryLimits.toleratedPause }
+            if wish.exempt.extended.contains(address) { return now < wish.lastEnd + CoreTimes.toleratedPause }
             return wish.exempt.untimed.contains(address) || wish.end.map { $0 > now } == true
         }
     }

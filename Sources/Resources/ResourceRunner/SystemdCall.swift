@@ -5,6 +5,7 @@ internal import Primitives
 internal import Processes
 internal import Recovery
 internal import Supervision
+internal import Timing
 
 /// One operation on a unit: calls of systemctl, one after the other, and then looks at the unit until nothing changes.
 final class SystemdCall {
@@ -60,7 +61,7 @@ final class SystemdCall {
 
     /// The agent's own reloads do not count against the timeout, because their time says nothing about the unit.
     private var deadline: Instant {
-        began + operation.timeout + min(reloads.elapsed - earlierReloadTime, ExecutorLimits.systemdReloadTime)
+        began + operation.timeout + min(reloads.elapsed - earlierReloadTime, CoreTimes.systemdReloadTime)
     }
 
     private func watchDeadline() {
@@ -146,7 +147,7 @@ final class SystemdCall {
                 handle(outcome, completion)
             }
         }
-        let latest: Instant = began + operation.timeout + ExecutorLimits.systemdReloadTime
+        let latest: Instant = began + operation.timeout + CoreTimes.systemdReloadTime
         run = ProgramRun.start(Self.invocation(program, words), on: loop, deadline: latest) { [self] in
             handle($0, completion)
         }

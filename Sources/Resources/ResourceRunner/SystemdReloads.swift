@@ -3,6 +3,7 @@ internal import Primitives
 internal import Processes
 internal import Recovery
 internal import Supervision
+internal import Timing
 
 /// Runs `systemctl daemon-reload` one at a time, with one reload for all requests that came during the previous one.
 ///
@@ -36,7 +37,7 @@ final class SystemdReloads {
         let now: Instant = Clock.monotonic()
         runningSince = now
         let reload: Invocation = SystemdCall.invocation(program, Self.words)
-        ProgramRun.start(reload, on: loop, deadline: now + ExecutorLimits.systemdReloadTime) { [self] outcome in
+        ProgramRun.start(reload, on: loop, deadline: now + CoreTimes.systemdReloadTime) { [self] outcome in
             for completion in served { completion(outcome) }
             finishedTime = elapsed
             runningSince = nil

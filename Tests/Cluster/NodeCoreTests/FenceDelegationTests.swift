@@ -3,6 +3,7 @@ import Primitives
 import Recovery
 import ReplicatedState
 import Testing
+import Timing
 
 @testable import NodeCore
 
@@ -125,9 +126,9 @@ struct FenceDelegationTests {
     @Test
     func `Without contact the delegate withdraws before the leader fails the attempt`() {
         begin()
-        for member in [leader, delegate] { member.poll(after: FenceTask.delegateTimeout) }
+        for member in [leader, delegate] { member.poll(after: CoreTimes.delegateTimeout) }
         #expect(delegate.actions == ["off", "withdraw"] && leader.events == [])
-        leader.poll(after: FenceTask.leaderTimeout)
+        leader.poll(after: CoreTimes.leaderTimeout)
         #expect(leader.events == [.ended(n3, 4, failure: "n2 was to run the fence, but does not answer")])
     }
 

@@ -4,6 +4,7 @@ import Primitives
 import Recovery
 import ReplicatedState
 import Testing
+import Timing
 
 @testable import NodeCore
 
@@ -38,7 +39,7 @@ struct QuorumFencingTests {
         #expect(half.checked(1, failure: "no answer") == [])
         #expect(half.fencing.failure == "no answer")
         #expect(half.attempt(at: at(0)) == [])
-        #expect(half.attempt(at: at(0) + RecoveryLimits.fencePause) == [.check(2, [n2, n3])])
+        #expect(half.attempt(at: at(0) + CoreTimes.fencePause) == [.check(2, [n2, n3])])
         #expect(half.checked(1) == [])
         let targets = half.fencing.targets
         #expect(half.checked(2) == targets)
@@ -89,7 +90,7 @@ struct QuorumFencingTests {
         )
         #expect(half.fencing.deadline == nil)
         #expect(effects { half.fencing.fenceEnded(of: n3, failure: nil, now: at(1), into: &$0) } == [])
-        #expect(half.fencing.deadline == at(1) + RecoveryLimits.fencePause)
+        #expect(half.fencing.deadline == at(1) + CoreTimes.fencePause)
     }
 
     @Test(arguments: [false, true])
@@ -100,11 +101,11 @@ struct QuorumFencingTests {
         } else {
             half.configuration.fenceDevices = []
         }
-        var (now, pause, seen) = (at(0), RecoveryLimits.fencePause, [Seen]())
+        var (now, pause, seen) = (at(0), CoreTimes.fencePause, [Seen]())
         for _ in 1...12 {
             seen += half.attempt(at: now)
             #expect(half.fencing.deadline == now + pause)
-            (now, pause) = (now + pause, min(pause * 2, RecoveryLimits.longestFencePause))
+            (now, pause) = (now + pause, min(pause * 2, CoreTimes.longestFencePause))
         }
         #expect(seen == [.event(.quorumFencingFails(try #require(half.fencing.failure)))])
     }
@@ -205,7 +206,7 @@ struct PowerOnWatchTests {
         watcher.peers.establish(session(2), with: n3)
         #expect(watcher.poll() == [])
         watcher = Watcher()
-        #expect(watcher.poll(now: at(0) + PowerOnWatch.timeout) == [])
+        #expect(watcher.poll(now: at(0) + CoreTimes.powerOnTimeout) == [])
         #expect(Watcher(fencedNodes: .off).watch.isEmpty)
         #expect(Watcher(fencer: n1).watch.isEmpty)
     }

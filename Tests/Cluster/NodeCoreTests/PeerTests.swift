@@ -4,6 +4,7 @@ import Primitives
 import Recovery
 import ReplicatedState
 import Testing
+import Timing
 
 @testable import NodeCore
 
@@ -85,7 +86,7 @@ struct ContactDiscoveryTests {
     func `Without a leader, a peer with a shorter log gets the list after a timeout`() {
         var contacts = ContactDiscovery(own: n1, contacts: [], now: at(0))
         contacts.leaderLost(now: at(10))
-        let (heard, due) = (NodeSet([n2, n3]), at(10) + ContactDiscovery.leaderlessTimeout)
+        let (heard, due) = (NodeSet([n2, n3]), at(10) + CoreTimes.leaderlessTimeout)
         #expect(!contacts.mayNotKnow(anyOf: heard, peer(), now: at(11)))
         #expect(contacts.mayNotKnow(anyOf: heard, peer(), now: due))
         #expect(!contacts.mayNotKnow(anyOf: heard, peer(isBehind: false), now: due))
@@ -95,7 +96,7 @@ struct ContactDiscoveryTests {
     @Test
     func `Lists are rate-limited for each peer`() {
         var contacts = ContactDiscovery(own: n1, contacts: [], now: at(0))
-        let sends = [(n2, at(0)), (n3, at(0)), (n2, at(0)), (n2, at(0) + ContactDiscovery.resendInterval)]
+        let sends = [(n2, at(0)), (n3, at(0)), (n2, at(0)), (n2, at(0) + CoreTimes.contactsInterval)]
         let admitted = sends.map { contacts.admitSend(to: $0, now: $1) }
         #expect(admitted == [true, true, false, true])
     }
@@ -156,7 +157,7 @@ struct LeaderTermTests {
 
     @Test
     func `A one-way link counts only while heartbeats keep showing it`() {
-        let timeout = RecoveryLimits.leasePatience
+        let timeout = CoreTimes.leasePatience
         var term = LeaderTerm(1)
         for now in [at(0), at(0) + timeout / 2] { _ = term.heartbeat(from: n2, hearsLeader: false, now: now) }
         #expect(!term.isUnreachable(n2, now: at(0) + timeout / 2))

@@ -2,6 +2,7 @@ import ClusterModel
 import Primitives
 import Recovery
 import Testing
+import Timing
 
 @Suite
 struct AddressPathTests {
@@ -31,16 +32,16 @@ struct AddressPathTests {
             script.end(step)
         }
         #expect(script.pending.count == ExecutorLimits.concurrentStops)
-        #expect(script.executor.nextDeadline == script.now + ExecutorLimits.stopSlotTime)
-        script.wait(ExecutorLimits.stopSlotTime.milliseconds)
+        #expect(script.executor.nextDeadline == script.now + CoreTimes.stopSlotTime)
+        script.wait(CoreTimes.stopSlotTime.milliseconds)
         #expect(script.pending.count == 2 * ExecutorLimits.concurrentStops)
     }
 
     @Test
     func `A slow stop delays the unrelated ones for a limited time`() {
         var script = stopping(others: 60)
-        #expect(script.executor.nextDeadline.map { $0 <= script.now + ExecutorLimits.addressStopTime } == true)
-        script.wait(ExecutorLimits.addressStopTime.milliseconds - 1)
+        #expect(script.executor.nextDeadline.map { $0 <= script.now + CoreTimes.addressStopTime } == true)
+        script.wait(CoreTimes.addressStopTime.milliseconds - 1)
         #expect(script.pending == ["stop web"])
         script.wait(1)
         #expect(script.pending.count == 1 + ExecutorLimits.concurrentStops)

@@ -3,6 +3,7 @@ import Primitives
 import Recovery
 import ReplicatedState
 import Testing
+import Timing
 
 /// A node returns or reports while a recovery is under way.
 @Suite
@@ -35,7 +36,7 @@ struct RecoveryRaceTests {
         script.give(.fenceResult(node: node, incarnation: 1, failure: "no answer"))
         script.commit()
         script.alive(2)
-        script.wait(RecoveryLimits.fencePause.milliseconds)
+        script.wait(CoreTimes.fencePause.milliseconds)
         script.lost(2)
         #expect(script.state.fences[node]?.outcome == .failed("no answer") && script.proposed.isEmpty)
         script.wait(5000)

@@ -1,13 +1,13 @@
 import Testing
 
-/// A part of a core takes facts. Only the initializer of such facts may read a whole core.
+/// A part of a core takes facts; only the initializer of such facts may read a whole core.
 @Suite
 struct CoreBoundaryTests {
     private static let modules = ["Consensus", "Recovery", "NodeCore"]
     private static let cores = ["ConsensusCore", "RecoveryCore", "NodeExecutor", "NodeCore"]
     /// Forecasts are no parts: they run a core of their own.
     private static let forecasts: Set = ["LeaseExpiry", "PartitionOutlook"]
-    /// The phases of clones still read their cores. This list may only get shorter.
+    /// The phases of clones still read their cores; this list may only get shorter.
     private static let exceptions: Set = ["CloneCensus", "CloneNotifier", "CloneOutlook", "LocalInstance"]
 
     private func takesCore(_ file: SourceFile) -> Bool {
@@ -39,7 +39,10 @@ struct CoreBoundaryTests {
         #expect(files.count > 100)
         for file in files {
             for line in file.code where line.contains("seconds(") {
-                #expect(!line.contains(/seconds\(\d/), "\(file.path): move this duration to CoreTimes: \(line)")
+                #expect(
+                    !line.contains(/\.(milli)?seconds\(\d/),
+                    "\(file.path): move this duration to CoreTimes: \(line)"
+                )
             }
         }
     }

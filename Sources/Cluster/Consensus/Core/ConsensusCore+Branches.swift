@@ -1,4 +1,5 @@
 public import Primitives
+import Timing
 
 /// Going on alone, and what follows when the others are met again (RULE 4.2-e).
 ///
@@ -88,7 +89,7 @@ extension ConsensusCore {
 
     private var isOneOfTwo: Bool { quorum.isOneOfTwo && own.leaveBy == nil && takesPart && !isNewcomer && !isMeeting }
     private var isListedVoter: Bool { quorum.sets.allSatisfy { $0.incarnation(of: id) == incarnation } }
-    private var isSteady: Bool { clock - own.togetherSince >= Self.leastTimeTogether }
+    private var isSteady: Bool { clock - own.togetherSince >= CoreTimes.leastTimeTogether }
 
     private var mayActAlone: Bool {
         settings.actsAlone && isOneOfTwo && (settings.startsAlone || isListedVoter) && isSteady
@@ -122,9 +123,6 @@ extension ConsensusCore {
     /// How long the other of two nodes has been lost until no lease of it is left.
     private var leaseTimeOver: Duration { leaseCeiling + timing.grace }
 
-    /// How long two nodes have to have been one cluster before one of them goes on alone.
-    static let leastTimeTogether = Duration.seconds(5)
-
     /// Begins a branch of this node's own: from here on it alone votes.
     private mutating func beginBranch(_ branchID: UInt64, _ confirmed: [Voter], yields: Bool = false) {
         endHolding()
@@ -150,7 +148,7 @@ extension ConsensusCore {
 
     mutating func reviewService() {
         guard settings.serves != nil || own.service.standing != nil else { return }
-        if isMeeting { own.service.freeze(until: clock + Self.leastTimeTogether) }
+        if isMeeting { own.service.freeze(until: clock + CoreTimes.leastTimeTogether) }
         own.service.update(
             serves: settings.serves,
             isTogether: quorum.isOneOfTwo && isListedVoter && isQuorate,

@@ -1,4 +1,5 @@
 import Primitives
+import Timing
 
 /// What a node remembers between and during elections.
 struct ElectionState: Sendable {
@@ -199,12 +200,12 @@ extension ConsensusCore {
     /// Gives the other nodes as long for their writes as this node's term or vote took.
     mutating func voteWritten(after time: Duration) {
         guard time > timing.heartbeatInterval else { return }
-        election.deadline = max(election.deadline, clock + min(time, ConsensusLimits.slowestSync) + rankDelay())
+        election.deadline = max(election.deadline, clock + min(time, CoreTimes.slowestSync) + rankDelay())
     }
 
     /// Starts another election, unless the votes that would win this one are still being written.
     mutating func electionTimedOut() {
-        guard currentRole == .candidate, clock < election.campaignedAt + ConsensusLimits.longestCampaign else {
+        guard currentRole == .candidate, clock < election.campaignedAt + CoreTimes.longestCampaign else {
             return stand()
         }
         let writing: [NodeID] = records.filter {
@@ -233,7 +234,7 @@ extension ConsensusCore {
         guard answer.asked == currentTerm + 1 else { return }
         guard answer.granted else {
             if answer.retryAfter > 0, answer.retryAfter < timing.electionTimeout.nanoseconds {
-                let retry = clock + .nanoseconds(Int64(answer.retryAfter)) + ConsensusTiming.tick / 10
+                let retry = clock + .nanoseconds(Int64(answer.retryAfter)) + CoreTimes.timerResolution / 10
                 election.deadline = min(election.deadline, retry)
             }
             return

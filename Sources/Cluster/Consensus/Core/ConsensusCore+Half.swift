@@ -1,4 +1,5 @@
 import Primitives
+import Timing
 
 /// What a node keeps while it holds half of the voters.
 struct HoldingState: Sendable {
@@ -17,11 +18,6 @@ struct HoldingState: Sendable {
 /// pre-vote; its voters promise a holder what they promise a leader. Any other quorum holds one of these voters or has
 /// proven them all dead.
 extension ConsensusCore {
-    /// How long a voter that is heard has to hear nobody until the other half may shoot it: longer than an agent takes from
-    /// its first heartbeat to the first that it hears, and shorter than a deaf node, which believes everybody dead, waits
-    /// before it shoots a leader.
-    static let deafnessBeforeFence = Duration.milliseconds(1500)
-
     // MARK: Quorum of a leader
 
     /// Notices that a quorum answers, or does not any more.
@@ -142,7 +138,9 @@ extension ConsensusCore {
     // MARK: Proof
 
     /// The part of this half's wait before `Event.fenceForQuorum` that counts towards `fence-grace`.
-    public var fenceWaitOverlap: Duration { fenceTargets.allSatisfy(isDeafToAll) ? Self.deafnessBeforeFence : .zero }
+    public var fenceWaitOverlap: Duration {
+        fenceTargets.allSatisfy(isDeafToAll) ? CoreTimes.deafnessBeforeFence : .zero
+    }
 
     /// Where this half stands in a fence race.
     public var halfRank: HalfRank {
@@ -187,6 +185,6 @@ extension ConsensusCore {
     /// Whether a node is heard and has heard nobody for so long that it has not just started: it can lead nobody and
     /// follow nobody, and a half that needs it would wait for ever.
     private func isDeafToAll(_ record: PeerRecord) -> Bool {
-        record.isHeard && record.deafSince.map { clock - $0 >= Self.deafnessBeforeFence } ?? false
+        record.isHeard && record.deafSince.map { clock - $0 >= CoreTimes.deafnessBeforeFence } ?? false
     }
 }

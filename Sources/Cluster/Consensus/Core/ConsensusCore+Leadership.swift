@@ -1,4 +1,5 @@
 public import Primitives
+import Timing
 
 /// What only a leader keeps.
 struct LeadershipState: Sendable {
@@ -74,8 +75,8 @@ extension ConsensusCore {
     ///
     /// What the dead half's leader or holder granted may be held elsewhere until then (RULE 4.3-c).
     private var sinceNeededProof: Duration {
-        guard !faults.forgetProofTime else { return .seconds(3600) }
-        var since = Duration.seconds(3600)
+        guard !faults.forgetProofTime else { return CoreTimes.longAgo }
+        var since = CoreTimes.longAgo
         for set in quorum.sets where election.votes.intersection(set.nodes).count * 2 == set.count {
             for voter in set.voters where !election.votes.contains(voter.node) {
                 since = min(since, clock - (proofTimes[voter.node] ?? startedAt))
@@ -175,9 +176,7 @@ extension ConsensusCore {
         self.leadership?.outreachedSince = since
         // When a link comes back, or a node dies, some know it earlier than others.
         guard clock - since >= timing.reachSettlesAfter, let best = bestSuccessor() else { return }
-        self.leadership?.noRelocationBefore = clock + Self.relocationPause
+        self.leadership?.noRelocationBefore = clock + CoreTimes.relocationPause
         transferLeadership(to: best)
     }
-
-    private static let relocationPause = Duration.seconds(5)
 }

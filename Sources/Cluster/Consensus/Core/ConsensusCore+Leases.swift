@@ -1,4 +1,5 @@
 public import Primitives
+import Timing
 
 /// This node's own lease.
 struct LeaseState: Sendable {
@@ -181,9 +182,9 @@ extension ConsensusCore {
     ///
     /// A leader acknowledges itself until it is deposed.
     var sinceAcknowledgement: Duration {
-        if faults.forgetAcknowledgements { return .seconds(3600) }
+        if faults.forgetAcknowledgements { return CoreTimes.longAgo }
         if holding != nil { return .zero }
         if let last = election.lastAcknowledgement { return clock - last }
-        return faults.forgetUptime ? .seconds(3600) : clock - startedAt
+        return faults.forgetUptime ? CoreTimes.longAgo : clock - startedAt
     }
 }

@@ -1,4 +1,5 @@
 import Primitives
+import Timing
 
 /// The clean end of an incarnation (RULE 4.2-c): hand over, stop voting, acknowledging and running, write down that this
 /// incarnation is over, and only then say so, again and again until it has been heard.
@@ -24,7 +25,7 @@ extension ConsensusCore {
         own.hasLeft = true
         // A departure that a slow disk keeps from being announced is a crash to the others.
         let waitsForDisk: Bool = settings.usesPledges && own.storageWorks
-        own.sayUntil = clock + (waitsForDisk ? ConsensusLimits.longestCampaign : timing.electionTimeout)
+        own.sayUntil = clock + (waitsForDisk ? CoreTimes.longestCampaign : timing.electionTimeout)
         endLease()
         saveDeaths()
         outbox.endsIncarnation = true

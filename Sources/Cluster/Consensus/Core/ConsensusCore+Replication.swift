@@ -1,4 +1,5 @@
 import Primitives
+import Timing
 
 extension ConsensusCore {
     // MARK: Leader
@@ -95,7 +96,7 @@ extension ConsensusCore {
             return
         }
         guard retryAt <= clock else { return }
-        progress.retryAfter = min(armedRetry(progress) * 2, Self.longestRetry)
+        progress.retryAfter = min(armedRetry(progress) * 2, CoreTimes.longestAppendRetry)
         progress.retryAt = nil
         progress.inFlight = 0
         if progress.snapshotOffset == nil {
@@ -109,8 +110,6 @@ extension ConsensusCore {
             sendSnapshotPart(to: slot)
         }
     }
-
-    private static let longestRetry = Duration.seconds(1)
 
     mutating func receive(_ answer: AppendAnswer, from slot: Int) {
         if answer.term > currentTerm {

@@ -1,5 +1,6 @@
 public import Bytes
 public import Primitives
+import Timing
 
 /// What a node says of itself to every other node, each heartbeat interval.
 public struct Heartbeat: Hashable, Sendable {
@@ -71,9 +72,6 @@ public struct Heartbeat: Hashable, Sendable {
         sentAt: 0
     )
 
-    /// The longest time that a heartbeat may state.
-    static let longestTime = Duration.seconds(60)
-
     /// Reads the fields of that level.
     public init(parsing reader: inout ByteReader, level: UInt8) throws(WireError) {
         incarnation = try reader.readUInt64()
@@ -106,7 +104,9 @@ public struct Heartbeat: Hashable, Sendable {
         meets = try reader.readUInt64()
         gaveWay = level >= 2 ? try Self.branches(&reader) : []
         service = flags & 128 != 0 ? try ServiceStanding(parsing: &reader) : nil
-        guard lostAfter <= Self.longestTime, promise <= Self.longestTime else { throw .invalid("heartbeat times") }
+        guard lostAfter <= CoreTimes.longestAnnouncedTime, promise <= CoreTimes.longestAnnouncedTime else {
+            throw .invalid("heartbeat times")
+        }
     }
 
     private static func branches(_ reader: inout ByteReader) throws(WireError) -> [UInt64] {

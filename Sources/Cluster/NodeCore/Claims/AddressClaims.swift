@@ -2,6 +2,7 @@ import ClusterModel
 import Primitives
 import Recovery
 import ReplicatedState
+import Timing
 
 /// Serves virtual IPs while no quorum exists, on the evidence of their network (`last-node-serves`).
 ///
@@ -30,17 +31,6 @@ struct AddressClaims: Sendable {
         var nextMonitor: Instant?
         var operation: UInt64?
     }
-
-    /// How long the kernel serves claims without a renewal, apart from the tolerated pause.
-    private static let lifetime: Duration = .milliseconds(360)
-    /// The interval of monitors, and the pause after a failure.
-    private static let monitorInterval: Duration = .seconds(1)
-    /// How long claims outlast the return of a quorum, for its leader to decide about them.
-    private static let handoverTimeout: Duration = .seconds(10)
-    /// How long a starting agent waits for a leader before it uses its stored configuration.
-    private static let replayWait: Duration = .milliseconds(1500)
-    /// How long one of two unfenced nodes waits for a peer that it has not met, as Pacemaker's `dc-deadtime`.
-    private static let peerWait: Duration = .seconds(20)
 
     /// When `review` is due; nil while this node has nothing to do without a quorum.
     private(set) var deadline: Instant?
@@ -79,7 +69,7 @@ struct AddressClaims: Sendable {
         case .operationEnded(let name, let operation, let outcome) where operation >= Claims.firstOperation:
             guard claims[name]?.operation == operation else { return true }
             claims[name]?.operation = nil
-            if outcome != .succeeded { pausedUntil[name] = now + Self.monitorInterval }
+            if outcome != .succeeded { pausedUntil[name] = now + CoreTimes.claimMonitorInterval }
         default: return false
         }
         deadline = now
@@ -94,7 +84,7 @@ struct AddressClaims: Sendable {
             (claims, kernelEnd) = (claims.mapValues { Claim(resource: $0.resource) }, nil)
         case .run(let operation) where operation.kind == .start || operation.kind == .stop:
             guard claims.removeValue(forKey: operation.resource.name) != nil else { return }
-            if operation.kind == .stop { pausedUntil[operation.resource.name] = now + Self.monitorInterval }
+            if operation.kind == .stop { pausedUntil[operation.resource.name] = now + CoreTimes.claimMonitorInterval }
         default: return
         }
         deadline = now
@@ -103,7 +93,7 @@ struct AddressClaims: Sendable {
     /// Starts, renews and ends claims; returns the inputs for the executor.
     mutating func review(_ facts: ClaimFacts, now: Instant, into effects: inout [NodeEffect]) -> [ExecutorInput] {
         let local: LocalPresence = facts.local
-        deadline = now + NetworkEvidence.probeInterval
+        deadline = now + CoreTimes.probeInterval
         // The end of a lease reaches the executor and the kernel in two steps.
         guard local.holdsLease == facts.hasLease else { return [] }
         if facts.hearsQuorum {
@@ -112,10 +102,10 @@ struct AddressClaims: Sendable {
             outage = Outage(since: now, isSinceStart: !facts.hasHadLease)
         }
         let isOver: Bool =
-            facts.isLeaving || outage == nil && now >= (quorumSince ?? now) + Self.handoverTimeout
+            facts.isLeaving || outage == nil && now >= (quorumSince ?? now) + CoreTimes.claimHandoverTimeout
         pausedUntil = pausedUntil.filter { $0.value > now }
         for (name, claim) in claims where facts.state.configuration.resource(named: name)?.kind != claim.resource.kind {
-            pausedUntil[name] = now + Self.monitorInterval
+            pausedUntil[name] = now + CoreTimes.claimMonitorInterval
         }
         let chosen: Set<ResourceName> = choose(facts, now: now, into: &effects)
         let wanted: Set<ResourceName> = isOver ? [] : chosen.subtracting(pausedUntil.keys)
@@ -157,8 +147,8 @@ struct AddressClaims: Sendable {
     ) {
         kernelEnd = nil
         guard !facts.hasLease, !wanted.isEmpty || facts.isLingering else { return }
-        let end: Instant = now + Self.lifetime * (facts.faults.claimForever ? 1000 : 1)
-        kernelEnd = end + (wanted.isSubset(of: facts.extended) ? RecoveryLimits.toleratedPause : .zero)
+        let end: Instant = now + CoreTimes.claimLifetime * (facts.faults.claimForever ? 1000 : 1)
+        kernelEnd = end + (wanted.isSubset(of: facts.extended) ? CoreTimes.toleratedPause : .zero)
         if !wanted.isEmpty { effects.append(.retain(until: end + facts.state.graceTimes.noQuorumTimeout)) }
         effects.append(.serveClaims(until: end))
     }
@@ -173,13 +163,13 @@ struct AddressClaims: Sendable {
         guard configuration.properties.lastNodeServes == true, !facts.isLearner, needsProbes(facts) else { return [] }
         deadline = network.probe(configuration, now: now, into: &effects)
         let waited: Duration = now - (outage?.since ?? now)
-        if waited >= Self.replayWait, !exchange(&usesStoredState, with: true) { effects.append(.changed) }
+        if waited >= CoreTimes.replayWait, !exchange(&usesStoredState, with: true) { effects.append(.changed) }
         // The new branch waits out the kill delay for the peer's resources, which counts towards the wait.
         let recovers: Bool = facts.state.assignments.values.contains { $0.node != facts.node }
-        let later: Duration = recovers ? min(facts.state.graceTimes.killDelay, Self.peerWait / 2) : .zero
+        let later: Duration = recovers ? min(facts.state.graceTimes.killDelay, CoreTimes.peerWait / 2) : .zero
         // A promoted instance could be stale, and addresses alone need no branch.
         let startsAlone: Bool =
-            waited + later >= Self.peerWait && configuration.resources.contains { !$0.isAddress }
+            waited + later >= CoreTimes.peerWait && configuration.resources.contains { !$0.isAddress }
             && configuration.clones?.contains { $0.promoted != nil } != true
         let grace: Duration = facts.state.graceTimes.branchGrace(in: configuration)
         if outage != nil, network.wasAnswered(within: grace, now: now) {
@@ -196,7 +186,7 @@ struct AddressClaims: Sendable {
         guard claim.operation == nil, claim.nextMonitor ?? now <= now else { return }
         claim.operation = nextOperation
         run(claim.nextMonitor == nil ? .start : .monitor, claim.resource, resumes: resumes, into: &effects)
-        claim.nextMonitor = now + Self.monitorInterval
+        claim.nextMonitor = now + CoreTimes.claimMonitorInterval
         claims[resource.name] = claim
     }
 

@@ -2,20 +2,14 @@ import ClusterModel
 import Primitives
 import Recovery
 import ReplicatedState
+import Timing
 
 /// Lets the network of each virtual IP decide whether this node serves it (`last-node-serves`).
 struct NetworkEvidence: Sendable {
-    static let probeInterval: Duration = .milliseconds(80)
     /// How many probes in a row must go unanswered before an address is taken.
     private static let silentProbes: Int = 3
     /// Each node waits so many further probes for the one before it.
     private static let probesPerRank: Int = 2
-    /// An older result is no evidence.
-    private static let resultLifetime: Duration = .milliseconds(400)
-    /// A node that gets no results for this long could not yield, and ends its claims.
-    private static let longestBlindness: Duration = RecoveryLimits.toleratedPause + resultLifetime * 2
-    /// How long voters that hear each other get to form a quorum, and a starting node to hear the others.
-    private static let quorumWait: Duration = .seconds(3)
 
     /// The addresses that another host answered for in the last probe.
     private(set) var answered: Set<ResourceName> = []
@@ -39,18 +33,18 @@ struct NetworkEvidence: Sendable {
 
     /// Whether another host has answered for any address in that time, or a few lost probes earlier.
     func wasAnswered(within time: Duration, now: Instant) -> Bool {
-        !answered.isEmpty || answeredAt.map { now < $0 + time + Self.resultLifetime } == true
+        !answered.isEmpty || answeredAt.map { now < $0 + time + CoreTimes.probeLifetime } == true
     }
 
     /// Whether enough recent probes have gone unanswered for the address to move.
     func isSilent(_ name: ResourceName, now: Instant) -> Bool {
-        now < resultAt + Self.resultLifetime && silence[name] ?? 0 >= Self.silentProbes
+        now < resultAt + CoreTimes.probeLifetime && silence[name] ?? 0 >= Self.silentProbes
     }
 
     /// Takes whether another host answered for each address; one that could not be probed is missing.
     mutating func take(_ answers: [ResourceName: Bool], now: Instant) {
         guard !lacksRecentProbe(now: now), now >= staleUntil else { return }
-        let before: [ResourceName: Int] = now < resultAt + Self.resultLifetime ? silence : [:]
+        let before: [ResourceName: Int] = now < resultAt + CoreTimes.probeLifetime ? silence : [:]
         answeredTwice = answered.filter { answers[$0] == true }
         (silence, resultAt, answered) = ([:], now, Set(answers.filter(\.value).keys))
         if !answered.isEmpty { answeredAt = now }
@@ -68,13 +62,13 @@ struct NetworkEvidence: Sendable {
         into effects: inout [NodeEffect]
     ) -> Instant {
         guard now >= nextProbe else { return nextProbe }
-        if lacksRecentProbe(now: now) { staleUntil = now + Self.probeInterval / 4 }
-        nextProbe = now + Self.probeInterval
+        if lacksRecentProbe(now: now) { staleUntil = now + CoreTimes.probeInterval / 4 }
+        nextProbe = now + CoreTimes.probeInterval
         effects.append(.probeAddresses(configuration.resources.filter { $0.isAddress && $0.enabled }))
         return nextProbe
     }
 
-    private func lacksRecentProbe(now: Instant) -> Bool { now > nextProbe + Self.resultLifetime }
+    private func lacksRecentProbe(now: Instant) -> Bool { now > nextProbe + CoreTimes.probeLifetime }
 
     /// The addresses to serve, given those that are claimed already; new ones only while `outage` is set.
     mutating func choose(
@@ -87,9 +81,10 @@ struct NetworkEvidence: Sendable {
         let local: LocalPresence = facts.local
         held = local.suspended.union(claimed)
         for name in facts.circumstances.obstacles.keys where facts.state.assignments[name]?.node != facts.node {
-            settledAt[name] = now + RecoveryLimits.reconnectTime
+            settledAt[name] = now + CoreTimes.reconnectTime
         }
-        mayTake = outage.map { !facts.hearsMajority && !$0.isSinceStart || now >= $0.since + Self.quorumWait } ?? false
+        mayTake =
+            outage.map { !facts.hearsMajority && !$0.isSinceStart || now >= $0.since + CoreTimes.quorumWait } ?? false
         guard outage != nil || !claimed.isEmpty, !facts.isVetoed,
             let rank: Int = members.firstIndex(of: facts.node),
             mayTake || !claimed.isEmpty || !local.suspended.isEmpty
@@ -111,13 +106,13 @@ struct NetworkEvidence: Sendable {
             guard candidate.veto(by: readiness, isHere: isHere) == nil,
                 candidate.needs.allSatisfy({ chosen.contains($0) || local.active.contains($0) })
             else { continue }
-            let silent: Int = now < resultAt + Self.resultLifetime && outage != nil ? silence[name] ?? 0 : 0
+            let silent: Int = now < resultAt + CoreTimes.probeLifetime && outage != nil ? silence[name] ?? 0 : 0
             let turn: Int =
                 turn(for: name, rank: rank, facts, outage) + (candidate.isImpaired(by: readiness) ? members.count : 0)
             let isFree: Bool = local.absent.contains(name) || local.suspended.contains(name)
             let takes: Bool =
                 mayTake && isFree && candidate.isManaged && silent >= Self.silentProbes + turn * Self.probesPerRank
-            if claimed.contains(name) && now < resultAt + Self.longestBlindness || isHere && silent > 0 || takes {
+            if claimed.contains(name) && now < resultAt + CoreTimes.longestBlindness || isHere && silent > 0 || takes {
                 chosen.insert(name)
             }
         }

@@ -2,6 +2,7 @@ import ClusterModel
 import Primitives
 import Recovery
 import ReplicatedState
+import Timing
 
 /// The leader's side of delegation: chooses the node that uses a fence device, and follows the task to its end.
 struct FenceDispatcher: Sendable {
@@ -141,7 +142,7 @@ struct FenceDispatcher: Sendable {
             delegations[task.node] = nil
             return nil
         case (.off, .running):
-            delegations[task.node]?.expiry = context.now + FenceTask.leaderTimeout
+            delegations[task.node]?.expiry = context.now + CoreTimes.leaderTimeout
             return nil
         case (.off, .failed(let reason)): result.failure = "from \(context.name(of: peer)): \(reason)"
         case (.off, .verified(let devices, let through, let timeToOff)):
@@ -157,7 +158,7 @@ struct FenceDispatcher: Sendable {
         var results: [Result] = []
         for (node, delegation) in delegations.sorted(by: { $0.key < $1.key }) where delegation.repeatAt <= context.now {
             var task: FenceTask = delegation.task
-            delegations[node]?.repeatAt = context.now + FenceTask.repeatInterval
+            delegations[node]?.repeatAt = context.now + CoreTimes.delegationInterval
             if context.now >= delegation.expiry || context.peers[delegation.delegate] != task.delegateIncarnation {
                 (delegations[node], task.isWithdrawn) = (nil, true)
                 let reason: String =
@@ -199,7 +200,7 @@ struct FenceDispatcher: Sendable {
             delegateIncarnation: context.peers[peer] ?? 0,
             after: context.appliedIndex
         )
-        let expiry: Instant = context.now + FenceTask.leaderTimeout
+        let expiry: Instant = context.now + CoreTimes.leaderTimeout
         delegations[node] = Delegation(task: task, delegate: peer, repeatAt: context.now, expiry: expiry)
     }
 }

@@ -2,6 +2,7 @@ import ClusterModel
 import Primitives
 import Recovery
 import ReplicatedState
+import Timing
 
 /// Tracks the fences that run on this node, whether for itself or as the leader's delegate.
 struct FenceExecutor: Sendable {
@@ -85,12 +86,12 @@ struct FenceExecutor: Sendable {
             }
             guard context.holdsLease, context.appliedIndex >= task.after else { return }
             let progress: FenceTask.Progress = begin(task, proof: proof, context.state, into: &effects)
-            let expiry: Instant? = runs.last?.node == task.node ? context.now + FenceTask.delegateTimeout : nil
+            let expiry: Instant? = runs.last?.node == task.node ? context.now + CoreTimes.delegateTimeout : nil
             tasks[task.node] = Accepted(task: task, leader: peer, progress: progress, expiry: expiry)
         } else if task.isWithdrawn {
             withdraw(task.node, into: &effects)
         } else if known?.expiry != nil {
-            tasks[task.node]?.expiry = context.now + FenceTask.delegateTimeout
+            tasks[task.node]?.expiry = context.now + CoreTimes.delegateTimeout
         }
         guard let accepted: Accepted = tasks[task.node] else { return }
         effects.append(.send(.fence(.progress(task.id, accepted.progress)), to: accepted.leader))

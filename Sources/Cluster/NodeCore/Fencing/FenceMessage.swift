@@ -54,10 +54,4 @@ public struct FenceTask: Hashable, Codable, Sendable {
     /// The log entry that the delegate must have applied, so that an older record cannot justify the task.
     let after: LogIndex
     var isWithdrawn: Bool = false
-
-    static let repeatInterval: Duration = .milliseconds(250)
-    /// A delegate withdraws a task that the leader has not repeated for so long.
-    static let delegateTimeout: Duration = .seconds(3)
-    /// The leader fails a task without an answer for so long.
-    static let leaderTimeout: Duration = .seconds(5)
 }

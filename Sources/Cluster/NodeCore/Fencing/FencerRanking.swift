@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Chooses the node that is most likely to reach the fence devices of one target.
 struct FencerRanking: Sendable {
@@ -11,15 +12,12 @@ struct FencerRanking: Sendable {
         case unlikely
     }
 
-    /// A node whose power query is unanswered for so long may have lost the device since its last check.
-    static let queryTimeout: Duration = .seconds(2)
-
     private var failures: [NodeID: Int] = [:]
     private var doubtedFrom: [NodeID: Instant] = [:]
 
     mutating func failed(_ node: NodeID) { failures[node, default: 0] += 1 }
 
-    mutating func queried(_ node: NodeID, now: Instant) { doubtedFrom[node] = now + Self.queryTimeout }
+    mutating func queried(_ node: NodeID, now: Instant) { doubtedFrom[node] = now + CoreTimes.powerQueryTimeout }
 
     mutating func answered(_ node: NodeID) { doubtedFrom[node] = nil }
 

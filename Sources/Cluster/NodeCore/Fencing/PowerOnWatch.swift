@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Completes the reboot of a fenced node if the node that fenced it dies between power-off and power-on.
 struct PowerOnWatch: Sendable {
@@ -13,11 +14,6 @@ struct PowerOnWatch: Sendable {
         let devices: [FenceDevice]
         let expiry: Instant
     }
-
-    /// Long enough for a power-on, the loss of a leader and an election.
-    ///
-    /// A node that is off later is off on purpose.
-    static let timeout: Duration = .seconds(120)
 
     private let own: NodeID
     private var reboots: [NodeID: Reboot] = [:]
@@ -46,7 +42,7 @@ struct PowerOnWatch: Sendable {
             fencer: means.node,
             fencerIncarnation: peers.session(of: means.node)?.incarnation,
             devices: plan.levels[level],
-            expiry: now + Self.timeout
+            expiry: now + CoreTimes.powerOnTimeout
         )
     }
 

@@ -3,6 +3,7 @@ import Consensus
 import Primitives
 import Recovery
 import ReplicatedState
+import Timing
 
 /// Fences the other half of the voters, so that this half regains quorum.
 ///
@@ -18,8 +19,6 @@ struct QuorumFencing: Sendable {
         /// The fences of these voters have not ended.
         case fencing([Voter])
     }
-
-    private static let answerPollInterval: Duration = .milliseconds(20)
 
     /// The voters that consensus needs proven dead.
     private(set) var targets: [Voter] = []
@@ -151,7 +150,7 @@ struct QuorumFencing: Sendable {
             return []
         }
         guard answered >= since else {
-            phase = .checked(checked, at: since, nextPoll: now + Self.answerPollInterval)
+            phase = .checked(checked, at: since, nextPoll: now + CoreTimes.halfPollInterval)
             return []
         }
         phase = .fencing(targets)
@@ -194,7 +193,7 @@ struct QuorumFencing: Sendable {
         if case .checking = phase { phase = .idle }
         if reason != lastFailure { effects.append(.event(.quorumFencingFails(reason))) }
         lastFailure = reason
-        retryAt = now + min(RecoveryLimits.longestFencePause, RecoveryLimits.fencePause * (1 << min(failures, 8)))
+        retryAt = now + min(CoreTimes.longestFencePause, CoreTimes.fencePause * (1 << min(failures, 8)))
         failures += 1
     }
 }

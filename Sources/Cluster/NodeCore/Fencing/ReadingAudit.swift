@@ -1,6 +1,7 @@
 public import ClusterModel
 public import Primitives
 import ReplicatedState
+import Timing
 
 /// The power states that one check of a fence device has read.
 public struct PowerReadings: Hashable, Sendable {
@@ -35,10 +36,6 @@ struct ReadingAudit: Sendable {
         var pending: [Pending] = []
     }
 
-    /// How long after a reading the node must still be heard; half of it is the longest silence that is no break.
-    static let confirmationTime: Duration = .seconds(3)
-    private static let longestSilence: Duration = confirmationTime / 2
-
     private var contacts: [NodeID: Contact] = [:]
 
     mutating func take(_ readings: PowerReadings, nodes: [Node], now: Instant) {
@@ -49,7 +46,7 @@ struct ReadingAudit: Sendable {
                 !contact.pending.contains(where: { $0.device == device && $0.isOff == isOff })
             else { continue }
             contact.pending.removeAll { $0.device.name == device.name }
-            contact.pending.append(Pending(device: device, isOff: isOff, dueAt: now + Self.confirmationTime))
+            contact.pending.append(Pending(device: device, isOff: isOff, dueAt: now + CoreTimes.confirmationTime))
             contacts[node.id] = contact
         }
     }
@@ -57,7 +54,7 @@ struct ReadingAudit: Sendable {
     /// Takes a heartbeat, and returns whether it makes `takeConfirmed` due.
     mutating func heard(_ node: NodeID, _ incarnation: Incarnation, now: Instant) -> Bool {
         guard let contact: Contact = contacts[node], contact.incarnation == incarnation,
-            now <= contact.last + Self.longestSilence
+            now <= contact.last + CoreTimes.longestSilence
         else {
             contacts[node] = Contact(incarnation: incarnation, since: now, last: now)
             return false
@@ -79,7 +76,7 @@ struct ReadingAudit: Sendable {
                 devices.contains(where: { $0.name == name && $0.hasSameHosts(as: item.device) })
             else { continue }
             confirmed.append(reading)
-            item.dueAt = contact.last + Self.confirmationTime
+            item.dueAt = contact.last + CoreTimes.confirmationTime
             kept.append(item)
         }
         contacts[node]?.pending = kept

@@ -1,6 +1,7 @@
 import Consensus
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Times the writes to the log, and decides whether the node can take part.
 ///
@@ -8,15 +9,6 @@ import ReplicatedState
 /// decide without it. It returns with the next write that succeeds. A stall counts only while the others commit
 /// entries: if they cannot, nothing could take over from this node.
 struct DiskWatch: Sendable {
-    /// How long a write may take; longer than `ConsensusLimits.slowestSync`.
-    static let timeout: Duration = .seconds(3)
-    /// How often a write in progress is checked.
-    static let checkInterval: Duration = .milliseconds(500)
-    /// Two such writes in a row are reported, or one that takes `checkInterval`.
-    private static let slowWrite: Duration = .milliseconds(100)
-    /// When a test write follows a slow one on an idle node; the pause doubles while the disk stays slow.
-    private static let retestPauses: ClosedRange<Duration> = .seconds(5) ... .seconds(600)
-
     /// Why the node steps aside; nil while it takes part.
     private(set) var fault: String?
     private(set) var delay: DiskDelay?
@@ -26,13 +18,13 @@ struct DiskWatch: Sendable {
     /// For how long of that write the others were seen to go on.
     private var outpacedFor: Duration = .zero
     private var nextCheck: Instant?
-    private var retestPause: Duration = Self.retestPauses.lowerBound
+    private var retestPause: Duration = CoreTimes.diskRetestPauses.lowerBound
 
     /// When `check` is due.
     var deadline: Instant? { fault == nil ? nextCheck : nil }
 
     mutating func began(_ id: PersistID, now: Instant) {
-        if pending == nil { nextCheck = now + Self.checkInterval }
+        if pending == nil { nextCheck = now + CoreTimes.diskCheckInterval }
         pending = (id, pending?.since ?? now)
     }
 
@@ -40,11 +32,11 @@ struct DiskWatch: Sendable {
         (fault, outpacedFor) = (nil, .zero)
         guard let (newest, since): (PersistID, Instant) = pending.take() else { return }
         let time: Duration = now - since
-        let isSlow: Bool = time >= Self.checkInterval || min(time, statistics.last) >= Self.slowWrite
+        let isSlow: Bool = time >= CoreTimes.diskCheckInterval || min(time, statistics.last) >= CoreTimes.slowWrite
         delay = isSlow ? DiskDelay(milliseconds: time.milliseconds, isStalled: false) : nil
         (statistics.writes, statistics.total, statistics.last) = (statistics.writes + 1, statistics.total + time, time)
         nextCheck = isSlow ? now + retestPause : nil
-        if !isSlow { retestPause = Self.retestPauses.lowerBound }
+        if !isSlow { retestPause = CoreTimes.diskRetestPauses.lowerBound }
         if newest > id { began(newest, now: now) }
     }
 
@@ -59,14 +51,18 @@ struct DiskWatch: Sendable {
     /// Returns whether a test write is due.
     mutating func check(isOutpaced: Bool, now: Instant) -> Bool {
         guard let since: Instant = pending?.since else {
-            (nextCheck, retestPause) = (nil, min(retestPause * 2, Self.retestPauses.upperBound))
+            (nextCheck, retestPause) = (nil, min(retestPause * 2, CoreTimes.diskRetestPauses.upperBound))
             return true
         }
-        nextCheck = now + Self.checkInterval
-        if now - since >= Self.timeout { delay = DiskDelay(milliseconds: (now - since).milliseconds, isStalled: true) }
-        if isOutpaced { outpacedFor += Self.checkInterval }
-        if outpacedFor >= Self.timeout {
-            (fault, delay) = ("the disk has not completed a write for \(Self.timeout.components.seconds) s", nil)
+        nextCheck = now + CoreTimes.diskCheckInterval
+        if now - since >= CoreTimes.diskTimeout {
+            delay = DiskDelay(milliseconds: (now - since).milliseconds, isStalled: true)
+        }
+        if isOutpaced { outpacedFor += CoreTimes.diskCheckInterval }
+        if outpacedFor >= CoreTimes.diskTimeout {
+            (fault, delay) = (
+                "the disk has not completed a write for \(CoreTimes.diskTimeout.components.seconds) s", nil
+            )
         }
         return false
     }

@@ -2,6 +2,7 @@ import ClusterModel
 import Primitives
 import Recovery
 import ReplicatedState
+import Timing
 
 /// Follows the virtual IPs that the kernel holds, and decides which of them the end of a lease silences.
 ///
@@ -65,7 +66,7 @@ struct HeldAddresses: Sendable {
     }
 
     /// A lease or a claim has renewed the kernel's timers.
-    mutating func renewed(until end: Instant) { timerEnd = end + RecoveryLimits.toleratedPause }
+    mutating func renewed(until end: Instant) { timerEnd = end + CoreTimes.toleratedPause }
 
     mutating func observe(_ operation: Operation) {
         guard let address: IPAddress = operation.resource.virtualAddress else { return }
@@ -101,7 +102,7 @@ struct HeldAddresses: Sendable {
     }
 
     private mutating func linger(_ addresses: Set<IPAddress>, now: Instant) {
-        deadline = deadline ?? now + RecoveryLimits.toleratedPause
+        deadline = deadline ?? now + CoreTimes.toleratedPause
         lingering = addresses
         assert(lingering.allSatisfy { kernelRules[$0] != nil }, "an address outlasts the lease without a rule")
     }

@@ -1,4 +1,5 @@
 public import Primitives
+import Timing
 
 /// Decides when one of two voters stops its agent, because it can neither write its log nor serve.
 ///
@@ -11,11 +12,6 @@ public struct StorageHandover: Sendable {
         case listener(String)
         case check(String)
     }
-
-    /// How long a fault must last, which leaves time for a local restart.
-    private static let delay: Duration = .seconds(3)
-    /// How long the leader may take to react to a fault; its reaction is often the first write that fails.
-    private static let reactionTime: Duration = .seconds(30)
 
     /// When each present fault began.
     private var onsets: [Fault: Instant] = [:]
@@ -39,7 +35,7 @@ public struct StorageHandover: Sendable {
         observe(faults, now: now)
         let failure: Instant = failedAt ?? now
         failedAt = failure
-        since = isPeerFit && onsets.values.contains { $0 + Self.reactionTime > failure } ? since ?? now : nil
-        return now - (since ?? now) >= Self.delay
+        since = isPeerFit && onsets.values.contains { $0 + CoreTimes.leaderReactionTime > failure } ? since ?? now : nil
+        return now - (since ?? now) >= CoreTimes.storageHandoverDelay
     }
 }

@@ -1,15 +1,11 @@
 import Primitives
+import Timing
 
 /// Tells log entries that are being committed now from those that a node only catches up with.
 ///
 /// A node that keeps up with its leader needs no wall clock for that. One that has just started, woken or reconnected
 /// does: its first heartbeats may be stale, and a new leader's commit index may lag.
 struct ReplayDetector: Sendable {
-    /// How long a node may be behind without having to catch up; longer than an election.
-    private static let longestGap: Duration = .seconds(2)
-    /// How long a node must have kept up before every entry counts as new, and how old a new one may be until then.
-    private static let settlingTime: Duration = .seconds(1)
-
     private let startedAt: Instant
     /// The latest period without a gap.
     private var keptUp: (from: Instant, until: Instant)?
@@ -20,7 +16,7 @@ struct ReplayDetector: Sendable {
     init(now: Instant) { startedAt = now }
 
     mutating func noteLeaderHeartbeat(commitIndex: LogIndex, now: Instant) {
-        if leaderHeardAt.map({ now - $0 > Self.longestGap }) ?? true, !isKeepingUp(now: now) {
+        if leaderHeardAt.map({ now - $0 > CoreTimes.longestReplayGap }) ?? true, !isKeepingUp(now: now) {
             missedThrough = commitIndex
         }
         leaderHeardAt = now
@@ -28,14 +24,15 @@ struct ReplayDetector: Sendable {
 
     /// Records that everything that the leader has committed is applied here.
     mutating func noteUpToDate(now: Instant) {
-        let start: Instant = keptUp.flatMap { now - $0.until <= Self.longestGap ? $0.from : nil } ?? now
+        let start: Instant = keptUp.flatMap { now - $0.until <= CoreTimes.longestReplayGap ? $0.from : nil } ?? now
         keptUp = (start, now)
     }
 
     /// Whether the node has been following the log as it grows.
     func isKeepingUp(now: Instant) -> Bool {
         guard let keptUp else { return false }
-        return now - keptUp.until <= Self.longestGap && keptUp.until - keptUp.from >= Self.settlingTime
+        return now - keptUp.until <= CoreTimes.longestReplayGap
+            && keptUp.until - keptUp.from >= CoreTimes.replaySettleTime
     }
 
     /// Whether an entry that was not on this node's disk at startup is new.
@@ -48,7 +45,7 @@ struct ReplayDetector: Sendable {
     /// - Returns: False for an entry that took effect while this node was away.
     func isNew(_ index: LogIndex, age: Duration, isLeader: Bool, now: Instant) -> Bool {
         if isLeader && keptUp != nil || isKeepingUp(now: now) { return true }
-        return index > missedThrough && age <= min(Self.settlingTime, now - startedAt)
-            && .zero - age <= Self.settlingTime
+        return index > missedThrough && age <= min(CoreTimes.replaySettleTime, now - startedAt)
+            && .zero - age <= CoreTimes.replaySettleTime
     }
 }

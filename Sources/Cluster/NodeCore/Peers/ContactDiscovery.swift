@@ -2,6 +2,7 @@ import ClusterModel
 import ConfigurationSchema
 import Consensus
 import Primitives
+import Timing
 
 /// Exchanges member lists with nodes that were down while members were added.
 ///
@@ -17,11 +18,6 @@ struct ContactDiscovery: Sendable {
         let isBehind: Bool
         let hears: NodeSet
     }
-
-    /// The shortest interval between two lists to the same peer.
-    static let resendInterval: Duration = .seconds(1)
-    /// How long the cluster must be without a leader before peers with a shorter log get the list.
-    static let leaderlessTimeout: Duration = .seconds(5)
 
     /// Members known from outside the applied configuration, which may be outdated until the log has arrived.
     private(set) var nodes: NodeSet
@@ -48,15 +44,16 @@ struct ContactDiscovery: Sendable {
     ///
     /// The node with the longest log may need the vote of a peer that does not know it.
     func mayNotKnow(anyOf heard: NodeSet, _ peer: Peer, now: Instant) -> Bool {
-        guard now - leaderlessSince >= Self.leaderlessTimeout, !peer.hasLeader, !peer.isOnOtherBranch, peer.isBehind
+        guard now - leaderlessSince >= CoreTimes.leaderlessTimeout, !peer.hasLeader, !peer.isOnOtherBranch,
+            peer.isBehind
         else { return false }
         return heard.nodes.contains { $0 != peer.id && $0 != own && !peer.hears.contains($0) }
     }
 
     /// Whether the rate limit allows a list to this peer now; if so, it counts as sent.
     mutating func admitSend(to peer: NodeID, now: Instant) -> Bool {
-        if let sent: Instant = lastSent[peer], now - sent < Self.resendInterval { return false }
-        lastSent = lastSent.filter { now - $0.value < Self.resendInterval }
+        if let sent: Instant = lastSent[peer], now - sent < CoreTimes.contactsInterval { return false }
+        lastSent = lastSent.filter { now - $0.value < CoreTimes.contactsInterval }
         lastSent[peer] = now
         return true
     }

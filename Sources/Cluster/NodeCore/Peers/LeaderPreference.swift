@@ -1,6 +1,7 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
+import Timing
 
 /// Decides when a leader hands over to a node that matters more to clients.
 ///
@@ -34,14 +35,6 @@ struct LeaderPreference: Sendable {
         static func < (left: Rank, right: Rank) -> Bool { left.key < right.key }
     }
 
-    /// How long one node must have been the better leader.
-    static let settleTime: Duration = .seconds(1)
-    /// The pause after a transfer that did not happen.
-    static let retryPause: Duration = .seconds(10)
-    /// The pause after a transfer that cost an election without making its target the leader, as with a slow disk there.
-    static let lostElectionPause: Duration = .seconds(600)
-    private static let reviewInterval: Duration = .milliseconds(250)
-
     private var candidate: (node: NodeID, since: Instant)?
     private var nextReview: Instant?
     /// The last term in which this node led.
@@ -54,20 +47,20 @@ struct LeaderPreference: Sendable {
         if leader == attempt?.target { attempt = nil }
         guard let ownTerm else { return false }
         if exchange(&term, with: ownTerm) != ownTerm {
-            (candidate, nextReview) = (nil, attempt.map { $0.at + Self.lostElectionPause })
+            (candidate, nextReview) = (nil, attempt.map { $0.at + CoreTimes.lostElectionPause })
         }
         guard now >= nextReview ?? now else { return false }
-        (nextReview, attempt) = (now + Self.reviewInterval, nil)
+        (nextReview, attempt) = (now + CoreTimes.transferReviewInterval, nil)
         return true
     }
 
     /// Takes the better leader, and returns it once it has been that for long enough.
     mutating func settled(on best: NodeID?, now: Instant) -> NodeID? {
         if best != candidate?.node { candidate = best.map { ($0, now) } }
-        return candidate.flatMap { now >= $0.since + Self.settleTime ? $0.node : nil }
+        return candidate.flatMap { now >= $0.since + CoreTimes.transferSettleTime ? $0.node : nil }
     }
 
     mutating func transferBegan(to node: NodeID, now: Instant) {
-        (candidate, nextReview, attempt) = (nil, now + Self.retryPause, (node, now))
+        (candidate, nextReview, attempt) = (nil, now + CoreTimes.transferRetryPause, (node, now))
     }
 }

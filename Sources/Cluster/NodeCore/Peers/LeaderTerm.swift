@@ -1,6 +1,7 @@
 import Consensus
 import Primitives
 import Recovery
+import Timing
 
 /// What a leader tracks for one term: whether the term is established, and how it sees the other nodes.
 struct LeaderTerm: Sendable {
@@ -59,11 +60,11 @@ struct LeaderTerm: Sendable {
 
     /// Whether a peer is heard but has not heard this leader for longer than a node may wait for a lease.
     func isUnreachable(_ peer: NodeID, now: Instant) -> Bool {
-        currentLink(from: peer, now: now).map { now >= $0.since + RecoveryLimits.leasePatience } ?? false
+        currentLink(from: peer, now: now).map { now >= $0.since + CoreTimes.leasePatience } ?? false
     }
 
     /// Heartbeats from before a long silence prove nothing about the time since.
     private func currentLink(from peer: NodeID, now: Instant) -> OneWayLink? {
-        oneWayLinks[peer].flatMap { now < $0.lastSeen + RecoveryLimits.leasePatience ? $0 : nil }
+        oneWayLinks[peer].flatMap { now < $0.lastSeen + CoreTimes.leasePatience ? $0 : nil }
     }
 }

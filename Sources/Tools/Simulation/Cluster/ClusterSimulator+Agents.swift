@@ -4,6 +4,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import Timing
 
 /// Agents: their cores, timers and messages.
 extension ClusterSimulator {
@@ -162,7 +163,7 @@ extension ClusterSimulator {
                 if options.machines.isVerbose { note(index, end == nil ? "has no lease" : "has a lease") }
                 if end != nil, !hosts[index].holdsLease(at: now) { hosts[index].leaseSince = now }
                 (hosts[index].leaseWord, hosts[index].claimsEnd) = (end, .zero)
-                if let end { hosts[index].overtimeEnd = end + RecoveryLimits.toleratedPause }
+                if let end { hosts[index].overtimeEnd = end + CoreTimes.toleratedPause }
                 feedWatchdog(index, until: end)
                 if end != nil { observer.getsLease(hosts[index]) }
                 observer.needsActivityCheck = true

@@ -3,6 +3,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import Timing
 
 /// The network of the virtual IPs, on which every host is whose port has a carrier and forwards.
 extension ClusterSimulator {
@@ -13,7 +14,7 @@ extension ClusterSimulator {
     mutating func updateKernel(_ effect: NodeEffect, _ index: Int) {
         let host: SimulatedHost = hosts[index]
         switch effect {
-        case .serveClaims(let end): (host.claimsEnd, host.overtimeEnd) = (end, end + RecoveryLimits.toleratedPause)
+        case .serveClaims(let end): (host.claimsEnd, host.overtimeEnd) = (end, end + CoreTimes.toleratedPause)
         case .addressRules(let rules): host.rules = rules
         case .silenceVirtualIPs(let addresses): silence(index, where: addresses.contains)
         case .suspendVirtualIPs(let kept):
@@ -96,7 +97,7 @@ extension SimulatedHost {
     func inheritAddresses(at time: TrueTime) -> [IPAddress: AddressRule] {
         let answering: [IPAddress] = active.compactMap { answers(for: $0.key, at: time) ? $0.value.address : nil }
         rules = rules.filter { answering.contains($0.key) }
-        overtimeEnd = clock.local(time) + RecoveryLimits.toleratedPause
+        overtimeEnd = clock.local(time) + CoreTimes.toleratedPause
         return rules
     }
 }
