@@ -59,6 +59,8 @@ struct KeepingCheck {
                 try simulator.run(for: Self.observation) { _ in host.agent == nil }
             }
             if isLastNode { try expectAddress(&simulator) } else { try expectLease(for: Self.observation, &simulator) }
+            // Without stickiness, the address may have moved to a node that left later.
+            guard holder.answers(for: Self.address, at: simulator.now) else { break }
             simulator.pause(holder.id, for: .seconds(1))
             try expectAddress(&simulator)
         case .pairSplits: return try expectSurvivor(&simulator)

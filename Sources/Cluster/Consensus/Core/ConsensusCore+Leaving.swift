@@ -34,7 +34,8 @@ extension ConsensusCore {
     /// One of two voters keeps its lease without a pledge.
     private var leaveEndsMajority: Bool {
         let staying: NodeSet = NodeSet(records.filter { $0.isHeard && !settings.departed.contains($0.id) }.map(\.id))
-        return quorum.sets.contains { $0.count > 2 && staying.intersection($0.nodes).count * 2 <= $0.count }
+        return settings.eligible.count > 2
+            && quorum.sets.contains { staying.intersection($0.nodes).count * 2 <= $0.count }
     }
 
     /// The end of this incarnation is on the disk.
