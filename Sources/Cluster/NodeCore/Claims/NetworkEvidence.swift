@@ -13,7 +13,9 @@ struct NetworkEvidence: Sendable {
 
     /// The addresses that another host answered for in the last probe.
     private(set) var answered: Set<ResourceName> = []
-    /// Those of them that were answered in the probe before too; a lingering address yields after one answer.
+    /// The addresses whose last decided probe was answered; without ICMP most rounds decide nothing.
+    private var answeredOnce: Set<ResourceName> = []
+    /// Those that have just been answered again, which ends a claim; a lingering address yields after one answer.
     private var answeredTwice: Set<ResourceName> = []
     private var policy: ClaimPolicy = ClaimPolicy()
     /// The unanswered probes in a row, which stop at `silentProbes` while no address may be taken.
@@ -45,7 +47,8 @@ struct NetworkEvidence: Sendable {
     mutating func take(_ answers: [ResourceName: Bool], now: Instant) {
         guard !lacksRecentProbe(now: now), now >= staleUntil else { return }
         let before: [ResourceName: Int] = now < resultAt + CoreTimes.probeLifetime ? silence : [:]
-        answeredTwice = answered.filter { answers[$0] == true }
+        answeredTwice = answeredOnce.filter { answers[$0] == true }
+        answeredOnce = answeredOnce.subtracting(answers.keys).union(answers.filter(\.value).keys)
         (silence, resultAt, answered) = ([:], now, Set(answers.filter(\.value).keys))
         if !answered.isEmpty { answeredAt = now }
         if mayTake || !answered.isDisjoint(with: held) { contested.formUnion(answered) }

@@ -24,6 +24,8 @@ extension NodeCore {
 
     /// Precedes the report that acknowledges a new configuration.
     mutating func updateAddressRules(isReconfigured: Bool, now: Instant, into effects: inout [NodeEffect]) {
+        // A new rule must not revive an address whose lease has ended.
+        if executor.hasLapsed(at: now) { execute(.tick, now: now, into: &effects) }
         if addresses.follow(state, isReconfigured: isReconfigured, hasKernelRules: retainsAddresses, into: &effects) {
             execute(.addresses(addresses.rules, inUse: addresses.inUse), now: now, into: &effects)
         }
