@@ -58,7 +58,12 @@ extension AgentLoop {
             case .beginAnew: exit = .restart("this node continues alone: its agent restarts")
             case .rejoin(let mark):
                 shutdown.markLeft()
-                exit = storage.recordRejoin(mark, former: core.incarnation, discarding: core.stateDiscarded(for: mark))
+                exit = storage.recordRejoin(
+                    mark,
+                    former: core.incarnation,
+                    key: links.rotatedKey,
+                    discarding: core.stateDiscarded(for: mark)
+                )
             case .mustStop(let reason): exit = .fault(reason)
             }
         }

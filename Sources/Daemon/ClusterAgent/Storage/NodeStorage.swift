@@ -36,9 +36,14 @@ final class NodeStorage {
     }
 
     /// Makes the next agent start on another branch of the log.
-    func recordRejoin(_ mark: BranchMark, former: Incarnation, discarding state: ClusterState?) -> AgentExit {
+    func recordRejoin(
+        _ mark: BranchMark,
+        former: Incarnation,
+        key: BranchRecord.Key?,
+        discarding state: ClusterState?
+    ) -> AgentExit {
         do {
-            try BranchRecord(mark, former: former).write(paths)
+            try BranchRecord(mark, former: former, key: key).write(paths)
         } catch {
             return .fault("the cluster continues on another branch, and \(paths.rejoin) cannot be written: \(error)")
         }
