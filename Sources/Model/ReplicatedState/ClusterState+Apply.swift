@@ -47,12 +47,7 @@ extension ClusterState {
             return configure(expected: expected, wanted, command)
         case .assign(let assignments): assign(assignments)
         case .release(let resource, let epoch): release(resource, epoch: epoch)
-        case .announce(let node, let incarnation):
-            if incarnation > incarnations[node, default: 0] {
-                incarnations[node] = incarnation
-                probes?.leftRunning[node] = nil
-            }
-            endOrders(awaiting: node, with: incarnation)
+        case .announce(let node, let incarnation): announce(node, incarnation)
         case .left(let node, let incarnation): leave(node, incarnation)
         case .fenceOrdered(let node, let incarnation, let reason):
             return orderFence(of: node, incarnation, reason: reason, command)
@@ -106,6 +101,14 @@ extension ClusterState {
         case .installKey, .useKey, .retireKeys: return changeKeys(command.change) ?? .applied(version)
         }
         return .applied(version)
+    }
+
+    private mutating func announce(_ node: NodeID, _ incarnation: Incarnation) {
+        if incarnation > incarnations[node, default: 0] {
+            incarnations[node] = incarnation
+            probes?.leftRunning[node] = nil
+        }
+        endOrders(awaiting: node, with: incarnation)
     }
 
     private mutating func configure(

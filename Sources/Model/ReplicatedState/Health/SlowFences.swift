@@ -18,7 +18,8 @@ public enum SlowFences {
         let least: Int64 = plans.map(\.delayRange.lowerBound).min() ?? 0
         let most: Int64 = plans.map(\.delayRange.upperBound).max() ?? 0
         let priority: Int64 = state.configuration.properties.priorityFencingDelay?.count ?? 0
-        let configured: Int64 = max(most - least, priority)
+        // Delays that are alike on both sides leave the default gap in force.
+        let configured: Int64 = max(Set(plans.map(\.delayRange)).count > 1 ? most - least : 0, priority)
         let gap: Int64 = configured > 0 ? configured : FencingPlan.defaultRaceGap.milliseconds
         guard slowest.time > gap else { return [] }
         let wanted: Int64 = slowest.time + margin
