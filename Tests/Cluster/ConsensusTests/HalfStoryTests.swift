@@ -46,7 +46,7 @@ struct HalfStoryTests {
         #expect(asks(bench, leader).isEmpty)
         bench.run(.milliseconds(400), among: [1, 2])
         #expect(asks(bench, leader) == [[Voter(node: NodeID(UInt8(other)), incarnation: 1)]])
-        #expect(asks(bench, other).isEmpty)
+        #expect(bench[leader].halfRank == .leads && bench[other].halfRank == .facesLeader)
         // It hears again: nobody need die.
         bench.deaf = []
         bench.run(.seconds(1), among: [1, 2])
@@ -98,14 +98,14 @@ struct HalfStoryTests {
     }
 
     @Test
-    func `4.3-a: Half without a leader holds by pre-vote, asks later, and is elected by proof`() throws {
+    func `4.3-a: Half without a leader holds by pre-vote, ranks second, and is elected by proof`() throws {
         var (bench, leader) = try Bench.led(4)
         let gone = [leader, leader % 4 + 1]
         let half = [1, 2, 3, 4].filter { !gone.contains($0) }
         bench.run(.milliseconds(1500), among: Set(half))
         let holder = try #require(half.first { bench[$0].isHolder })
         #expect(half.filter { bench[$0].isHolder }.count == 1)
-        #expect(asks(bench, holder).isEmpty)
+        #expect(bench[holder].halfRank == .facesLeader)
         bench.run(.seconds(6), among: Set(half))
         #expect(bench.leaders().filter { half.contains($0) }.isEmpty)
         let stillHolds = try #require(half.first { bench[$0].isHolder })

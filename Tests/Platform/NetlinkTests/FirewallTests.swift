@@ -35,12 +35,12 @@ struct FirewallTests {
         Issue.record("the lease is not renewed")
     }
 
-    /// A listing that shows a valid lease in both tables.
+    /// A listing that shows both timers running in both tables.
     private static func save(_ addresses: Set<IPAddress>, _ lease: inout AddressLease) throws -> String {
         while true {
             try hold(addresses, &lease)
             let saved = try LeaseTests.nft("list ruleset")
-            if saved.components(separatedBy: "0x00000000 timeout 2s240ms expires").count == 3 { return saved }
+            if saved.components(separatedBy: "0x00000000 timeout 2s240ms expires").count == 5 { return saved }
         }
     }
 

@@ -189,7 +189,8 @@ struct LeaseTests {
                 // For VRFs on older kernels.
                 "fib daddr . iif type local drop", "fib saddr . oif type local drop",
                 "ip6 daddr @virtual6 ip6 daddr != @held6 drop", "ip saddr @virtual4 ip saddr != @held4 drop",
-                "ip daddr @held4 jump leased", "ip6 saddr @held6 jump leased",
+                "ip daddr @held4 ip daddr != @extended4 ip daddr != @untimed4 jump leased",
+                "ip6 saddr @held6 ip6 saddr != @extended6 ip6 saddr != @untimed6 jump leased",
                 // Not `original`, which nft 0.9.8 cannot load.
                 "set rule_identity",
                 "type filter hook prerouting priority -310; policy accept;",

@@ -148,12 +148,9 @@ extension IntegrationTests {
             }
             try cluster.shell("ctl4", "rm -rf /var/lib/haven; cp -a /run/image /var/lib/haven")
             _ = try cluster.run("ctl4", ["haven", "cluster", "start"])
-            try cluster.wait("it is refused, and says what to do") {
-                try cluster.run("ctl4", ["grep", "-q", "join again", "/var/log/haven/havend.log"]).isSuccess
+            try cluster.wait("it discards its log") {
+                try cluster.run("ctl4", ["grep", "-q", "rejoins as a learner", "/var/log/haven/havend.log"]).isSuccess
             }
-            try cluster.haven("ctl4", "cluster", "destroy")
-            let token = try cluster.haven("ctl3", "cluster", "token", "ctl4")
-            try cluster.shell("ctl4", "haven cluster join --start", input: token)
             try together(cluster)
         }
 

@@ -7,14 +7,14 @@ import Testing
 /// The way an address moves decides when it falls silent.
 @Suite
 struct AddressRuleTests {
-    /// Three nodes, whose address follows a process that requires fencing.
+    /// Three nodes, whose address follows a process that requires fencing, and whose fences take a minute.
     private func tied(_ edit: (inout ClusterOptions) -> Void = { _ in }) throws -> Site {
         var site = try Site(edit)
         site.cluster.configure {
             $0.colocations = [.init(id: "with", resource: "vip", with: "app", score: .infinity)]
+            for index in $0.fenceDevices.indices { $0.fenceDevices[index].delay = 60_000 }
         }
         try site.run(1)
-        site.cluster.setController(of: site.holder, fails: true)
         return site
     }
 

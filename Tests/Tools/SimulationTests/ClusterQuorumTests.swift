@@ -32,6 +32,8 @@ struct ClusterQuorumTests {
     @Test(arguments: 1...6)
     func `A follower that is left of two powers the leader off once and takes over`(seed: UInt64) throws {
         var simulator = try started(nodes: 2, seed: seed)
+        // The follower must know that it is listed as a voter.
+        try simulator.run(for: .seconds(1))
         let dies = try #require(simulator.leader)
         let survivor = try #require(simulator.voters.first { $0 != dies })
         simulator.powerOff(dies)
@@ -102,7 +104,7 @@ struct ClusterQuorumTests {
         site.cluster.partition([leading, other])
         try site.run(after)
         site.cluster.pause(leading[1], for: .seconds(1))
-        try site.run(12)
+        try site.run(20)
         #expect(site.cluster.fences == 2 && site.cluster.leader.map(other.contains) == true)
     }
 
@@ -114,7 +116,7 @@ struct ClusterQuorumTests {
         site.cluster.partition([leading, other])
         try site.run(after)
         site.cluster.powerOff(leading[1])
-        try site.run(8)
+        try site.run(16)
         #expect(site.cluster.leader.map(other.contains) == true)
     }
 

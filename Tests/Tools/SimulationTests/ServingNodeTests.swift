@@ -66,7 +66,7 @@ struct ServingNodeTests {
     @Test(arguments: [true, false], [1, 2] as [UInt8])
     func `A leader in standby or without carrier loses the fence race`(byStandby: Bool, leader: UInt8) throws {
         var (site, survivor): (Site, NodeID) = try split(fencing: true, byStandby: byStandby, leader: leader)
-        try site.run(15)
+        try site.run(23)
         #expect(site.cluster.fences == 1 && site.cluster.leader == survivor)
         #expect(site.cluster.answering(for: "vip") == [survivor])
     }
