@@ -28,7 +28,9 @@ public struct Session {
     public var privateOutput: PrivateOutput?
     /// As `send`, but waits at most the given seconds; nil where `send` cannot hang.
     public var sendWithin: ((AdminRequest, _ seconds: Int) throws(AdminClientError) -> AdminResponse)?
-    /// The terminal to ask the operator on; nil if there is none. The argument says whether standard input was data.
+    /// The terminal to ask the operator on; nil if there is none.
+    ///
+    /// The argument says whether standard input was data.
     public var prompt: (_ hasReadInput: Bool) -> Prompt? = { _ in nil }
     /// Whether changes go to a file instead of the cluster.
     var isStaged: Bool = false
