@@ -13,9 +13,9 @@ public enum CoreTimes {
     public static let timerResolution: Duration = .milliseconds(10)
     /// How long two nodes have to have been one cluster before one of them goes on alone.
     public static let leastTimeTogether: Duration = .seconds(5)
-    /// How long a voter that is heard has to hear nobody until the other half may shoot it: longer than an agent takes from
-    /// its first heartbeat to the first that it hears, and shorter than a deaf node, which believes everybody dead, waits
-    /// before it shoots a leader.
+    /// How long a voter that is heard must have heard no peer before the other half may fence it.
+    ///
+    /// It is longer than a starting agent needs to hear a peer, and shorter than a deaf node waits to fence a leader.
     public static let deafnessBeforeFence: Duration = .milliseconds(1500)
     /// The pause between two transfers of leadership to a node that reaches more voters.
     public static let relocationPause: Duration = .seconds(5)
@@ -72,7 +72,7 @@ public enum CoreTimes {
 
     /// How long each question of a check may take without `pcmk_monitor_timeout`; never longer than the interval.
     public static let longestDeviceCheck: Duration = .seconds(20)
-    /// How long beyond its time-out an answer is waited for: whoever runs the agent needs time to end it.
+    /// How long beyond its time-out an answer is waited for: the runner needs time to end it.
     public static let deviceCheckGrace: Duration = .seconds(5)
     /// The longest time between two checks of a device that fails; never shorter than the interval.
     public static let longestDeviceCheckPause: Duration = .seconds(900)
@@ -117,7 +117,7 @@ public enum CoreTimes {
 
     /// How long a new leader waits for the first reports of the nodes that it hears, before it moves anything.
     public static let settleTime: Duration = .milliseconds(300)
-    /// The same when nothing runs anywhere yet and nodes still look for what already does: whoever is up should take
+    /// The same when nothing runs anywhere yet and nodes are still probing: every node that is up should take
     /// part in the first placement.
     public static let coldSettleTime: Duration = .seconds(3)
     /// How long a node that is heard may be without a lease before its resources are moved away.
@@ -152,7 +152,7 @@ public enum CoreTimes {
     public static let skipDrainTimeout: Duration = .seconds(10)
     /// How long after its first lease a node may take to say that its watchdog is armed, before it is used without one.
     public static let watchdogArming: Duration = .seconds(2)
-    /// How long a lost node that another voter hears is not powered off for that: enough for leadership to move to whoever
+    /// How long a lost node that another voter hears is not powered off for that: enough for leadership to move to a node that
     /// reaches more voters, or to fail to, in every profile.
     public static let heardElsewherePatience: Duration = .seconds(7)
     /// How long the kernel answers beyond the lease for an address with the rule `silence`.
@@ -163,7 +163,7 @@ public enum CoreTimes {
     public static let longestFencePause: Duration = .seconds(60)
     /// The time between two wishes to hand leadership over.
     public static let stepDownInterval: Duration = .seconds(5)
-    /// How often it is looked at least which conditions on the time hold: somebody may have set the clock.
+    /// The longest interval between evaluations of date rules, because the clock may have been set.
     public static let dateInterval: Duration = .seconds(60)
 
     // MARK: RecoveryRecheck
