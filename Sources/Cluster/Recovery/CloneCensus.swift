@@ -14,6 +14,8 @@ struct CloneCensus: Sendable {
         /// Nil if the node is not heard, or has nothing to report.
         let report: ResourceReport?
         let hasNodeReported: Bool
+        /// Whether it is an instance whose node would pass a notification on to its agent.
+        let isNotifiable: Bool
 
         /// The action that the node has decided on and not begun.
         var due: CloneOperation? { report?.copy?.due }
@@ -23,36 +25,21 @@ struct CloneCensus: Sendable {
     }
 
     let resource: ResourceName
+    /// Whether the clone has `notify=true`.
+    let notifies: Bool
     /// How long a notification or an action is waited for.
     let timeouts: CloneTimeouts
-    private(set) var entries: [Entry] = []
+    let entries: [Entry]
     /// The instances that can be notified now.
     private(set) var listeners: [NodeID: CopyReport] = [:]
 
-    init?(of resource: ResourceName, _ core: RecoveryCore, _ state: ClusterState) {
-        guard let configured: Resource = state.configuration.resource(named: resource) else { return nil }
-        (self.resource, timeouts) = (resource, CloneTimeouts(configured.operations))
-        let roles: [ResourceName] = UnitName.promotions(of: resource, state.configuration.clone(of: resource)?.promoted)
-        for node in state.configuration.nodes where node.role.runsResources {
-            for unit in [UnitName.copy(of: resource, on: node.name)] + roles { add(unit, on: node.id, core, state) }
+    init(of resource: ResourceName, notifies: Bool, timeouts: CloneTimeouts, entries: [Entry]) {
+        (self.resource, self.notifies, self.timeouts, self.entries) = (resource, notifies, timeouts, entries)
+        for entry in entries where entry.isNotifiable {
+            guard let report: ResourceReport = entry.report else { continue }
+            let runs: Bool = report.state == .running && report.epoch >= entry.assignment?.epoch ?? .max
+            if runs || entry.due == .stop { listeners[entry.part.node] = report.copy }
         }
-    }
-
-    private mutating func add(_ unit: ResourceName, on node: NodeID, _ core: RecoveryCore, _ state: ClusterState) {
-        let given: Assignment? = state.assignments[unit].flatMap {
-            $0.node == node && !core.fencer.isDead(node, $0.incarnation, state) ? $0 : nil
-        }
-        let report: ResourceReport? = core.isHeard(node, state) ? core.report(of: unit, on: node) : nil
-        guard given != nil || report != nil else { return }
-        let part: CloneTalk.Part = CloneTalk.Part(node: node, isRole: UnitName.isPromotion(unit))
-        let hasReported: Bool = core.report(of: node) != nil
-        entries.append(Entry(unit: unit, part: part, assignment: given, report: report, hasNodeReported: hasReported))
-        // An unmanaged instance is not notified, and a node without a lease takes no orders.
-        guard !part.isRole, let report, report.response != .blocked, !core.isHandsOff(unit, node, state),
-            core.nodes[node]?.holdsLease == true, !core.isBeingFenced(node, state)
-        else { return }
-        let runs: Bool = report.state == .running && report.epoch >= given?.epoch ?? .max
-        if runs || report.copy?.due == .stop { listeners[node] = report.copy }
     }
 
     /// Whether a node is about to stop or demote a part by its own decision.
@@ -103,6 +90,24 @@ struct CloneCensus: Sendable {
         let run: CloneTalk.Run = CloneTalk.Run(epoch: epoch, startedBy: copy.startedBy)
         if last?.startedBy == 0, talk.known[entry.part] != nil { talk.known[entry.part] = run }
         return run
+    }
+}
+
+extension CloneCensus.Entry {
+    /// Nil if the node neither has the unit assigned nor reports it.
+    init?(_ unit: ResourceName, on node: NodeID, _ core: RecoveryCore, _ state: ClusterState) {
+        let given: Assignment? = state.assignments[unit].flatMap {
+            $0.node == node && !core.fencer.isDead(node, $0.incarnation, state) ? $0 : nil
+        }
+        let report: ResourceReport? = core.isHeard(node, state) ? core.report(of: unit, on: node) : nil
+        guard given != nil || report != nil else { return nil }
+        let part: CloneTalk.Part = CloneTalk.Part(node: node, isRole: UnitName.isPromotion(unit))
+        (self.unit, self.part, self.assignment, self.report) = (unit, part, given, report)
+        hasNodeReported = core.report(of: node) != nil
+        // An unmanaged instance is not notified, and a node without a lease runs no actions.
+        isNotifiable =
+            !part.isRole && report != nil && report?.response != .blocked && !core.isHandsOff(unit, node, state)
+            && core.nodes[node]?.holdsLease == true && !core.isBeingFenced(node, state)
     }
 }
 

@@ -19,7 +19,6 @@ struct CloneNotifier: Sendable {
 
     private struct Clone: Sendable {
         var census: CloneCensus
-        let notifies: Bool
         var talk: CloneTalk = CloneTalk()
         var delivery: Delivery?
         /// The nodes that did not answer the last notification in time.
@@ -45,15 +44,15 @@ struct CloneNotifier: Sendable {
     var isIdle: Bool { clones.isEmpty }
 
     /// Takes what has become of the instances and of their notifications, before a round's decisions.
-    mutating func observe(_ core: RecoveryCore, _ round: inout Round) {
+    mutating func observe(_ censuses: [CloneCensus], _ fencer: FenceCoordinator, _ round: inout Round) {
         let former: [ResourceName: Clone] = exchange(&clones, with: [:])
-        for (resource, notifies) in ClonePhases.resources(in: round.state) {
-            guard let census: CloneCensus = CloneCensus(of: resource, core, round.state) else { continue }
-            let last: Clone? = former[resource]?.notifies == notifies ? former[resource] : nil
-            var clone: Clone = last ?? Clone(census: census, notifies: notifies)
+        for census in censuses {
+            let resource: ResourceName = census.resource
+            let last: Clone? = former[resource]?.census.notifies == census.notifies ? former[resource] : nil
+            var clone: Clone = last ?? Clone(census: census)
             for entry in clone.census.entries where clone.talk.known[entry.part] != nil {
                 guard let given: Assignment = entry.assignment else { continue }
-                if core.fencer.isDead(given.node, given.incarnation, round.state) {
+                if fencer.isDead(given.node, given.incarnation, round.state) {
                     clone.talk.fenced.insert(given.node)
                 }
             }
@@ -103,11 +102,13 @@ struct CloneNotifier: Sendable {
         return clones[resource]?.release(part.start, now: now) == true ? nil : .waitsForNotification(resource)
     }
 
+    /// The outlook of each clone for `tell`, sorted by name.
+    func outlooks(_ outlook: (CloneCensus, CloneTalk) -> CloneOutlook) -> [(ResourceName, CloneOutlook)] {
+        clones.sorted { $0.key < $1.key }.map { ($0, outlook($1.census, $1.talk)) }
+    }
+
     /// Sends the notifications that are due after a round's decisions, and reports those that failed.
-    mutating func tell(_ core: RecoveryCore, _ round: inout Round) {
-        let outlooks: [(ResourceName, CloneOutlook)] = clones.sorted { $0.key < $1.key }.map {
-            ($0, CloneOutlook($1.census, $1.talk, core, round))
-        }
+    mutating func tell(_ outlooks: [(ResourceName, CloneOutlook)], _ round: inout Round) {
         // Only when no related clone can advance in order does one skip an action that does not come.
         for (resource, var outlook) in outlooks {
             outlook.isBusy = true
@@ -121,7 +122,7 @@ struct CloneNotifier: Sendable {
                 if clone.delivery != nil || clone.hasNewPhase || acts { outlook.isBusy = true }
             }
             advance(resource, outlook, &round)
-            guard let clone: Clone = clones[resource], clone.notifies else { continue }
+            guard let clone: Clone = clones[resource], clone.census.notifies else { continue }
             for (node, report) in clone.census.listeners.sorted(by: { $0.key < $1.key }) {
                 guard let reason = report.failure ?? (clone.silent.contains(node) ? "no answer" : nil) else { continue }
                 round.conditions.append(.notificationFailed(resource, node, reason: reason))
@@ -134,7 +135,7 @@ struct CloneNotifier: Sendable {
         for step in outlook.requested { _ = clone.release(step, now: round.now) }
         while clone.delivery == nil, !clone.hasNewPhase, let news: CloneTalk.News = clone.talk.next(outlook, &round) {
             let listeners: Set<NodeID> = Set(clone.census.listeners.keys)
-            guard clone.notifies, !listeners.isEmpty else {
+            guard clone.census.notifies, !listeners.isEmpty else {
                 clone.hasNewPhase = news.phase == .pre
                 round.wake(at: round.now + .nanoseconds(1))
                 continue

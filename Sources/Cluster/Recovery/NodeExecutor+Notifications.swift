@@ -14,16 +14,30 @@ extension NodeExecutor {
 
     /// Passes on the leader's notification; returns whether there is one.
     mutating func notify(_ cell: inout ResourceCell, _ pass: inout Pass, into effects: inout [ExecutorEffect]) -> Bool {
-        guard let notification: CloneNotification = LocalInstance(cell, self)?.notification else { return false }
+        guard let notification: CloneNotification = pendingNotification(for: cell) else { return false }
         cell.told = notification
         check(&cell, .notify, &pass, into: &effects)
         return true
     }
 
+    /// The leader's notification that an instance's agent has not had; nil for none.
+    private func pendingNotification(for cell: ResourceCell) -> CloneNotification? {
+        guard let copy: ResourceCopy = cell.resource.copy, ClonePhases.apply(to: copy), configuration != nil,
+            let list: [CloneNotification] = sheet?.notify, awaitedEntry == nil, !copy.isPromotion
+        else { return nil }
+        // It would be cut short at once, and repeated for ever.
+        if roles(of: copy).contains(where: { cells[$0].map(isStopDue) ?? false }) { return nil }
+        return list.first { $0.resource == copy.resource && $0.number > cell.heard?.number ?? 0 }
+    }
+
+    private func needsPermit(_ instance: LocalInstance) -> Bool {
+        instance.needsPermit(roles: { roles(of: $0) }, isGuarded: { isGuarded($0) })
+    }
+
     /// Whether an action that is ready must wait until the leader has announced it.
     mutating func awaitsPermit(_ cell: ResourceCell, now: Instant) -> Bool {
         guard let instance: LocalInstance = LocalInstance(cell, self) else { return false }
-        let waits: Bool = instance.needsPermit && instance.permitTimeout != .zero
+        let waits: Bool = needsPermit(instance) && instance.permitTimeout != .zero
         if waits { permitWaits.insert(cell, timeout: instance.permitTimeout, now: now) }
         if !waits { permitWaits.remove(cell.resource.name) }
         return waits
@@ -40,6 +54,7 @@ extension NodeExecutor {
     func isStopDue(_ cell: ResourceCell) -> Bool {
         // A role that awaits adoption would cancel the instance's monitor for ever, and starve the other roles' probes.
         guard cell.isStopping else { return cell.isLeaving && (cell.phase != .found || cell.isVoid) }
-        return !cell.endsWithInstance && LocalInstance(cell, self)?.needsPermit != true
+        return !cell.endsWithInstance
+            && LocalInstance(cell, self).map { needsPermit($0) } != true
     }
 }

@@ -187,9 +187,9 @@ public struct RecoveryCore: Sendable {
             replan(&round)
             plannedVersion = state.version
             noteStrays(&round)
-            notifier.observe(self, &round)
+            notifier.observe(cloneCensuses(round.state), fencer, &round)
             decideAssignments(&round)
-            notifier.tell(self, &round)
+            notifier.tell(cloneOutlooks(round), &round)
             endMoves(&round)
             endLeaves(&round)
         }

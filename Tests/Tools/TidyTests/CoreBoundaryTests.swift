@@ -7,13 +7,13 @@ struct CoreBoundaryTests {
     private static let cores = ["ConsensusCore", "RecoveryCore", "NodeExecutor", "NodeCore"]
     /// Forecasts are no parts: they run a core of their own.
     private static let forecasts: Set = ["LeaseExpiry", "PartitionOutlook"]
-    /// The phases of clones still read their cores; this list may only get shorter.
-    private static let exceptions: Set = ["CloneCensus", "CloneNotifier", "CloneOutlook", "LocalInstance"]
 
     private func takesCore(_ file: SourceFile) -> Bool {
         let types = Self.cores.flatMap { [": \($0)", "inout \($0)", "borrowing \($0)"] }
         return !Self.cores.contains(file.name)
-            && file.code.contains { line in !line.contains(" init(") && types.contains { line.contains($0) } }
+            && file.code.contains { line in
+                !line.contains(" init(") && !line.contains(" init?(") && types.contains { line.contains($0) }
+            }
     }
 
     private func sources() throws -> [SourceFile] {
@@ -22,12 +22,13 @@ struct CoreBoundaryTests {
 
     @Test
     func `No part takes its whole core`() throws {
-        #expect(try Set(sources().filter(takesCore).map(\.name)) == Self.forecasts.union(Self.exceptions))
+        #expect(try Set(sources().filter(takesCore).map(\.name)) == Self.forecasts)
     }
 
     @Test(arguments: [
         ("Part", "let core: NodeCore", true), ("Part", "func f(_ core: inout RecoveryCore)", true),
         ("Part", " init(_ core: NodeCore)", false), ("NodeCore+Log", "var copy: NodeCore", false),
+        ("Part", " init?(_ core: NodeCore)", false),
     ])
     func `A stored or passed core is found`(name: String, text: String, isFound: Bool) {
         #expect(takesCore(SourceFile(path: "Sources/G/X/\(name).swift", text: text)) == isFound)
