@@ -117,7 +117,9 @@ targets += group(
         // TLS for clients outside the proxy's event loops.
         shell("TLSClient", ["CTLS"]),
         shell("Store", ["Bytes", "CLinux", "LinuxIO", "Primitives", grdb]),
-        shell("Netlink", ["CLinux", "LinuxIO", "Primitives"]),
+        // Chooses the probes of virtual IPs, and decides from their answers.
+        pure("ProbeEvidence", ["Primitives"]),
+        shell("Netlink", ["CLinux", "LinuxIO", "Primitives", "ProbeEvidence"]),
         shell("Processes", ["CLinux", "LinuxIO", "Primitives"]),
         shell("Supervision", ["CLinux", "LinuxIO", "Primitives", "Processes"]),
         // The daemons' own log lines.
@@ -127,7 +129,8 @@ targets += group(
         tests("CryptographyTests", ["Bytes", "Cryptography"]),
         tests("TLSClientTests", ["CLinux", "CTLS", "TLSClient"]),
         tests("StoreTests", ["Store", "TestSupport", grdb]),
-        tests("NetlinkTests", ["Bytes", "CLinux", "LinuxIO", "Netlink", "Primitives", "TestSupport"]),
+        tests("ProbeEvidenceTests", ["Primitives", "ProbeEvidence"]),
+        tests("NetlinkTests", ["Bytes", "CLinux", "LinuxIO", "Netlink", "Primitives", "ProbeEvidence", "TestSupport"]),
         tests("ProcessesTests", ["CLinux", "LinuxIO", "Primitives", "Processes", "TestSupport"]),
     ]
 )
@@ -310,7 +313,7 @@ targets += group(
             "ResourceRunner",
             [
                 "CLinux", "ClusterModel", "ConfigurationSchema", "LinuxIO", "Netlink", "OCF", "OCFOperations",
-                "Primitives", "Processes", "Recovery", "Supervision", "Timing",
+                "Primitives", "ProbeEvidence", "Processes", "Recovery", "Supervision", "Timing",
             ]
         ),
         // Releases what a lease covered when the agent cannot.
@@ -475,7 +478,7 @@ targets += group(
                 "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
                 "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
                 "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", "RequestCore", "OCFOperations",
-                "ProgramLog", logging,
+                "ProbeEvidence", "ProgramLog", logging,
             ]
         ),
         tests("RequestCoreTests", ["Primitives", "RequestCore"]),
@@ -580,7 +583,8 @@ targets += group(
             "Simulation",
             [
                 "AdminAPI", "Bytes", "ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "OCF",
-                "OCFOperations", "Primitives", "Recovery", "ReplicatedState", "RequestCore", "TransportCore", "Timing",
+                "OCFOperations", "Primitives", "ProbeEvidence", "Recovery", "ReplicatedState", "RequestCore",
+                "TransportCore", "Timing",
             ]
         ),
         program("simulate", ["FaultInjection", "Simulation", argumentParser]),

@@ -2,6 +2,7 @@ internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
 internal import Primitives
+internal import ProbeEvidence
 internal import Supervision
 
 /// Announcements that are repeated while a node that may still answer for the same addresses is being powered off.

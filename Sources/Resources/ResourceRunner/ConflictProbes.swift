@@ -1,6 +1,7 @@
 internal import LinuxIO
 internal import Netlink
 internal import Primitives
+internal import ProbeEvidence
 internal import Supervision
 
 /// Finds other hosts that answer for an address.

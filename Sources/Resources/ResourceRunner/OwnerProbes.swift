@@ -2,6 +2,7 @@ internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
 internal import Primitives
+internal import ProbeEvidence
 internal import Supervision
 
 /// Finds out, round by round, which virtual IPs another host answers for.
@@ -56,13 +57,7 @@ final class OwnerProbes {
                 .verdicts(on: Array(round.names.keys), for: .takeover, from: round.origin, since: round.since)
             ends[round.link] = end
             for (address, name) in round.names {
-                switch verdicts[address] ?? .unknown {
-                case .answered: answers[name] = true
-                case .silent: answers[name] = false
-                // A holder yields only to an answer.
-                case .presumed: if addresses.held[name] == nil { answers[name] = true }
-                case .unknown: break
-                }
+                answers[name] = verdicts[address]?.showsRival(isHeld: addresses.held[name] != nil)
             }
         }
         for (name, entry) in addresses.held where answers[name] == true && entry.finishStart == nil {

@@ -3,12 +3,24 @@ import Primitives
 import Testing
 
 @testable import Netlink
+@testable import ProbeEvidence
 
 /// Bytes as the kernel of a little-endian machine takes them; every line is one structure or attribute.
 @Suite(.enabled(if: UInt16(1).littleEndian == 1, "the golden bytes are little-endian"))
 struct MessageTests {
     private static func vip(_ text: String, _ prefix: UInt8) throws -> InterfaceAddress {
         InterfaceAddress(try #require(IPAddress(text)), prefix: prefix, link: 7)
+    }
+
+    @Test(arguments: [28, 34])
+    func `Time exceeded names the host that was asked`(quoted: Int) throws {
+        let (address, router) = (try #require(IPAddress("10.0.0.9")), [2, 0, 0, 0, 7, 8] as [UInt8])
+        let probe = Probe(kind: .echo, address: address, host: router)
+        let sent = try #require(probe.frame(from: IPAddress("10.0.0.1"), [2, 0, 0, 0, 0, 1])).bytes
+        var frame = Array(sent.prefix(42) + sent.dropFirst(14).prefix(quoted))
+        frame[34] = 11
+        let host = quoted == 28 ? [7, 8] : router
+        #expect(ProbeAnswer(frame: frame) == ProbeAnswer(kind: .timeExceeded, address: address, host: host))
     }
 
     @Test

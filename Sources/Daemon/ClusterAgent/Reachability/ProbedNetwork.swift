@@ -1,6 +1,7 @@
 import LinuxIO
 import Netlink
 import Primitives
+import ProbeEvidence
 import Supervision
 
 /// Sends the probes of one interface and address family, and passes the answers to its `ReachabilityCore`.

@@ -1,5 +1,6 @@
 public import LinuxIO
 public import Primitives
+public import ProbeEvidence
 internal import Synchronization
 
 /// Sends all probes and announcements of a node, so that they share each link's evidence and packet budget.

@@ -1,4 +1,5 @@
 public import Primitives
+internal import ProbeEvidence
 
 /// An Ethernet link and the addresses from which this node probes on it.
 public struct ProbeOrigin: Sendable {

@@ -70,8 +70,8 @@ final class ProbeSocket: Sendable {
                 (equalsSaved, 0, 1, 0),
             ]
         case .ipv4:
-            // An ICMP echo reply.
-            tests = [(byte, 0, 0, 23), (equals, 0, 3, 1), (byte, 0, 0, 34), (equals, 0, 1, 0)]
+            // An ICMP echo reply or "time exceeded".
+            tests = [(byte, 0, 0, 23), (equals, 0, 4, 1), (byte, 0, 0, 34), (equals, 1, 0, 11), (equals, 0, 1, 0)]
         case .ipv6:
             // An ICMPv6 echo reply or neighbour advertisement.
             tests = [(byte, 0, 0, 20), (equals, 0, 4, 58), (byte, 0, 0, 54), (equals, 1, 0, 129), (equals, 0, 1, 136)]

@@ -1,7 +1,7 @@
 import Primitives
 import Testing
 
-@testable import Netlink
+@testable import ProbeEvidence
 
 @Suite
 struct LinkEvidenceTests {
@@ -18,6 +18,8 @@ struct LinkEvidenceTests {
         var served: Set<IPAddress>
         var cache: Cache = .absent
         var dropped: Set<Probe.Kind> = []
+        var hasProxy: Bool = false
+        var peerForwards: Bool = false
         var lostRequests: Int = 0
         var evidence: LinkEvidence = LinkEvidence()
         private(set) var now: Instant = .zero + .seconds(100)
@@ -59,14 +61,23 @@ struct LinkEvidenceTests {
             defer { now = now + interval }
             evidence.follow(addresses, peers: [anchor], now: now)
             evidence.receive([], now: now)
-            let answers = evidence.plan(wanted, purpose, now: now).compactMap { answer($0) }
-            evidence.receive(answers, now: now + Probe.timeout)
+            let answers = evidence.plan(wanted, purpose, now: now).flatMap { [answer($0), route($0)] }
+            evidence.receive(answers.compactMap(\.self), now: now + Probe.timeout)
             return evidence.verdicts(on: wanted, purpose, since: now, now: now + Probe.timeout)
+        }
+
+        private func route(_ probe: Probe) -> ProbeAnswer? {
+            let forwards = probe.host == router || peerForwards && probe.host == peer && !served.contains(probe.address)
+            if probe.kind == .echo, forwards {
+                return ProbeAnswer(kind: .timeExceeded, address: probe.address, host: Array(probe.host.suffix(2)))
+            }
+            guard hasProxy, probe.kind == .request, [router, Probe.broadcast].contains(probe.host) else { return nil }
+            return ProbeAnswer(kind: .reply(sender: router), address: probe.address, host: router)
         }
 
         private mutating func answer(_ probe: Probe) -> ProbeAnswer? {
             if probe.kind != .echo { requests.append(now) }
-            guard !dropped.contains(probe.kind) else { return nil }
+            guard !dropped.contains(probe.kind), probe.host != router else { return nil }
             let isServed = served.contains(probe.address) && probe.host != Probe.decoy
             if probe.kind == .echo {
                 return isServed ? ProbeAnswer(kind: .echo, address: probe.address, host: peer) : nil
@@ -92,6 +103,41 @@ struct LinkEvidenceTests {
             network.served.formUnion(network.addresses)
             #expect(network.run(1) == [.answered([peer])])
         }
+    }
+
+    @Test(arguments: [1, 20], [[], [.echo], [.echo, .anonymousRequest]] as [Set<Probe.Kind>])
+    func `A router with proxy ARP is no holder`(count: Int, dropped: Set<Probe.Kind>) {
+        for bootsAlone in [false, true] {
+            var network = Network(count)
+            (network.hasProxy, network.dropped) = (true, dropped)
+            if !bootsAlone {
+                network.idle()
+                #expect(network.run(50).allSatisfy { $0.hosts == [peer] } && network.taken.isEmpty)
+            }
+            network.served = []
+            #expect((0..<25).allSatisfy { _ in network.run(1).allSatisfy { !$0.hosts.contains(router) } })
+            #expect(network.taken.count == count)
+            #expect((0..<100).allSatisfy { _ in network.run(1) == [.silent] })
+        }
+    }
+
+    @Test
+    func `A holder does not yield to proxy ARP`() {
+        var network = Network(1)
+        (network.hasProxy, network.served) = (true, [])
+        network.evidence.noteHeld(ip(100), isNew: true, now: network.now)
+        #expect((0..<100).allSatisfy { _ in network.run(1).allSatisfy(\.hosts.isEmpty) })
+    }
+
+    @Test(arguments: [Cache.absent, .broadcast])
+    func `A node that forwards packets is no proxy`(cache: Cache) {
+        var network = Network(2)
+        (network.peerForwards, network.cache, network.dropped) = (true, cache, [.echo, .anonymousRequest])
+        network.idle()
+        network.run(10)
+        network.served.remove(ip(100))
+        network.run(100)
+        #expect(network.taken == [ip(100)])
     }
 
     @Test
@@ -180,6 +226,7 @@ struct LinkEvidenceTests {
     }
 }
 
+private let router: HardwareAddress = [2, 0, 0, 0, 0, 254]
 private let peer: HardwareAddress = [2, 0, 0, 0, 0, 2]
 
 private func ip(_ host: Int) -> IPAddress { IPAddress(bytes: [10, 0, 0, UInt8(host)]) ?? .unspecified }

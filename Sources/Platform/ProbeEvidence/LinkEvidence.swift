@@ -1,10 +1,10 @@
-import Primitives
+public import Primitives
 
 /// Chooses the probes of one link, and decides from their answers who serves an address.
 ///
 /// A broadcast request, or *search*, only finds hosts to ask, because a switch may answer it from a cache. See
 /// docs/internals/address-probes.md.
-struct LinkEvidence {
+public struct LinkEvidence: Sendable {
     private struct Target {
         var wantedAt: Instant = .zero
         var probedAt: Instant?
@@ -29,9 +29,10 @@ struct LinkEvidence {
     /// An announcement that may have waited longer in the socket is no answer.
     private static let announcementLifetime: Duration = .milliseconds(250)
     /// How long an address is remembered that no caller wants.
-    static let retention: Duration = .seconds(60)
+    public static let retention: Duration = .seconds(60)
 
-    var budget: PacketBudget = PacketBudget()
+    /// Announcements share it with the probes.
+    public var budget: PacketBudget = PacketBudget()
     private var targets: [IPAddress: Target] = [:]
     private var hosts: [HardwareAddress: HostEvidence] = [:]
     private var peers: [IPAddress] = []
@@ -40,28 +41,35 @@ struct LinkEvidence {
     private var nextSearch: Instant = .zero
     private var nextBackgroundSearch: Instant = .zero
 
+    /// Knows no host yet.
+    public init() {}
+
     /// Takes the link's virtual IPs, and each peer's own address on it, if it has one.
-    mutating func follow(_ addresses: [IPAddress], peers: [IPAddress?], now: Instant) {
+    public mutating func follow(_ addresses: [IPAddress], peers: [IPAddress?], now: Instant) {
         (self.peers, peerCount) = (peers.compactMap { $0 }.sorted(), peers.count)
         for address in addresses { targets[address, default: Target()].wantedAt = now }
     }
 
     /// Records that announcements may have been missed.
-    mutating func noteOutage() {
+    public mutating func noteOutage() {
         for address in targets.keys { targets[address]?.searches = Misses() }
     }
 
     /// Records that this node serves an address, and whether it has just started it.
-    mutating func noteHeld(_ address: IPAddress, isNew: Bool, now: Instant) {
+    public mutating func noteHeld(_ address: IPAddress, isNew: Bool, now: Instant) {
         targets[address, default: Target()].wantedAt = now
         targets[address]?.searches = .final
         if isNew { release(address) }
     }
 
     /// Takes all answers that have arrived; precedes `plan` and `verdicts`.
-    mutating func receive(_ answers: [ProbeAnswer], now: Instant) {
+    public mutating func receive(_ answers: [ProbeAnswer], now: Instant) {
         for answer in answers { take(answer, now: now) }
         readAt = now
+        for host in hosts.keys {
+            // A proxy's reply has ended the search for the real holder.
+            for address in hosts[host]?.detectProxy() ?? [] { targets[address]?.searches = Misses() }
+        }
         for host in hosts.keys { hosts[host]?.settle(peers: peers, now: now) }
         for (address, target) in targets where target.isSearching && now >= target.searchedAt + Probe.timeout {
             targets[address]?.isSearching = false
@@ -70,7 +78,7 @@ struct LinkEvidence {
     }
 
     /// Begins a round, and returns its packets.
-    mutating func plan(_ wanted: [IPAddress], _ purpose: ProbePurpose, now: Instant) -> [Probe] {
+    public mutating func plan(_ wanted: [IPAddress], _ purpose: ProbePurpose, now: Instant) -> [Probe] {
         let addresses: [IPAddress] = dueAnchors(wanted, purpose, now: now).filter { !wanted.contains($0) } + wanted
         for address in addresses {
             targets[address, default: Target()].wantedAt = now
@@ -80,7 +88,7 @@ struct LinkEvidence {
         let vacant: [IPAddress] = addresses.filter { address in !hosts.values.contains { $0.mayServe(address) } }
         var probes: [Probe] = []
         let pause: Duration = min(Self.replyPause * max(1, peerCount), Self.longestReplyPause)
-        for host in hosts.values.sorted(by: { $0.askedAt < $1.askedAt }) {
+        for host in orderedHosts.sorted(by: { $0.askedAt < $1.askedAt }) {
             guard let probe: Probe = host.nextRequest(among: addresses, purpose, peers: peers, pause: pause, now: now),
                 budget.admit(purpose.priority, now: now)
             else { continue }
@@ -88,10 +96,14 @@ struct LinkEvidence {
             probes.append(probe)
         }
         probes += search(vacant, purpose, now: now)
-        return probes + echo(addresses, vacant: vacant, now: now)
+        // Routers limit the rate of ICMP errors, so the echo requests that can reveal a proxy go first.
+        let paired: [Probe] = probes.map { Probe(kind: .echo, address: $0.address, host: $0.host) }
+        let echoes: [Probe] = echo(addresses, vacant: vacant, now: now)
+        return probes + echoes.filter(paired.contains) + echoes.filter { !paired.contains($0) }
     }
 
-    func verdicts(
+    /// What the probes have shown after `since`.
+    public func verdicts(
         on addresses: [IPAddress],
         _ purpose: ProbePurpose,
         since: Instant,
@@ -119,6 +131,9 @@ struct LinkEvidence {
             && peers.allSatisfy { targets[$0]?.searches.showSilence(since: since) == true }
     }
 
+    /// A fixed order keeps simulations reproducible.
+    private var orderedHosts: [HostEvidence] { hosts.values.sorted { $0.host.lexicographicallyPrecedes($1.host) } }
+
     private func isLocated(_ address: IPAddress) -> Bool { targets[address]?.searches.isFinal == true }
 
     private mutating func take(_ answer: ProbeAnswer, now: Instant) {
@@ -127,7 +142,16 @@ struct LinkEvidence {
         var host: HostEvidence = hosts[answer.host] ?? HostEvidence(answer.host)
         switch answer.kind {
         case .echo: host.takeEcho(from: address, now: now)
+        case .timeExceeded:
+            for key in hosts.keys where key.suffix(answer.host.count) == answer.host[...] {
+                hosts[key]?.noteForwarding(of: address)
+            }
+            return
+        case .reply where host.proxies(address):
+            hosts[answer.host]?.leaveToEcho(address)
+            return
         case .announcement:
+            host.isProxy = false
             host.reopen(address, now: now)
             if now <= readAt + Self.announcementLifetime { host.confirm(address, now: now) }
             release(address)
@@ -142,7 +166,7 @@ struct LinkEvidence {
         }
         if !target.searches.isFinal { targets[address]?.searches = .final }
         if hosts[answer.host] == nil, hosts.count >= Self.mostHosts,
-            let oldest: HostEvidence = hosts.values.min(by: { $0.heardAt < $1.heardAt })
+            let oldest: HostEvidence = orderedHosts.min(by: { $0.heardAt < $1.heardAt })
         {
             for lost in targets.keys where oldest.mayServe(lost) { targets[lost]?.searches = Misses() }
             hosts[oldest.host] = nil
@@ -167,7 +191,7 @@ struct LinkEvidence {
         guard purpose == .reachability else {
             return purpose == .takeover && wanted.count(where: { !isLocated($0) }) > 1 ? peers : []
         }
-        let others: [HostEvidence] = hosts.values.filter { $0.needsAnchor && !peers.contains(where: $0.knows) }
+        let others: [HostEvidence] = orderedHosts.filter { $0.needsAnchor && !peers.contains(where: $0.knows) }
         return (peers + others.map { IPAddress.linkLocal(of: $0.host) }).filter { address in
             guard isLocated(address), let last: Instant = targets[address]?.probedAt else { return true }
             let isUnproven: Bool = hosts.values.contains { $0.mayServe(address) && $0.anchor(among: peers) == nil }
@@ -202,7 +226,7 @@ struct LinkEvidence {
     }
 
     private mutating func echo(_ addresses: [IPAddress], vacant: [IPAddress], now: Instant) -> [Probe] {
-        let known: [HostEvidence] = hosts.values.sorted { $0.heardAt > $1.heardAt }
+        let known: [HostEvidence] = orderedHosts.sorted { $0.heardAt > $1.heardAt }
         var probes: Set<Probe> = []
         for host in known {
             let due: [IPAddress] = addresses.filter(host.mayServe) + host.untried

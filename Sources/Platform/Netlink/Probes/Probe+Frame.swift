@@ -1,36 +1,9 @@
 import Primitives
+import ProbeEvidence
 
-/// The six bytes of an Ethernet address.
-public typealias HardwareAddress = [UInt8]
-
-/// One packet that asks for an address.
-struct Probe: Hashable {
-    enum Kind: Hashable {
-        /// An ICMP echo request.
-        case echo
-        /// An ARP request or neighbour solicitation from this node's address, which port security passes.
-        case request
-        /// The same, but ARP is sent from 0.0.0.0 (RFC 5227), which `rp_filter` passes and proxy ARP ignores.
-        case anonymousRequest
-
-        var alternative: Kind { self == .request ? .anonymousRequest : .request }
-    }
-
-    static let broadcast: HardwareAddress = [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF]
-    /// No host has this address (RFC 7042 §2.1.2), so only a cache answers a request that is sent to it.
-    static let decoy: HardwareAddress = [0x00, 0x00, 0x5E, 0x00, 0x53, 0xA7]
+extension Probe {
     /// The identifier and sequence number of echo requests.
     static let echoTag: [UInt8] = Array("Havn".utf8)
-    /// A later answer still counts, but the probe is a miss until then.
-    static let timeout: Duration = .milliseconds(40)
-    /// A later reply belongs to another program's request.
-    static let lifetime: Duration = .seconds(1)
-    /// After this many unanswered requests, an address stays silent without further ones.
-    static let attempts: Int = 3
-
-    let kind: Kind
-    let address: IPAddress
-    let host: HardwareAddress
 
     /// The Ethernet frame; nil for an echo request without a source.
     func frame(from source: IPAddress?, _ own: HardwareAddress) -> Announcement.Frame? {
@@ -50,7 +23,8 @@ struct Probe: Hashable {
         if address.family == .v6 {
             return Self.join([host, own, Self.icmpv6(message, from: source.bytes, to: address.bytes, hops: 1)])
         }
-        var header: [UInt8] = [0x45, 0, 0, UInt8(20 + message.count), 0, 0, 0x40, 0, 1, 1, 0, 0]
+        // So does the identification, because an ICMP error need not quote the payload.
+        var header: [UInt8] = [0x45, 0, 0, UInt8(20 + message.count), host[4], host[5], 0x40, 0, 1, 1, 0, 0]
         header += source.bytes + address.bytes
         header.replaceSubrange(10..<12, with: InternetChecksum.of(header).bigEndian.nativeBytes)
         message.replaceSubrange(2..<4, with: InternetChecksum.of(message).bigEndian.nativeBytes)
@@ -78,12 +52,4 @@ struct Probe: Hashable {
     }
 
     private static func join(_ parts: [[UInt8]]) -> Announcement.Frame { Announcement.padded(Array(parts.joined())) }
-}
-
-extension IPAddress {
-    /// The IPv6 link-local address that Linux derives by default (RFC 4291, appendix A).
-    static func linkLocal(of host: HardwareAddress) -> IPAddress {
-        let identifier: [UInt8] = [host[0] ^ 2, host[1], host[2], 0xFF, 0xFE, host[3], host[4], host[5]]
-        return IPAddress(bytes: [0xFE, 0x80, 0, 0, 0, 0, 0, 0] + identifier) ?? .unspecified
-    }
 }

@@ -1,18 +1,5 @@
 import Primitives
-
-/// A received packet that attributes an address to a host.
-struct ProbeAnswer: Hashable {
-    enum Kind: Hashable {
-        case echo
-        /// An ARP reply or a solicited advertisement, with the source of its frame.
-        case reply(sender: HardwareAddress)
-        case announcement
-    }
-
-    let kind: Kind
-    let address: IPAddress
-    let host: HardwareAddress
-}
+import ProbeEvidence
 
 extension ProbeAnswer {
     /// Parses an Ethernet frame; nil for any other packet.
@@ -22,6 +9,10 @@ extension ProbeAnswer {
         let sender: HardwareAddress = field(6, 6)
         let isICMPv4: Bool = field(12, 3) == [0x08, 0x00, 0x45] && frame[23] == 1
         let isICMPv6: Bool = field(12, 2) == [0x86, 0xDD] && frame[20] == 58 && frame.count >= 68
+        if isICMPv4, frame[34] == 11, field(66, 4) == Probe.echoTag, let address = IPAddress(bytes: field(58, 4)) {
+            self.init(kind: .timeExceeded, address: address, host: frame.count >= 76 ? field(70, 6) : field(46, 2))
+            return
+        }
         let found: (kind: Kind, address: [UInt8], host: HardwareAddress)
         if field(12, 9) == [0x08, 0x06, 0, 1, 8, 0, 6, 4, 0] {
             let isGratuitous: Bool = field(28, 4) == field(38, 4)

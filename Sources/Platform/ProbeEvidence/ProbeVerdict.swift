@@ -9,6 +9,18 @@ public enum ProbeVerdict: Hashable, Sendable {
     /// More probes are needed.
     case unknown
 
+    /// Whether another host serves the address; nil if that is undecided.
+    ///
+    /// A holder yields only to an answer.
+    public func showsRival(isHeld: Bool) -> Bool? {
+        switch self {
+        case .answered: true
+        case .silent: false
+        case .presumed: isHeld ? nil : true
+        case .unknown: nil
+        }
+    }
+
     /// The hosts that have, or presumably have, the address.
     public var hosts: Set<HardwareAddress> {
         switch self {

@@ -12,11 +12,15 @@ struct HostEvidence {
         var echoSentAt: Instant?
         var hasEchoed: Bool = false
         var awaitsEcho: Bool = false
+        /// Whether the host has tried to forward the last echo request.
+        var isForwarded: Bool = false
         /// Set by a reply that may come from a cache, until the host has been asked.
         var isHinted: Bool = false
         var misses: Misses = Misses()
 
         var hasLostEcho: Bool { hasEchoed && awaitsEcho }
+        /// Whether the host has both answered ARP for the address and forwarded it, in the same round.
+        var showsProxy: Bool { isForwarded && !hasEchoed && echoSentAt == askedAt && !awaitsReply }
     }
 
     /// An older echo reply does not save the request in a round before a takeover.
@@ -27,6 +31,8 @@ struct HostEvidence {
     private static let filterMemory: Duration = .seconds(60)
 
     let host: HardwareAddress
+    /// Whether it answers ARP for addresses that it does not have.
+    var isProxy: Bool = false
     private(set) var heardAt: Instant = .zero
     private(set) var askedAt: Instant = .zero
     private var entries: [IPAddress: Entry] = [:]
@@ -91,6 +97,25 @@ struct HostEvidence {
     }
 
     mutating func hint(_ address: IPAddress) { entries[address, default: Entry()].isHinted = true }
+
+    /// Whether the host's ARP replies for the address prove nothing.
+    func proxies(_ address: IPAddress) -> Bool {
+        isProxy && address.family == .v4 && entries[address]?.hasEchoed != true
+    }
+
+    /// Keeps an address silent until an echo reply shows that it is the proxy's own.
+    mutating func leaveToEcho(_ address: IPAddress) { entries[address] = Entry(misses: .final) }
+
+    mutating func noteForwarding(of address: IPAddress) { entries[address]?.isForwarded = true }
+
+    /// Returns the addresses that were attributed to the host, if it has just turned out to be a proxy.
+    mutating func detectProxy() -> [IPAddress] {
+        guard !isProxy, entries.values.contains(where: \.showsProxy) else { return [] }
+        isProxy = true
+        let addresses: [IPAddress] = entries.keys.filter(proxies)
+        for address in addresses { leaveToEcho(address) }
+        return addresses
+    }
 
     mutating func takeEcho(from address: IPAddress, now: Instant) {
         if entries[address]?.misses.isFinal == true { cacheTest = CacheTest() }
@@ -172,6 +197,7 @@ struct HostEvidence {
         if probe.kind == .echo {
             entries[probe.address]?.echoSentAt = now
             entries[probe.address]?.awaitsEcho = true
+            entries[probe.address]?.isForwarded = false
             return
         }
         (lastRequest, askedAt, isPending) = (probe, now, true)

@@ -1,9 +1,9 @@
-import Primitives
+public import Primitives
 
 /// Limits the ARP and NDP packets of one interface: ARP inspection disables a port at as few as 15 a second.
-struct PacketBudget {
+public struct PacketBudget: Sendable {
     /// The raw value is the number of packets in the last second at which a sender has to wait.
-    enum Priority: Int {
+    public enum Priority: Int, Sendable {
         case announcement = 10
         case takeover = 9
         case check = 7
@@ -16,12 +16,12 @@ struct PacketBudget {
     private var sent: [Instant] = []
 
     /// Counts a packet if it may be sent.
-    mutating func admit(_ priority: Priority, now: Instant) -> Bool {
+    public mutating func admit(_ priority: Priority, now: Instant) -> Bool {
         guard sent.count(where: { now - $0 <= Self.window }) < priority.rawValue else { return false }
         charge(now: now)
         return true
     }
 
     /// Counts a packet that cannot wait.
-    mutating func charge(now: Instant) { sent = sent.suffix(Priority.announcement.rawValue - 1) + [now] }
+    public mutating func charge(now: Instant) { sent = sent.suffix(Priority.announcement.rawValue - 1) + [now] }
 }
