@@ -53,10 +53,18 @@ extension ClusterSimulator {
         let (host, now): (SimulatedHost, TrueTime) = (hosts[index], now)
         host.load.probes += 1
         var answers: [ResourceName: Bool] = [:]
+        var lost: Set<ResourceName> = []
         for name in resources.map(\.name) where host.noCarrierUntil <= now {
             let isLost: Bool = lostProbes > 0 && random.hits(perMille: lostProbes)
-            if isLost { observer.owners.probeLost(of: name, on: host.id) }
+            if isLost {
+                observer.owners.probeLost(of: name, on: host.id)
+                lost.insert(name)
+            }
             answers[name] = !isLost && host.hasRival(for: name, among: hosts, at: now)
+        }
+        if options.hardware.cachesARP, !answers.isEmpty {
+            guard !host.port.prober.isWaiting(at: host.clock.local(now)) else { return }
+            answers = probeBehindCache(resources, losing: lost, from: host)
         }
         queue.insert(.tell(index, host.disk.incarnation, .addressesProbed(answers)), at: now + Self.answerTime)
     }
@@ -69,7 +77,7 @@ extension SimulatedHost {
             && hosts.contains { $0 !== self && $0.isOnNetwork(at: time) && $0.answers(for: address, at: time) }
     }
 
-    private func isOnNetwork(at time: TrueTime) -> Bool { noCarrierUntil <= time && port.serviceFrom <= time }
+    func isOnNetwork(at time: TrueTime) -> Bool { noCarrierUntil <= time && port.serviceFrom <= time }
 
     func rule(of activity: Activity) -> AddressRule { activity.address.flatMap { rules[$0] } ?? .lease }
 
@@ -96,6 +104,7 @@ extension SimulatedHost {
     /// A new agent replaces the kernel's tables, and holds only what outlasts a lease and still answers.
     func inheritAddresses(at time: TrueTime) -> [IPAddress: AddressRule] {
         let answering: [IPAddress] = active.compactMap { answers(for: $0.key, at: time) ? $0.value.address : nil }
+        port.prober = SimulatedProber()
         rules = rules.filter { answering.contains($0.key) }
         overtimeEnd = clock.local(time) + CoreTimes.toleratedPause
         return rules

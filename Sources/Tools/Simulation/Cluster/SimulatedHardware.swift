@@ -10,6 +10,8 @@ public struct SimulatedHardware: Sendable {
     public var portDelay: Duration = .zero
     /// How many of 1,000 probes of an address are lost.
     public var lostProbes: Int = 0
+    /// Whether the switch answers broadcast ARP with the hardware address of the last holder.
+    public var cachesARP: Bool = false
 
     /// Hardware without delays or losses.
     public init() {}
@@ -20,13 +22,17 @@ public struct SimulatedHardware: Sendable {
         if random.hits(perMille: 100) { bootTime = .seconds(Int.random(in: 60...180, using: &random)) }
         if random.hits(perMille: 125) { portDelay = .seconds(30) }
         if random.hits(perMille: 500) { lostProbes = Int.random(in: 10...200, using: &random) }
+        cachesARP = random.hits(perMille: 250)
     }
 }
 
-/// When the switch ports of a host begin to forward.
+/// The switch ports of a host: when they begin to forward, and what each end has learned.
 struct SwitchPorts: Sendable {
     private(set) var heartbeatsFrom: TrueTime = 0
     private(set) var serviceFrom: TrueTime = 0
+    /// The addresses that the switch's ARP cache attributes to this host.
+    var cached: Set<IPAddress> = []
+    var prober: SimulatedProber = SimulatedProber()
 
     mutating func hostBoots(at time: TrueTime, _ hardware: SimulatedHardware) {
         heartbeatsFrom = time + hardware.portDelay.nanoseconds
@@ -34,6 +40,7 @@ struct SwitchPorts: Sendable {
     }
 
     mutating func carrierReturns(at time: TrueTime, _ hardware: SimulatedHardware) {
+        prober.noteOutage()
         if hardware.portDelay > .zero { serviceFrom = time + hardware.portDelay.nanoseconds }
     }
 }
