@@ -98,6 +98,9 @@ struct FenceProofTests {
         state.fences[n2]?.request = RequestOrigin(id: Random128(high: 0, low: 1), node: n1, uid: 0)
         #expect(remedies().isEmpty, "a manual fence measures again")
         state.configuration.properties.priorityFencingDelay = 3000
+        #expect(remedies().isEmpty, "without priorities the default gap stays")
+        state.configuration.resources = [Resource(name: "db", kind: .process(.init(command: ["/bin/db"])))]
+        state.configuration.resources[0].priority = Score(1)
         #expect(remedies() == ["haven property set priority-fencing-delay=9s"])
     }
 }

@@ -26,11 +26,11 @@ struct FenceRaceTests {
         #expect(site.cluster.fences == 1)
     }
 
-    @Test(arguments: 1...3 as ClosedRange<UInt64>)
-    func `Equal random delays leave the default order in force`(seed: UInt64) throws {
+    @Test(arguments: [(1, 10_000), (2, 10_000), (3, 10_000), (1, 12_000), (2, 8000)] as [(UInt64, Milliseconds)])
+    func `Overlapping random delays leave the default order in force`(seed: UInt64, other: Milliseconds) throws {
         var site = try Site(nodes: 2, onLeader: true, seed: seed) {
             $0.hardware.powerOffTime = .seconds(8)
-            for index in 0..<2 { $0.configuration.fenceDevices[index].longestDelay = 10_000 }
+            for index in 0..<2 { $0.configuration.fenceDevices[index].longestDelay = index == 0 ? 10_000 : other }
         }
         site.isolateAll()
         #expect(try site.serves(on: site.holder, for: 35))

@@ -5,7 +5,7 @@ import ReplicatedState
 
 /// Decides how long one half of an even split lets the other half go first (RULE 4.3-a).
 ///
-/// A half that can serve precedes one that cannot. Between equals, the site's delays decide if they differ, and
+/// A half that can serve precedes one that cannot. Between equals, the site's delays decide if they can, and
 /// otherwise `HalfRank` does.
 struct FenceRace {
     /// This half's share of `priority-fencing-delay`.
@@ -39,12 +39,9 @@ struct FenceRace {
     /// The wait in addition to the grace and the site's delays.
     func wait(rank: HalfRank, canServe: Bool) -> Duration {
         guard let ownDelay, let otherDelay else { return .zero }
-        // Random delays that are alike on both sides must not use up the gap.
-        let gap: Duration =
-            ownDelay == otherDelay
-            ? FencingPlan.defaultRaceGap + .milliseconds(ownDelay.upperBound - ownDelay.lowerBound) : .zero
-        let longest: Duration =
-            gap * HalfRank.last.rawValue + .milliseconds(max(ownDelay.upperBound, otherDelay.upperBound))
+        let delays: RaceDelays = RaceDelays(ownDelay, otherDelay)
+        let gap: Duration = delays.addedGap
+        let longest: Duration = gap * HalfRank.last.rawValue + .milliseconds(delays.longest)
         return gap * rank.rawValue + (canServe ? .zero : longest + FencingPlan.defaultRaceGap)
     }
 }

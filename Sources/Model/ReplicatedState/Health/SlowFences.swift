@@ -3,6 +3,8 @@ import Primitives
 
 /// Warns of a power-off that took longer than the gap between the two halves of an even split.
 public enum SlowFences {
+    /// The lowest protocol level whose log has the times of fences.
+    public static let protocolLevel: UInt8 = 6
     /// What the suggested delay adds to the measured time, in milliseconds.
     private static let margin: Int64 = 5000
 
@@ -18,13 +20,16 @@ public enum SlowFences {
         let least: Int64 = plans.map(\.delayRange.lowerBound).min() ?? 0
         let most: Int64 = plans.map(\.delayRange.upperBound).max() ?? 0
         let priority: Int64 = state.configuration.properties.priorityFencingDelay?.count ?? 0
-        // Delays that are alike on both sides leave the default gap in force.
-        let configured: Int64 = max(Set(plans.map(\.delayRange)).count > 1 ? most - least : 0, priority)
-        let gap: Int64 = configured > 0 ? configured : FencingPlan.defaultRaceGap.milliseconds
+        let ranges: [ClosedRange<Int64>] = plans.map(\.delayRange).sorted { $0.upperBound < $1.upperBound }
+        // The priority delay separates the halves only if a resource has a priority.
+        let extra: Int64 = state.configuration.resources.contains { $0.priority?.value ?? 0 != 0 } ? priority : 0
+        let last: ClosedRange<Int64> = ranges[ranges.count - 1]
+        let delays: RaceDelays = RaceDelays(ranges[0], (last.lowerBound + extra)...(last.upperBound + extra))
+        let gap: Int64 = delays.decideOrder ? delays.spread : FencingPlan.defaultRaceGap.milliseconds
         guard slowest.time > gap else { return [] }
         let wanted: Int64 = slowest.time + margin
         var remedy: String = "haven property set priority-fencing-delay=\(seconds(wanted))s"
-        if priority == 0 {
+        if extra == 0 {
             // A delay on a device for several nodes would slow both halves alike.
             let delayed: FencingPlan? = plans.first { $0.delayRange.upperBound == most }
             if let device: FenceDevice = delayed?.levels.first?.first(where: { $0.targets.count == 1 }) {
