@@ -12,6 +12,10 @@ public struct QuorumRecorder: SimulatedApplication {
     private let isSharer: Bool
     /// Who was to be powered off, and in which start at the latest.
     private var asked: [NodeID: Incarnation] = [:]
+    private var targets: [Voter] = []
+    private var turnAt: Instant = .zero
+    /// Without a gap, nearly every split would end both halves before anything else can happen.
+    private static let raceGap: Duration = .seconds(2)
 
     /// Nothing to switch on.
     public static func powerOn(_ node: NodeID) {}
@@ -32,7 +36,7 @@ public struct QuorumRecorder: SimulatedApplication {
         log.handle(input, context: context, machine: &machine, effects: &effects)
         switch input {
         case .consensus(.fenceForQuorum(let voters)):
-            for voter in voters { powerOff(voter.node, voter.incarnation, &effects) }
+            (targets, turnAt) = (voters, context.now + Self.raceGap * context.core.halfRank.rawValue)
         case .consensus(.peer(let peer, .lost)) where context.core.decides(at: context.now) && isSharer:
             if let incarnation = context.core.peer(peer)?.incarnation, incarnation > 0 {
                 powerOff(peer, incarnation, &effects)
@@ -43,6 +47,8 @@ public struct QuorumRecorder: SimulatedApplication {
             }
         default: break
         }
+        guard context.now >= turnAt else { return }
+        for voter in exchange(&targets, with: []) { powerOff(voter.node, voter.incarnation, &effects) }
     }
 
     private mutating func powerOff(
@@ -54,8 +60,8 @@ public struct QuorumRecorder: SimulatedApplication {
         effects.powerOffs.append(node)
     }
 
-    /// Never.
-    public func nextDeadline(_ machine: Void) -> Instant? { nil }
+    /// This half's turn to fence.
+    public func nextDeadline(_ machine: Void) -> Instant? { targets.isEmpty ? nil : turnAt }
 
     /// The log's.
     public func snapshot() -> [UInt8] { log.snapshot() }

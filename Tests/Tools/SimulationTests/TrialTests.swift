@@ -59,9 +59,9 @@ struct TrialTests {
         var injected: [FaultKind: Int] = [:]
         for seed in 1...120 as ClosedRange<UInt64> where Set(injected.keys).count < FaultKind.allCases.count {
             let nodes = seed.isMultiple(of: 3) ? 2 : 3
-            let report = Trial(seed: seed, nodes: nodes, mode: .safety, seconds: 15)
-                .run()
-            injected.merge(report.injected) { $0 + $1 }
+            let trial = Trial(seed: seed, nodes: nodes, mode: .safety, seconds: 15)
+            guard trial.schedule.faults.contains(where: { injected[$0.kind] == nil }) else { continue }
+            injected.merge(trial.run().injected) { $0 + $1 }
         }
         for kind in FaultKind.allCases { #expect(injected[kind, default: 0] > 0, "\(kind)") }
     }
