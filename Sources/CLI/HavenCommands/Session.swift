@@ -103,8 +103,7 @@ public struct Session {
     /// A command must call it before it concludes from the configuration that it has nothing to do.
     @discardableResult
     func awaitPendingChanges() throws(CommandFailure) -> ConfigurationVersion? {
-        let empty: AdminRequest = .edit(.setMaintenance(nodes: [], maintenance: false), expected: nil)
-        switch try? sendWithin?(empty, Self.pendingChangesSeconds) {
+        switch try? sendWithin?(.barrier, Self.pendingChangesSeconds) {
         case .done(let version, _)?: return version
         case .failed(let failure)? where failure.kind == .timeout:
             throw CommandFailure(

@@ -43,6 +43,8 @@ public struct AgentPaths: Sendable, Hashable {
     public var leaving: String { run + "/leaving" }
     /// Tells this start of the machine from earlier ones.
     public var life: String { run + "/life" }
+    /// Exists once the node has ruled out, since it booted, that others have continued without it.
+    public var admitted: String { run + "/admitted" }
     /// The recent crashes of the agent.
     public var crashes: String { run + "/crashes" }
     /// The programs that resource agents call and that Pacemaker has elsewhere.

@@ -39,6 +39,8 @@ public enum Input: Sendable {
     case actAlone([Voter], branchID: UInt64)
     /// Starts a branch without a restart, if this is one of two voters and the other has been lost for long enough.
     case continueAlone
+    /// Starts a branch without a restart, with this first command and that many operator changes before it (RULE 4.2-f).
+    case bypass([UInt8], changes: UInt64)
     /// Whether the disk takes writes. While it does not, the node neither votes nor acknowledges nor leads.
     case storage(working: Bool)
     /// Write the vote again, so that the disk can be timed.
@@ -87,6 +89,8 @@ public struct QuorumSettings: Hashable, Sendable {
     public var isPeerServing: Bool = false
     /// Whether this node cannot serve clients, so that it continues alone later, on a branch that loses a tie.
     public var yields: Bool = false
+    /// Whether this node must not stand for election, because others may have continued without it (RULE 4.2-f).
+    public var holdsBack: Bool = false
     /// Whether this node serves clients; nil unless that decides between branches.
     public var serves: Bool?
     /// How long a lost peer may take to return before this node continues alone.

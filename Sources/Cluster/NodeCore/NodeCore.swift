@@ -58,6 +58,7 @@ public struct NodeCore: Sendable {
     var leadership: LeaderTerm = LeaderTerm(nil)
 
     var quorumFencing: QuorumFencing = QuorumFencing()
+    var coldStart: ColdStart = ColdStart()
     var absences: Absences = Absences()
     var fences: FenceRouter
     var systemUUIDs: SystemUUIDRecorder = SystemUUIDRecorder()
@@ -87,6 +88,7 @@ public struct NodeCore: Sendable {
     ///   - codec: How entries become bytes.
     ///   - level: The newest level of the protocol that it speaks: below the newest it is as an older build.
     ///   - initialLevel: The cluster's level before the first log entry; the same on every node.
+    ///   - isAdmitted: The value that an earlier agent had since the host booted.
     ///   - seed: For what must differ between nodes.
     ///   - now: The node's monotonic clock.
     public init?(
@@ -99,6 +101,7 @@ public struct NodeCore: Sendable {
         codec: CommandCodec,
         level: UInt8 = ProtocolLevel.newest,
         initialLevel: UInt8? = nil,
+        isAdmitted: Bool = false,
         seed: UInt64,
         now: Instant
     ) {
@@ -140,6 +143,8 @@ public struct NodeCore: Sendable {
         self.contacts = ContactDiscovery(own: id, contacts: contacts, now: now)
         fences = FenceRouter(own: id)
         quorumFencing.restoreConfirmations(from: durable)
+        coldStart.isAdmitted = isAdmitted
+        coldStart.restore(durable, codec: codec)
     }
 
     /// Begins: the executor learns what to look for.
@@ -157,6 +162,7 @@ public struct NodeCore: Sendable {
         if retainsAddresses { addresses.start(state, inheriting: inherited, now: now, into: &effects) }
         updateOwnStatus(now: now, into: &effects)
         updateQuorumSettings(now: now, into: &effects)
+        reviewColdStart(now: now, into: &effects)
         applyGraceTimes(now: now, into: &effects)
         updateAbsences(now: now)
         executor.fenceHosts = state.fenceHosts
@@ -265,6 +271,7 @@ public struct NodeCore: Sendable {
     private mutating func tick(now: Instant, into effects: inout [NodeEffect]) {
         if let deadline = consensus.nextDeadline, deadline <= now { step(.tick, now: now, into: &effects) }
         favorServingNode(now: now, into: &effects)
+        reviewColdStart(now: now, into: &effects)
         if let deadline = disk.deadline, deadline <= now {
             if disk.check(isOutpaced: consensus.isOutpaced, now: now) { step(.testWrite, now: now, into: &effects) }
             diskChanged(from: nil, now: now, into: &effects)

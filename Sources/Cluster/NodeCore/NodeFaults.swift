@@ -31,6 +31,8 @@ package struct NodeFaults: Hashable, Sendable {
     @Planted package var neverYield: Bool
     /// The kernel serves claimed addresses without a time limit.
     @Planted package var claimForever: Bool
+    /// A minority that has booted trusts its voter set.
+    @Planted package var leadAfterBoot: Bool
 
     /// All off.
     package init() {}

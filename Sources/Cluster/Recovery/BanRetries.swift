@@ -68,8 +68,8 @@ struct BanRetries: Sendable {
         due = due.filter { bans[$0.key] != nil }
         for (subject, list) in bans {
             let backOff: Duration = RecoveryLimits.pause(
-                CoreTimes.banRetryInterval,
-                longest: CoreTimes.longestBanRetryInterval,
+                CoreTimes.retryPause,
+                longest: CoreTimes.longestRetryPause,
                 repetition: retries[subject] ?? 0
             )
             let time: Instant = due[subject] ?? round.now + backOff

@@ -71,8 +71,8 @@ struct FenceCoordinator: Sendable {
         if let failure {
             attempt.result = .failed(String(failure.prefix(RecoveryLimits.longestReason)))
             let pause: Duration = RecoveryLimits.pause(
-                CoreTimes.fencePause,
-                longest: CoreTimes.longestFencePause,
+                CoreTimes.retryPause,
+                longest: CoreTimes.longestRetryPause,
                 repetition: attempt.failures
             )
             attempt.failures += 1
@@ -290,11 +290,11 @@ struct FenceCoordinator: Sendable {
     }
 
     private mutating func stepDown(because resource: ResourceName?, _ round: inout Round) {
-        if let steppedDownAt, round.now < steppedDownAt + CoreTimes.stepDownInterval {
-            return round.wake(at: steppedDownAt + CoreTimes.stepDownInterval)
+        if let steppedDownAt, round.now < steppedDownAt + CoreTimes.relocationPause {
+            return round.wake(at: steppedDownAt + CoreTimes.relocationPause)
         }
         steppedDownAt = round.now
-        round.wake(at: round.now + CoreTimes.stepDownInterval)
+        round.wake(at: round.now + CoreTimes.relocationPause)
         round.effects.append(.stepDown(.mustBeFenced(because: resource)))
     }
 }

@@ -90,7 +90,7 @@ public struct HostListWatch: Sendable {
         entry.failures = hosts.failure == nil ? 0 : entry.failures + 1
         let longest: Duration = max(interval, CoreTimes.longestDeviceCheckPause)
         let backOff: Duration = RecoveryLimits.pause(
-            CoreTimes.hostListRetry,
+            CoreTimes.retryPause,
             longest: longest,
             repetition: entry.failures - 1
         )

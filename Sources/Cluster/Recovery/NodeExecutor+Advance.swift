@@ -279,6 +279,7 @@ extension NodeExecutor {
     /// an assignment that was decided before.
     private func mayStart(_ name: ResourceName) -> Bool {
         guard lease.isHeld, probed, !leaving, let sheet, version >= sheet.version, let graph else { return false }
+        if addressesInUse.contains(name) { return false }
         return !isObstructed(name) && !isHeld(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)
     }
 

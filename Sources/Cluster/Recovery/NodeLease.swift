@@ -85,7 +85,7 @@ struct NodeLease: Sendable {
         let end: Instant = min(now, grant?.until ?? now)
         (grant, endedAt) = (nil, end)
         // The guard has killed the resources by now. A crashed database can be recovered, but its plain stop fails.
-        rejoinDeadline = now > end + times.noQuorumTimeout + CoreTimes.guardTime ? now + CoreTimes.rejoinTime : nil
+        rejoinDeadline = now > end + times.noQuorumTimeout + CoreTimes.guardTime ? now + CoreTimes.quorumWait : nil
         retainedUntil = mayRetain && now < end + retention ? end + retention : nil
         return end
     }

@@ -12,6 +12,7 @@ struct Proposals {
     enum Key: Hashable {
         case announce(NodeID)
         case left(NodeID)
+        case bypassEnded(NodeID)
         case release(ResourceName, Epoch)
         case assign(ResourceName)
         case fenceOrdered(NodeID)

@@ -79,6 +79,6 @@ extension RecoveryLimits {
     fileprivate static func repetition(of sheet: OrderSheet, seen: UInt64) -> Duration {
         if seen == sheet.answers { return CoreTimes.sheetInterval }
         // The first sheet of a leader is refused by every node that it had not heard a report of.
-        return sheet.answers == 0 ? .zero : CoreTimes.shortestSheetInterval
+        return sheet.answers == 0 ? .zero : CoreTimes.timerResolution
     }
 }

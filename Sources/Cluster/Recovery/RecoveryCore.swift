@@ -192,6 +192,7 @@ public struct RecoveryCore: Sendable {
             notifier.tell(cloneOutlooks(round), &round)
             endMoves(&round)
             endLeaves(&round)
+            endBypasses(&round)
         }
         decideOrders(&round)
         decideLeases(&round)

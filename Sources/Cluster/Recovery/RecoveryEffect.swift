@@ -66,7 +66,8 @@ extension RecoveryNotice {
             .waitsForAdoption:
             return false
         case .multipleActive, .waitsForFence, .needsFenceDevice, .needsConfirmation, .waitsForLease, .stopFailed,
-            .probeFailed, .strays, .pausesAfterFailure, .leftAfterFailure, .leftRunning, .managedElsewhere, .mayBeKept:
+            .probeFailed, .strays, .pausesAfterFailure, .leftAfterFailure, .leftRunning, .managedElsewhere, .mayBeKept,
+            .mayBeStale:
             return true
         }
     }
@@ -84,6 +85,8 @@ public enum BlockReason: Hashable, Sendable {
     case waitsForLease(NodeID)
     /// A lost node may keep its lease with pledges, such as those of voters that left; only its death ends the wait.
     case mayBeKept(NodeID)
+    /// The majority has continued without that node, which may have newer data.
+    case mayBeStale(NodeID)
     /// It is being stopped there first.
     case waitsForStop(NodeID)
     /// Its stop there waits for requests in flight.

@@ -116,7 +116,7 @@ extension ResourceCell {
         if failedStops == 0 { fail(reason, remainingResponse) }
         let pause: Duration = RecoveryLimits.pause(
             CoreTimes.stopPause,
-            longest: CoreTimes.longestStopPause,
+            longest: CoreTimes.longestRetryPause,
             repetition: failedStops
         )
         failedStops += 1
@@ -138,7 +138,7 @@ extension ResourceCell {
         guard repetition > 1 else { return .zero }
         return RecoveryLimits.pause(
             CoreTimes.restartPause,
-            longest: CoreTimes.longestRestartPause,
+            longest: CoreTimes.longestStartPause,
             repetition: repetition - 2
         )
     }

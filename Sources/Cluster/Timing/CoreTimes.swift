@@ -3,6 +3,15 @@
 /// Times that follow from the configuration are in `ConsensusTiming` and `GraceTimes`. `CoreTimesTests` checks the
 /// inequalities between all of them, for every profile.
 public enum CoreTimes {
+    // MARK: Back-offs
+
+    /// The first pause after a failed fence, a failed query of a device, or a ban from every node; it doubles.
+    public static let retryPause: Duration = .seconds(5)
+    /// The longest such pause, also after a failed stop.
+    public static let longestRetryPause: Duration = .seconds(60)
+    /// The longest pause before a failed start or a restart in place.
+    public static let longestStartPause: Duration = .seconds(30)
+
     // MARK: Consensus
 
     /// The longest sync of a disk that elections allow for.
@@ -17,7 +26,7 @@ public enum CoreTimes {
     ///
     /// It is longer than a starting agent needs to hear a peer, and shorter than a deaf node waits to fence a leader.
     public static let deafnessBeforeFence: Duration = .milliseconds(1500)
-    /// The pause between two transfers of leadership to a node that reaches more voters.
+    /// The pause between two transfers of leadership for more reach, or for a fence of the leader.
     public static let relocationPause: Duration = .seconds(5)
     /// The longest back-off before an append is sent again.
     public static let longestAppendRetry: Duration = .seconds(1)
@@ -54,14 +63,10 @@ public enum CoreTimes {
     public static let killTimeout: Duration = .seconds(5)
     /// The pause before the second restart in place; the first has none, later ones double.
     public static let restartPause: Duration = .milliseconds(500)
-    /// The longest such pause.
-    public static let longestRestartPause: Duration = .seconds(30)
     /// After running that long, the next restart is a first one again.
     public static let stableTime: Duration = .seconds(600)
     /// The pause before a failed stop is repeated; doubles.
     public static let stopPause: Duration = .seconds(10)
-    /// The longest such pause.
-    public static let longestStopPause: Duration = .seconds(60)
 
     // MARK: FenceGrace
 
@@ -86,11 +91,6 @@ public enum CoreTimes {
     /// How long a flapping node must then stay healthy.
     public static let flapSteadyTime: Duration = .seconds(30)
 
-    // MARK: HostListWatch
-
-    /// The back-off after the first failure.
-    public static let hostListRetry: Duration = .seconds(5)
-
     // MARK: NodeExecutor
 
     /// How long a suspended address keeps its state, so that the election of a leader runs no notify script.
@@ -100,8 +100,6 @@ public enum CoreTimes {
 
     /// How long the guard may need to act for a stalled agent.
     public static let guardTime: Duration = .milliseconds(500)
-    /// How long an agent that has stalled past the timeout of `no-quorum-policy` gets to find a quorum.
-    public static let rejoinTime: Duration = .seconds(3)
 
     // MARK: ObstacleDamper
 
@@ -134,18 +132,10 @@ public enum CoreTimes {
     public static let overdueProposalInterval: Duration = .milliseconds(250)
     /// The time between repetitions of a sheet that has not been answered.
     public static let sheetInterval: Duration = .milliseconds(200)
-    /// The shortest time between two copies of one sheet, however many reports arrive.
-    public static let shortestSheetInterval: Duration = .milliseconds(10)
     /// Longer than the longest lease of any profile, on any clock.
     public static let longestLease: Duration = .seconds(3)
     /// The pause before a failed start is repeated on the same node; doubled with each failure.
     public static let startPause: Duration = .seconds(1)
-    /// The longest such pause.
-    public static let longestStartPause: Duration = .seconds(30)
-    /// The back-off before a resource that is banned from every node is retried; doubled with each retry.
-    public static let banRetryInterval: Duration = .seconds(5)
-    /// The longest such back-off.
-    public static let longestBanRetryInterval: Duration = .seconds(60)
     /// How long a restarted agent may take to probe the resources that it could adopt.
     public static let adoptionTimeout: Duration = .seconds(20)
     /// How long `--now` waits for the change that it belongs to.
@@ -157,12 +147,6 @@ public enum CoreTimes {
     public static let heardElsewherePatience: Duration = .seconds(7)
     /// How long the kernel answers beyond the lease for an address with the rule `silence`.
     public static let toleratedPause: Duration = .milliseconds(3200)
-    /// The pause before a failed fence is repeated; doubled with each failure.
-    public static let fencePause: Duration = .seconds(5)
-    /// The longest such pause.
-    public static let longestFencePause: Duration = .seconds(60)
-    /// The time between two wishes to hand leadership over.
-    public static let stepDownInterval: Duration = .seconds(5)
     /// The longest interval between evaluations of date rules, because the clock may have been set.
     public static let dateInterval: Duration = .seconds(60)
 
@@ -192,7 +176,7 @@ public enum CoreTimes {
     public static let probeLifetime: Duration = .milliseconds(400)
     /// A node that gets no results for this long could not yield, and ends its claims.
     public static let longestBlindness: Duration = toleratedPause + probeLifetime * 2
-    /// How long voters that hear each other get to form a quorum, and a starting node to hear the others.
+    /// How long voters that hear each other get to form a quorum, and a started or stalled agent to find it.
     public static let quorumWait: Duration = .seconds(3)
 
     // MARK: FenceTask
@@ -216,6 +200,11 @@ public enum CoreTimes {
     /// A node that is off later is off on purpose.
     public static let powerOnTimeout: Duration = .seconds(120)
 
+    // MARK: ColdStart
+
+    /// How long a majority waits for a node that its fence has rebooted.
+    public static let bootWait: Duration = .seconds(120)
+
     // MARK: QuorumFencing
 
     /// How often a half checks that all of its members have answered again.
@@ -230,11 +219,11 @@ public enum CoreTimes {
 
     // MARK: DiskWatch
 
-    /// How long a write may take; longer than `ConsensusLimits.slowestSync`.
+    /// How long a write may take; longer than `slowestSync`.
     public static let diskTimeout: Duration = .seconds(3)
     /// How often a write in progress is checked.
     public static let diskCheckInterval: Duration = .milliseconds(500)
-    /// Two such writes in a row are reported, or one that takes `checkInterval`.
+    /// Two such writes in a row are reported, or one that takes `diskCheckInterval`.
     public static let slowWrite: Duration = .milliseconds(100)
     /// When a test write follows a slow one on an idle node; the pause doubles while the disk stays slow.
     public static let diskRetestPauses: ClosedRange<Duration> = .seconds(5) ... .seconds(600)

@@ -69,6 +69,8 @@ public struct RequestDesk {
     private(set) var coordinator: RequestCoordinator<Pending, AdminResponse>
     private let newSecret: SecretGenerator
     private var actions: [Action] = []
+    /// Whether a change from this node has timed out since the last one that succeeded.
+    private var hasUnknownOutcome: Bool = false
 
     /// Makes the handler of a node.
     public init(id: NodeID, newSecret: @escaping SecretGenerator) {
@@ -90,6 +92,12 @@ public struct RequestDesk {
     ) -> [Action] {
         let declaration: RequestDeclaration = request.declaration
         precondition(declaration.route == .leader, "not a request for the leader")
+        if request == .barrier, origin == .here, !core.consensus.isQuorate, !hasUnknownOutcome,
+            !coordinator.pending.contains(where: { $0.work.request.isOperatorChange }), !core.holdsUndecidedEdit
+        {
+            // A command that finds nothing to do needs no quorum.
+            return [.respond(id, .done(version: core.state.version, notes: []), to: origin)]
+        }
         let new: Pending = Pending(id: id, request: request, uid: uid, origin: origin)
         // A query waits for an election, because this node's own state may be old, above all just after its start.
         let election: Duration = core.isLastOfPair ? .zero : core.consensus.timing.electionTimeout * 2
@@ -109,7 +117,9 @@ public struct RequestDesk {
 
     /// Takes the leader's response to a forwarded request.
     public mutating func takeAnswer(_ id: Random128, _ response: AdminResponse) -> [Action] {
-        coordinator.remove(id)?.origin == .here ? [.respond(id, response, to: .here)] : []
+        guard let request: Pending = coordinator.remove(id), request.origin == .here else { return [] }
+        noteOutcome(of: request, response)
+        return [.respond(id, response, to: .here)]
     }
 
     /// Takes the outcome of a proposed change.
@@ -231,6 +241,9 @@ public struct RequestDesk {
         } catch {
             return respond(request, .failed(error.failure))
         }
+        if plan.changes.contains(where: core.wouldStrandClaim) {
+            return retry(&request, at: now + core.consensus.timing.heartbeatInterval / 2)
+        }
         request.notes = plan.notes
         if plan.changes.isEmpty { return confirmUnchanged(&request, core: core, now: now) }
         coordinator.proposed(request.id)
@@ -335,12 +348,37 @@ public struct RequestDesk {
     private mutating func respond(_ request: Pending, _ response: AdminResponse) {
         coordinator.remove(request.id)
         if request.origin != .here { coordinator.remember(response, for: request.id) }
+        noteOutcome(of: request, response)
         actions.append(.respond(request.id, response, to: request.origin))
+    }
+
+    private mutating func noteOutcome(of request: Pending, _ response: AdminResponse) {
+        guard request.request.isOperatorChange else { return }
+        if case .done = response { hasUnknownOutcome = false }
+        if case .failed(let failure) = response, failure.kind == .timeout { hasUnknownOutcome = true }
     }
 
     private mutating func takeActions() -> [Action] {
         defer { actions = [] }
         return actions
+    }
+}
+
+extension NodeCore {
+    /// Whether a change would unmanage or delete an address that this leader has claimed and not adopted yet.
+    ///
+    /// It would stay assigned to the lost holder, and go down when the claim ends.
+    fileprivate func wouldStrandClaim(_ change: Change) -> Bool {
+        guard case .configure(_, let wanted) = change else { return false }
+        return claimedAddresses.contains { address in
+            func isManaged(in configuration: ClusterConfiguration) -> Bool {
+                configuration.resource(named: address) != nil
+                    && [id, state.assignments[address]?.node ?? id].allSatisfy {
+                        configuration.isManaged(address, on: $0)
+                    }
+            }
+            return isManaged(in: state.configuration) && !isManaged(in: wanted)
+        }
     }
 }
 

@@ -58,6 +58,8 @@ extension ClusterState {
             cancelFence(of: node, incarnation, reason: reason, at: command.proposedAt)
         case .policyAcknowledged(let known): if formerPolicy?.version == known { formerPolicy = nil }
         case .addressRecords(let records): update(records)
+        case .bypass(let nodes): beginBypass(of: nodes)
+        case .bypassEnded(let node): endBypass { $0 == node }
         case .stopAll: stopped = incarnations
         case .stopAllEnded: stopped = nil
         case .stopAllLeavingResources: stopAllLeavingResources()
@@ -169,6 +171,7 @@ extension ClusterState {
         watchdogs = watchdogs?.filter { nodes.contains($0.key) }
         addresses = addresses?.filter { nodes.contains($0.key) }
         forgetAttributes(except: nodes)
+        endBypass { !nodes.contains($0) }
         // A node that could be taken out is proven dead otherwise, and nobody looks after its fence any more.
         fences = fences.filter { nodes.contains($0.key) || $0.value.isOver }
     }

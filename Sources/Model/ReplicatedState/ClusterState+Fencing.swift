@@ -40,7 +40,10 @@ extension ClusterState {
         let hadResources: Bool =
             incarnations[node] == incarnation && probes?.leftRunning.removeValue(forKey: node) != nil
         if isProvenDead(node, incarnation), !hadResources {
-            return .refused("\(known.name) is already known to be off")
+            guard bypassed?.contains(node) == true else { return .refused("\(known.name) is already known to be off") }
+            // The operator accepts the loss of its data.
+            endBypass { $0 == node }
+            return .applied(version)
         }
         open(FenceRecord(confirming: incarnation, by: command), of: node)
         withdrawAll(from: node, upTo: incarnation)

@@ -84,6 +84,8 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var formerPolicy: FormerPolicy?
     /// The virtual IPs, by name, that their holders may serve without a lease until a fence; nil for none.
     public var fencedAddresses: [ResourceName]?
+    /// The nodes that a majority has continued without, until they return; nil for none.
+    public var bypassed: [NodeID]?
     /// The requested probes; nil before the first.
     public var probes: ProbeLedger?
 

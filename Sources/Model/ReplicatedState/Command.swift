@@ -128,6 +128,10 @@ public enum Change: Hashable, Codable, Sendable {
     case policyAcknowledged(ConfigurationVersion)
     /// Updates what holders of virtual IPs may be relying on.
     case addressRecords(AddressRecords)
+    /// Begins the branch of a majority that has fenced these nodes.
+    case bypass([NodeID])
+    /// Records that such a node has returned with its data.
+    case bypassEnded(NodeID)
     /// Probes these resources, or (nil) all, again on every node.
     case refresh([ResourceName]?)
     /// Assigns units to the nodes on which probes found them, if the configuration still has that version.
@@ -158,6 +162,7 @@ extension Change {
     public var level: UInt8 {
         switch self {
         case .addressRecords: AddressRecords.protocolLevel
+        case .bypass, .bypassEnded: ClusterState.bypassLevel
         case .liveReading: LiveReading.protocolLevel
         case .systemUUIDs: 5
         case .fenceCancelled, .policyAcknowledged, .refresh, .adoptFound, .stopAllLeavingResources: 4

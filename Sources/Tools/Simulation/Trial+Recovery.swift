@@ -30,7 +30,13 @@ extension Trial {
         try waitUntilAllRuns(without: [], "L3", &simulator)
         try simulator.expectIdleRates()
         try checkManualActions(&simulator)
-        try KeepingCheck(simulator)?.run(&simulator)
+        guard let powerCut: PowerCutCheck = PowerCutCheck(simulator) else {
+            try KeepingCheck(simulator)?.run(&simulator)
+            return
+        }
+        try powerCut.run(&simulator)
+        simulator.endFaultsForAll()
+        try waitUntilAllRuns(without: [], "L3", &simulator)
     }
 
     /// A transfer of leadership waits for its retry after a loss, and between two voters for the leader's watch for flaps.
@@ -164,10 +170,22 @@ extension ClusterSimulator {
                 return held * 2 > set.count
                     && members.allSatisfy { isListed($0) || (held + (core.contains($0) ? 1 : 0)) * 2 > set.count + 1 }
             }
-            if isEnough, !core.isDisjoint(with: workers) { break }
+            if isEnough, !core.isDisjoint(with: workers), isAdmissible(core, configurations) { break }
             core.insert(node)
         }
         return guides(of: core)
+    }
+
+    /// A node that boots needs half of the configured voters, however far the voter set has shrunk (RULE 4.2-f).
+    private func isAdmissible(_ core: Set<NodeID>, _ configurations: [ClusterConfiguration]) -> Bool {
+        let own: [SimulatedHost] = hosts.filter { core.contains($0.id) }
+        if !observer.isFencing { return true }
+        if controllersRestAt <= now, own.allSatisfy({ $0.agent?.core.isAdmitted == true && $0.holdsLease(at: now) }) {
+            return true
+        }
+        return (configurations + own.compactMap(\.known)).allSatisfy { known in
+            known.voters.count { core.contains($0.id) && knowsItsPast($0.id) } * 2 >= known.voters.count
+        }
     }
 
     /// Whom else nodes know that nobody of these can tell who came while they were away.

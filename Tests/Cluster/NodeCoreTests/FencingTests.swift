@@ -39,7 +39,7 @@ struct QuorumFencingTests {
         #expect(half.checked(1, failure: "no answer") == [])
         #expect(half.fencing.failure == "no answer")
         #expect(half.attempt(at: at(0)) == [])
-        #expect(half.attempt(at: at(0) + CoreTimes.fencePause) == [.check(2, [n2, n3])])
+        #expect(half.attempt(at: at(0) + CoreTimes.retryPause) == [.check(2, [n2, n3])])
         #expect(half.checked(1) == [])
         let targets = half.fencing.targets
         #expect(half.checked(2) == targets)
@@ -90,7 +90,7 @@ struct QuorumFencingTests {
         )
         #expect(half.fencing.deadline == nil)
         #expect(effects { half.fencing.fenceEnded(of: n3, failure: nil, now: at(1), into: &$0) } == [])
-        #expect(half.fencing.deadline == at(1) + CoreTimes.fencePause)
+        #expect(half.fencing.deadline == at(1) + CoreTimes.retryPause)
     }
 
     @Test(arguments: [false, true])
@@ -101,11 +101,11 @@ struct QuorumFencingTests {
         } else {
             half.configuration.fenceDevices = []
         }
-        var (now, pause, seen) = (at(0), CoreTimes.fencePause, [Seen]())
+        var (now, pause, seen) = (at(0), CoreTimes.retryPause, [Seen]())
         for _ in 1...12 {
             seen += half.attempt(at: now)
             #expect(half.fencing.deadline == now + pause)
-            (now, pause) = (now + pause, min(pause * 2, CoreTimes.longestFencePause))
+            (now, pause) = (now + pause, min(pause * 2, CoreTimes.longestRetryPause))
         }
         #expect(seen == [.event(.quorumFencingFails(try #require(half.fencing.failure)))])
     }

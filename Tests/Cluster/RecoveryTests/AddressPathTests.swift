@@ -25,6 +25,19 @@ struct AddressPathTests {
     }
 
     @Test
+    func `An address does not start while another resource may still have it`() {
+        var configuration = ClusterConfiguration(name: "test", nodes: [Node(id: NodeID(1), name: "n1", addresses: [])])
+        configuration.resources = [Clusters.address("vip")]
+        var script = ExecutorScript(configuration)
+        script.lease(for: 5000)
+        script.give(.addresses(AddressRules(), inUse: ["vip"]))
+        script.order(["vip": 1], 1)
+        #expect(script.pending.isEmpty)
+        script.give(.addresses(AddressRules(), inUse: []))
+        #expect(script.pending == ["start vip"])
+    }
+
+    @Test
     func `A virtual IP and what it waits for overtake unrelated starts and stops`() {
         var script = stopping(others: 60)
         for step in ["stop web", "stop vip", "stop base"] {

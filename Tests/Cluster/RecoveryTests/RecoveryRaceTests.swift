@@ -36,7 +36,7 @@ struct RecoveryRaceTests {
         script.give(.fenceResult(node: node, incarnation: 1, failure: "no answer"))
         script.commit()
         script.alive(2)
-        script.wait(CoreTimes.fencePause.milliseconds)
+        script.wait(CoreTimes.retryPause.milliseconds)
         script.lost(2)
         #expect(script.state.fences[node]?.outcome == .failed("no answer") && script.proposed.isEmpty)
         script.wait(5000)

@@ -55,6 +55,19 @@ struct PairBranchTests {
         #expect(site.marker(on: dead) == 1 && site.isReunited)
     }
 
+    @Test(arguments: [true, false])
+    func `The survivor keeps a claimed address through its first change`(renames: Bool) throws {
+        var site = try keepalived()
+        let last = site.others[0]
+        site.cluster.powerOff(site.holder)
+        try site.run(10)
+        var wanted = try #require(site.core(of: last)?.state.configuration)
+        if renames { wanted.resources[0].name = "new" } else { wanted.properties.maintenanceMode = true }
+        try #require(try site.outcome(of: .edit(.replaceAll(wanted), expected: nil), on: last) == nil)
+        try site.run(15)
+        #expect(site.cluster.answering(for: renames ? "new" : "vip") == [last])
+    }
+
     @Test
     func `A change that was on its way when the peer died succeeds`() throws {
         var site = try keepalived()

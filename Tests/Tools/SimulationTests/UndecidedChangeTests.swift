@@ -36,6 +36,18 @@ struct UndecidedChangeTests {
         #expect(try site.edit(1, on: site.holder) == .noQuorum)
     }
 
+    @Test(arguments: [true, false], [true, false])
+    func `A command with nothing to do needs no quorum, unless a change is undecided`(
+        edits: Bool,
+        onLeader: Bool
+    ) throws {
+        var site = try site()
+        let node = onLeader ? site.holder : site.others[0]
+        site.isolateAll()
+        if edits { try #require(try site.edit(2, on: node) == .timeout) } else { try site.run(2) }
+        #expect(try site.outcome(of: .barrier, on: node) == (edits ? .noQuorum : nil))
+    }
+
     @Test(arguments: [false, true])
     func `An edit that waited for a quorum undoes the undecided one before it`(isPlanted: Bool) throws {
         var site = try site(isPlanted: isPlanted)
@@ -83,8 +95,12 @@ extension Site {
 
     /// Waits for the response; nil means success.
     mutating func edit(_ value: Int, on node: NodeID) throws -> AdminFailure.Kind? {
+        try outcome(of: .edit(.setAttributes(node: "n1", ["marker": "\(value)"]), expected: nil), on: node)
+    }
+
+    mutating func outcome(of request: AdminRequest, on node: NodeID) throws -> AdminFailure.Kind? {
         let before: Int = cluster.observer.responses
-        submit(value, on: node)
+        SimulatedRequests.submit(request, Int(node.rawValue) - 1, &cluster)
         let isAnswered: Bool = try cluster.run(for: .seconds(21)) { $0.observer.responses > before }
         try #require(isAnswered)
         return if case .failed(let failure)? = cluster.observer.lastResponse { failure.kind } else { nil }

@@ -32,7 +32,7 @@ enum QuorumText {
         if view.isLastOfPair == true {
             lines.append("This node serves alone (last-node-serves); with the next change it becomes the only voter.")
         } else if !view.isQuorate {
-            lines += why(view)
+            lines += coldStart(view) ?? why(view)
         }
         return TerminalText.joined(lines)
     }
@@ -52,6 +52,22 @@ enum QuorumText {
             node.isOffline ? node.lastHeard.map { ", last heard \(TimeText.duration($0)) ago" } ?? "" : ""
         if let role = node.role, !role.votes { return "\(state)\(heard), no vote (role \(role.rawValue))" }
         return "\(state)\(heard), no vote \(node.state == .online ? "yet" : "until it joins")"
+    }
+
+    /// The wait of a cluster whose voter set shrank before its nodes went down; nil if it has another cause.
+    private static func coldStart(_ view: QuorumView) -> [String]? {
+        guard let absent: [NodeName] = view.bypassing ?? view.mayHaveContinued else { return nil }
+        let names: String = absent.joined(separator: ", ")
+        let cause: String =
+            view.bypassing == nil
+            ? "This node has booted, and others may have continued without it. It waits until it hears them, or their "
+                + "BMCs read off: \(names)"
+            : "The nodes that stopped last are missing. Unless they return, this majority fences them and continues: "
+                + names
+        let failure: [String] = view.fencingFailure.map { ["They cannot be fenced: \($0)"] } ?? []
+        return [cause] + failure + [
+            "If they are permanently lost: haven quorum unblock \(absent.joined(separator: " "))"
+        ]
     }
 
     /// Why there is no quorum, and what would restore it.

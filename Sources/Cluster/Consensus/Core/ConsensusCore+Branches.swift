@@ -17,7 +17,7 @@ extension ConsensusCore {
         if isMeeting { return .meeting }
         if isNewcomer || !takesPart { return .unfit }
         let others: [NodeID] = votingNodes.nodes.filter { $0 != id }
-        if others.isEmpty { return .alone }
+        if others.isEmpty, !settings.holdsBack { return .alone }
         for node in others {
             guard let peer: PeerRecord = records.first(where: { $0.id == node }), case .alive = peer.state else {
                 let listed: [Voter] = quorum.sets.flatMap(\.voters).filter { $0.node == node }
@@ -63,6 +63,18 @@ extension ConsensusCore {
         switchInPlace()
     }
 
+    /// A majority of the configured voters continues without the voters that it has fenced.
+    mutating func bypass(with command: [UInt8], changes: UInt64) {
+        guard attendance.isCoordinator else { return }
+        // After a boot the applied state lags, and a peer must not seem to have changes that this log lacks.
+        own.changes = max(changes, claimedChanges)
+        beginBranch(random.next(), [])
+        switchInPlace()
+        let entry: LogEntry = LogEntry(index: log.last.index + 1, term: currentTerm, payload: .command(command))
+        outbox.writes.replaceLog(from: entry.index, with: [entry])
+        own.firstEntry = entry
+    }
+
     /// Whether this is one of two voters, has lost the other, and could start a branch or is writing one.
     public var isLeftAlone: Bool { own.nextVoters != nil || isOneOfTwo && peerLostSince != nil }
 
@@ -76,6 +88,7 @@ extension ConsensusCore {
             return emit(.beginsAnew)
         }
         (branch, history) = (mark, VoterHistory(base: voters, committed: 0, log: [], snapshot: voters.index))
+        if let entry: LogEntry = own.firstEntry.take() { log.append(entry) }
         // The other branch does not ask this one before it serves, so there are no pledges to wait out.
         quorum.sets = history.active
         emit(.branchBegan)

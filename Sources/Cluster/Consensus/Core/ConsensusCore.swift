@@ -185,6 +185,7 @@ public struct ConsensusCore: Sendable {
             own.gaveWay = gaveWay.suffix(ConsensusLimits.branchesGone)
         case .actAlone(let confirmed, let branchID): actAlone(confirmed, branchID: branchID)
         case .continueAlone: continueAlone()
+        case .bypass(let command, let changes): bypass(with: command, changes: changes)
         case .storage(let working): setStorage(working: working)
         case .testWrite: if takesPart { saveVote() }
         case .leaving: startLeaving()
@@ -241,7 +242,9 @@ public struct ConsensusCore: Sendable {
     /// Whether it takes part and its own vote may count.
     ///
     /// A node that an entry takes out of the set may be needed until that entry is committed (Raft thesis §4.2.2).
-    var mayStand: Bool { takesPart && !abstains && own.leaveBy == nil && votingNodes.contains(id) }
+    var mayStand: Bool {
+        takesPart && !abstains && own.leaveBy == nil && votingNodes.contains(id) && !settings.holdsBack
+    }
 }
 
 /// What the shell said of its own node.
@@ -263,6 +266,8 @@ struct OwnStatus: Sendable {
     var branchLeft: BranchMark?
     /// The voters of that branch, while this node writes it in order to continue without a restart.
     var nextVoters: ListedVoters?
+    /// The entry that is written with that branch, and must not be seen in the old one.
+    var firstEntry: LogEntry?
     var service: ServiceRecord = ServiceRecord()
     var denied = NodeSet()
     var storageWorks = true

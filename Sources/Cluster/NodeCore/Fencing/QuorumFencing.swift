@@ -193,7 +193,7 @@ struct QuorumFencing: Sendable {
         if case .checking = phase { phase = .idle }
         if reason != lastFailure { effects.append(.event(.quorumFencingFails(reason))) }
         lastFailure = reason
-        retryAt = now + min(CoreTimes.longestFencePause, CoreTimes.fencePause * (1 << min(failures, 8)))
+        retryAt = now + min(CoreTimes.longestRetryPause, CoreTimes.retryPause * (1 << min(failures, 8)))
         failures += 1
     }
 }

@@ -9,6 +9,24 @@ extension NodeCore {
             && !claims.usesStoredState
     }
 
+    /// How many entries `holdsUndecidedEdit` decodes; a leader appends few after it has lost its quorum.
+    private static let undecidedTail: LogIndex = 32
+
+    /// Whether the log ends with a change of the configuration that this node has not applied.
+    public var holdsUndecidedEdit: Bool {
+        var log: ConsensusCore = consensus
+        let count: LogIndex = min(log.lastIndex - min(appliedIndex, log.lastIndex), Self.undecidedTail)
+        return (0..<count).contains { offset in
+            guard case .command(let bytes)? = log.entryInLog(at: consensus.lastIndex - offset)?.payload else {
+                return false
+            }
+            switch codec.decodeCommand(bytes)?.change {
+            case .configure, .amend, .storeCertificate, .removeCertificate, nil: return true
+            default: return false
+            }
+        }
+    }
+
     /// The state to save when this node yields to another branch; nil if that branch has all its operator changes.
     public func stateDiscarded(for winner: BranchMark) -> ClusterState? {
         let last: ClusterState = previewingStoredLog().state

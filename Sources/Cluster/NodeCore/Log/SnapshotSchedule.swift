@@ -12,10 +12,13 @@ struct SnapshotSchedule: Sendable {
         fileprivate let ledger: ProbeLedger?
         /// With `last-node-serves`, a node that boots alone serves from its snapshot.
         fileprivate let served: ClusterState?
+        /// A cold start fences and reads BMCs by the snapshot.
+        fileprivate let fencing: ClusterState?
 
         init(_ state: ClusterState) {
             (configured, ledger) = (state.configuration.resources, state.probes)
             served = state.configuration.properties.lastNodeServes == true ? state : nil
+            fencing = state.permitsBypass ? state : nil
         }
     }
 
@@ -38,6 +41,7 @@ struct SnapshotSchedule: Sendable {
         {
             isOutdated = true
         }
+        if before.fencing.map({ !$0.startsCold(like: state) }) ?? state.permitsBypass { isOutdated = true }
         // With an older snapshot the agent would misjudge which running resources are its own.
         return cost.add(changes: changes, to: state.configuration)
             || state.probes?.abandoned.last != before.ledger?.abandoned.last
@@ -54,5 +58,20 @@ struct SnapshotSchedule: Sendable {
         let known: [Resource] = state.configuration.resources + (state.probes?.unconfigured ?? [:]).values
         let kinds: [ResourceName: ResourceKind] = Dictionary(known.map { ($0.name, $0.kind) }) { first, _ in first }
         return former.contains { kinds[$0.name] != $0.kind }
+    }
+}
+
+extension ClusterState {
+    fileprivate func startsCold(like other: ClusterState) -> Bool {
+        guard (bypassed, fenceHosts, misreadings) == (other.bypassed, other.fenceHosts, other.misreadings) else {
+            return false
+        }
+        if version == other.version { return true }
+        let (old, new): (ClusterConfiguration, ClusterConfiguration) = (configuration, other.configuration)
+        return old.properties == new.properties && old.fenceDevices == new.fenceDevices
+            && old.fencingLevels == new.fencingLevels
+            && old.nodes.elementsEqual(new.nodes) {
+                ($0.id, $0.role, $0.maintenance) == ($1.id, $1.role, $1.maintenance)
+            }
     }
 }

@@ -69,9 +69,8 @@ extension NodeCore {
         case .proposalAccepted, .wantSnapshot, .transferFailed: break
         case .quorum(let holds): quorumChanged(holds, now: now, into: &effects)
         case .fenceForQuorum(let voters):
-            withdrawQuorumFences(except: voters, into: &effects)
-            quorumFencing.setTargets(voters)
-            fenceForQuorum(now: now, into: &effects)
+            coldStart.abort()
+            setQuorumTargets(voters, now: now, into: &effects)
         case .provenDead(let fact):
             effects.append(.event(.provenDead(fact)))
             if fact.proof == .poweredOff {

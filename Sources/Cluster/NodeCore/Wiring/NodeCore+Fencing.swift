@@ -8,22 +8,29 @@ import ReplicatedState
 extension NodeCore {
     /// Begins or continues an attempt to fence the other half of the voters, if one is due.
     mutating func fenceForQuorum(now: Instant, into effects: inout [NodeEffect]) {
-        for target in quorumFencing.takeDueFences(halfAnsweredAt: consensus.halfAnsweredAt ?? now, now: now)
+        // A majority races no other side, and has had its own grace.
+        let isHalf: Bool = coldStart.targets.isEmpty
+        let answeredAt: Instant? = isHalf ? consensus.halfAnsweredAt : nil
+        for target in quorumFencing.takeDueFences(halfAnsweredAt: answeredAt ?? now, now: now)
         where recovery?.isFencing(target.node, target.incarnation) != true {
             let plan: FencingPlan = quorumFencingPlan(for: target.node, now: now).withoutDelay
             fences.executor.withdraw(target.node, into: &effects)
             fences.executor.run(target.node, target.incarnation, plan, forQuorum: true, into: &effects)
         }
         guard quorumFencing.poll(now: now) else { return }
-        let checks: [FenceCheck] = quorumFencing.targets.map {
-            FenceCheck(node: $0.node, plan: quorumFencingPlan(for: $0.node, now: now))
+        let targets: [NodeID] = quorumFencing.targets.map(\.node)
+        let race: FenceRace = FenceRace(targets: targets, voters: consensus.voters, state: state, wallClock: wallClock)
+        let checks: [FenceCheck] = targets.map { node in
+            var plan: FencingPlan = quorumFencingPlan(for: node, now: now)
+            plan.delay = race.priorityDelay
+            return FenceCheck(node: node, plan: plan)
         }
-        if !faults.recovery.skipFenceGrace {
+        if isHalf, !faults.recovery.skipFenceGrace {
             let grace: Duration = max(.zero, state.graceTimes.fence - consensus.fenceWaitOverlap)
             let startup: Duration =
                 state.supportsGrace ? state.configuration.properties.effectiveStartupFenceGrace.duration : .zero
             let startupEnd: Instant = checks.map { absences.graceEnd(of: $0.node, in: state) }.max() ?? now
-            let turn: Duration = fenceRace.wait(rank: consensus.halfRank, canServe: !settings.yields)
+            let turn: Duration = race.wait(rank: consensus.halfRank, canServe: !settings.yields)
             let waits: Bool = quorumFencing.waits(for: checks, now: now, into: &effects) { since, delay in
                 since + (since < startupEnd ? max(grace, startup) : grace) + delay + turn
             }
@@ -43,10 +50,15 @@ extension NodeCore {
             case .ended(let node, let incarnation, let failure):
                 quorumFencing.fenceEnded(of: node, failure: failure, now: now, into: &effects)
                 let last: Incarnation = fences.audit.lastFenced(node) ?? incarnation
-                if failure == nil { proveDead(node, last, now: now, into: &effects) }
+                if failure == nil {
+                    coldStart.fenced(node, plan: quorumFencingPlan(for: node, now: now), state: state, now: now)
+                    proveDead(node, last, now: now, into: &effects)
+                    reviewColdStart(now: now, into: &effects)
+                }
                 fenceForQuorum(now: now, into: &effects)
                 recover(.fenceResult(node: node, incarnation: incarnation, failure: failure), now: now, into: &effects)
             case .powerRead(let query, let isOff):
+                coldStart.powerRead(query, isOff: isOff)
                 quorumFencing.powerRead(query, isOff: isOff, now: now)
                 fenceForQuorum(now: now, into: &effects)
                 recover(.powerRead(query, isOff: isOff), now: now, into: &effects)
@@ -60,8 +72,8 @@ extension NodeCore {
         recovery?.absences = absences
     }
 
-    /// Withdraws the running fences that this half no longer needs for quorum.
-    mutating func withdrawQuorumFences(except needed: [Voter], into effects: inout [NodeEffect]) {
+    /// Fences these voters for quorum, and withdraws the running fences of others.
+    mutating func setQuorumTargets(_ needed: [Voter], now: Instant, into effects: inout [NodeEffect]) {
         for target in quorumFencing.targets
         where !needed.contains(target) && !quorumFencing.runningFences(of: target.node).isEmpty {
             guard consensus.isHeard(target.node) || recovery?.isFencing(target.node, target.incarnation) != true else {
@@ -69,6 +81,8 @@ extension NodeCore {
             }
             fences.dispatcher.withdraw(target.node, target.incarnation, into: &effects)
         }
+        quorumFencing.setTargets(needed)
+        fenceForQuorum(now: now, into: &effects)
     }
 
     mutating func deviceCheckEnded(_ number: UInt64, failure: String?, now: Instant, into effects: inout [NodeEffect]) {
@@ -85,7 +99,9 @@ extension NodeCore {
         let incarnation: Incarnation = newestIncarnation(of: node)
         quorumFencing.confirm(node, incarnation, by: origin)
         fences.executor.abort(node, upTo: incarnation, into: &effects)
+        coldStart.confirm(node)
         proveDead(node, incarnation, now: now, into: &effects)
+        reviewColdStart(now: now, into: &effects)
     }
 
     /// Passes the verified fences of the log to consensus.
@@ -126,19 +142,8 @@ extension NodeCore {
         }
     }
 
-    private var fenceRace: FenceRace {
-        FenceRace(
-            targets: quorumFencing.targets.map(\.node),
-            voters: consensus.voters,
-            state: state,
-            wallClock: wallClock
-        )
-    }
-
     private func quorumFencingPlan(for node: NodeID, now: Instant) -> FencingPlan {
-        var plan: FencingPlan = state.fencingPlan(for: node, at: wallClock)
-        plan.delay = fenceRace.priorityDelay
-        return fences.breakingLoops(plan, of: node, state, now: now)
+        fences.breakingLoops(state.fencingPlan(for: node, at: wallClock), of: node, state, now: now)
     }
 
     private mutating func proveDead(

@@ -48,7 +48,7 @@ extension NodeCore {
         let entry: Change = fences.audit.addingDevices(
             to: change.compacted(against: state),
             coversLater: state.supportsGrace,
-            isTimed: state.protocolLevel >= 6
+            isTimed: state.protocolLevel >= SlowFences.protocolLevel
         )
         let command: Command = quorumFencing.substitutingConfirmation(in: Command(change: entry, proposedAt: wallClock))
         step(.propose(codec.encodeCommand(command), token: proposals.takeToken()), now: now, into: &effects)

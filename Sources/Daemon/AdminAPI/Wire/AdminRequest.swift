@@ -137,3 +137,8 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     /// that hear it stop: what the agents ask each other for `stop` on every node.
     case stopAll
 }
+
+extension AdminRequest {
+    /// An edit that changes nothing, and is answered once every earlier change is decided.
+    public static var barrier: AdminRequest { .edit(.setMaintenance(nodes: [], maintenance: false), expected: nil) }
+}

@@ -109,6 +109,10 @@ public struct QuorumView: Hashable, Codable, Sendable {
     public var isPeerServing: Bool?
     /// Whether it is the last node of a pair from keepalived, which serves and takes changes alone; nil for no.
     public var isLastOfPair: Bool?
+    /// The nodes that may have continued without it before it booted; nil unless it waits for that reason.
+    public var mayHaveContinued: [NodeName]?
+    /// The nodes without which its majority is about to continue; nil for none.
+    public var bypassing: [NodeName]?
 
     /// Whether the node can tell what runs in the cluster.
     public var knowsResources: Bool { isQuorate || isLastOfPair == true }

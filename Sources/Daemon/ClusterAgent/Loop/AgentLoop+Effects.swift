@@ -47,7 +47,8 @@ extension AgentLoop {
             case .checkFenceDevices(let number, let checks):
                 fencing.check(checks, number: number, configuration: core.state.configuration)
             case .fenceForQuorum(let node, let incarnation, let plan):
-                log.warning("fencing \(core.nodeName(node)): half of the voters has quorum only once it is off")
+                let side: String = core.coldStartWait == nil ? "half of the voters" : "the majority"
+                log.warning("fencing \(core.nodeName(node)): \(side) has quorum only once it is off")
                 fencing.fence(node, incarnation, plan: plan, configuration: core.state.configuration)
             case .answer(let request, let outcome):
                 execute(leaderRequests.takeOutcome(of: request, outcome, core: core, now: Clock.monotonic()))

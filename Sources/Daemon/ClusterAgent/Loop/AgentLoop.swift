@@ -324,6 +324,7 @@ final class AgentLoop {
         matchClaims()
         needsRefresh = false
         membership.follow(core)
+        storage.record(isAdmitted: core.isAdmitted)
         timeline.follow(core)
         hasCaughtUp = hasCaughtUp || core.hasReplayedLog
         // An agent starts from its last snapshot, so a proxy that outlived the previous agent has newer listeners

@@ -71,6 +71,7 @@ struct AgentParts {
                 contacts: contacts.map(\.id),
                 durable: durable,
                 codec: WireCodec.codec,
+                isAdmitted: FileManager.default.fileExists(atPath: paths.admitted),
                 seed: session.low,
                 now: Clock.monotonic()
             )

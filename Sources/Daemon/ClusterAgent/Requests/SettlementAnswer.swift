@@ -132,7 +132,7 @@ struct SettlementAnswer {
     private static func activity(_ reason: BlockReason) -> SettlementView.Unit.Activity {
         switch reason {
         case .needsFenceDevice, .needsConfirmation, .stopFailed, .probeFailed, .multipleActive, .leftAfterFailure,
-            .leftRunning, .managedElsewhere, .mayBeKept:
+            .leftRunning, .managedElsewhere, .mayBeKept, .mayBeStale:
             .blocked
         case .waitsForResource, .waitsForOrder, .waitsForFence: .waiting
         case .waitsForLease, .waitsForStop, .waitsForDrain, .waitsForProbe, .waitsForNotification, .strays,

@@ -86,6 +86,8 @@ struct EventText {
         case .policyAcknowledged, .seedAttributes, .limitStandby: return []
         case .storeCertificate, .removeCertificate: return []
         case .stopAll: return [(.notice, "an operator is stopping all nodes")]
+        case .bypass(let nodes): return [(.warning, "the majority continues without \(nodes.map(name).listed())")]
+        case .bypassEnded(let node): return [(.notice, "\(name(node)) has rejoined the majority")]
         case .historyGaveWay: return [(.notice, "a diverged branch of the log was discarded in favor of this one")]
         case .raiseLevel(let level): return [(.notice, "the cluster is now at protocol level \(level)")]
         case .watchdog(let node, _, let armed):

@@ -1,3 +1,4 @@
+import CLinux
 import ClusterSetup
 import Consensus
 import LinuxIO
@@ -10,6 +11,7 @@ import Supervision
 final class NodeStorage {
     private let disk: DiskWorker
     private let paths: AgentPaths
+    private var recordedAdmission: Bool?
     private let inbox: Mailbox<AgentNews>
     /// Encoding a state with thousands of servers takes long.
     ///
@@ -63,6 +65,16 @@ final class NodeStorage {
             try BranchRecord(mark, former: known + NodeCore.unseenRestarts, key: key).write(paths)
             return .restart("\(cause): the agent restarts and rejoins as a learner")
         } catch { return quarantine("\(cause), and \(paths.rejoin) cannot be written: \(error)") }
+    }
+
+    /// Keeps the admission for later agents of this boot; the directory is in memory, and a failure only costs a wait.
+    func record(isAdmitted: Bool) {
+        guard exchange(&recordedAdmission, with: isAdmitted) != isAdmitted else { return }
+        if isAdmitted {
+            _ = try? Descriptor.open(paths.admitted, O_WRONLY | O_CREAT, mode: 0o600)
+        } else {
+            unlink(paths.admitted)
+        }
     }
 
     /// Keeps this node from voting, even after a restart, until it has joined again.

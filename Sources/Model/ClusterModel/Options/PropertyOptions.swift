@@ -77,8 +77,8 @@ private enum PropertyOptions {
             level: 2,
             help: """
                 What a node does with its resources when it has no quorum and another side may have one.
-                Virtual IPs fall silent and resources with `requires=lease` stop at once. For the others the policy
-                applies after 15s, or 10s after a longer `fence-grace`, and not in maintenance.
+                Resources with `requires=lease` stop at once, and virtual IPs follow the rule that `haven why` shows.
+                Otherwise the policy applies after 15s, or 10s after a longer `fence-grace`, and not in maintenance.
 
                 - `demote`: stop resources that run on one node at a time, and demote promoted instances. Clone
                   instances keep running.
@@ -232,8 +232,8 @@ private enum PropertyOptions {
             default: initial.maintenanceMode,
             help: """
                 Start, stop, monitor, move and fence nothing.
-                Operations under way finish, and `haven stonith fence` still works. A node's virtual IPs are silent while it
-                has no lease.
+                Operations under way finish, and `haven stonith fence` still works. On a node without a lease, each
+                virtual IP follows the rule that `haven why` shows.
                 """
         ),
         .optional(

@@ -20,6 +20,8 @@ struct ClusterObserver: Sendable {
     private var rivalry = (changes: 0, exists: false)
     /// How many requests of operators were answered.
     private(set) var responses: Int = 0
+    /// Whether a BMC has reported a running node as off, which voids S1 across a bypass.
+    var hasFalseFence: Bool = false
     var owners: ClaimWatch = ClaimWatch()
     private(set) var lastResponse: AdminResponse?
     /// The edits whose outcome was reported as unknown, each with the newest request at that time.
@@ -132,7 +134,13 @@ struct ClusterObserver: Sendable {
         histories[host.history].fences(target, incarnation, by: host.id)
     }
 
-    mutating func fencesForQuorum(_ target: NodeID, _ incarnation: Incarnation, by host: SimulatedHost) {
+    mutating func fencesForQuorum(
+        _ target: NodeID,
+        _ incarnation: Incarnation,
+        by host: SimulatedHost,
+        at time: TrueTime
+    ) {
+        if host.agent?.core.coldStartWait != nil { return histories[host.history].bypasses(target, by: host, at: time) }
         histories[host.history].fencesForQuorum(target, incarnation, by: host)
     }
 
@@ -142,7 +150,7 @@ struct ClusterObserver: Sendable {
     mutating func responds(_ response: AdminResponse, to request: AdminRequest, number: UInt64, newest: UInt64) {
         responses += 1
         lastResponse = response
-        guard case .edit = request else { return }
+        guard case .edit = request, request != .barrier else { return }
         if case .done = response, histories.count == 1 {
             // A later success settles them: what is not applied by now must never be.
             histories[0].rejected.formUnion(undecided.filter { $0.value < number }.keys)
@@ -187,13 +195,14 @@ struct ClusterObserver: Sendable {
 
     /// S1.
     private mutating func checkActivity(_ hosts: [SimulatedHost], at time: TrueTime) {
-        // Histories that have parted know nothing of each other: that is what parting means.
+        // Branches know nothing of each other, except that a bypass rests on fences.
+        let scopes: [UInt64] = histories.map { hasFalseFence ? $0.mark.id : $0.scope }
         for history in histories.indices {
             // In a list: there are few, and looking through them is quicker than hashing one.
             var active: [(name: ResourceName, node: NodeID)] = []
             for host in hosts {
                 for (name, activity) in host.active
-                where activity.history == history && isActive(name, activity, on: host, at: time) {
+                where scopes[activity.history] == scopes[history] && isActive(name, activity, on: host, at: time) {
                     if let other = active.last(where: { Self.excludes($0.name, name) }) {
                         let places = "on \(host.id), and \(other.name) on \(other.node)"
                         histories[history].fail("S1: \(name) may be active \(places)")

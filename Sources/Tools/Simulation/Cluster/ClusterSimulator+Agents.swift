@@ -34,6 +34,7 @@ extension ClusterSimulator {
                 codec: table.codec,
                 level: host.level,
                 initialLevel: options.clusterLevel,
+                isAdmitted: host.isAdmitted,
                 seed: random.next(),
                 now: local
             )
@@ -188,7 +189,7 @@ extension ClusterSimulator {
             case .withdrawFence, .abortFence: break
             case .checkFenceDevices(let number, let checks): checkControllers(index, number, checks)
             case .fenceForQuorum(let node, let incarnation, _):
-                observer.fencesForQuorum(node, incarnation, by: hosts[index])
+                observer.fencesForQuorum(node, incarnation, by: hosts[index], at: now)
                 if let target = self.index(of: node) {
                     observer.checkNeed(toFence: hosts[target], by: hosts[index], at: now)
                 }

@@ -85,6 +85,7 @@ extension ClusterSimulator {
     /// The agent is gone, and with it all writes on their way but the first `count`, or a number of them left to chance.
     mutating func endAgent(_ index: Int, surviving count: Int? = nil) {
         let host = hosts[index]
+        host.isAdmitted = host.agent?.core.isAdmitted ?? host.isAdmitted
         host.agent = nil
         host.pause = nil
         host.operations = [:]

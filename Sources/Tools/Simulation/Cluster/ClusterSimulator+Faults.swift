@@ -12,6 +12,7 @@ extension ClusterSimulator {
         guard let index = index(of: node), hosts[index].isPowered else { return }
         endAgent(index)
         hosts[index].isPowered = false
+        hosts[index].isAdmitted = false
         hosts[index].leaseWord = nil
         hosts[index].killDeadline = .zero
         hosts[index].active = [:]

@@ -357,7 +357,9 @@ extension RecoveryNotice {
     /// The node that an operator is asked to confirm as off.
     fileprivate var unconfirmedNode: NodeID? {
         switch self {
-        case .blocked(_, .needsConfirmation(let node)), .blocked(_, .mayBeKept(let node)): node
+        case .blocked(_, .needsConfirmation(let node)), .blocked(_, .mayBeKept(let node)),
+            .blocked(_, .mayBeStale(let node)):
+            node
         default: nil
         }
     }

@@ -88,6 +88,7 @@ extension ClusterSimulator {
     mutating func endFence(_ command: PowerCommand, worked: Bool, lies: Bool) {
         let host = hosts[command.target]
         if lies, host.isPowered {
+            observer.hasFalseFence = true
             note(command.target, "is said to be off, and is not")
             // An agent that started anew meanwhile is not meant, but what it found running is.
             host.falselyDead = max(host.falselyDead, command.incarnation)

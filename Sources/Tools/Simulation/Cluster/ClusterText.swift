@@ -67,6 +67,8 @@ enum ClusterText {
         case .seedAttributes(let state, _): "\(state.count) initial attributes"
         case .limitStandby(let node, let isLimited): "standby of \(node) is \(isLimited ? "limited" : "unlimited")"
         case .stopAllEnded: "end of stop all"
+        case .bypass(let nodes): "bypass of \(nodes)"
+        case .bypassEnded(let node): "return of \(node)"
         case .historyGaveWay(let history): "end of history \(history)"
         case .raiseLevel(let level): "level \(level)"
         case .failure(let resource, let node, let reason, let stopFailed, _, let number, _, _):

@@ -62,6 +62,18 @@ extension ObservedHistory {
         }
     }
 
+    /// S5: only a majority of the configured voters without a quorum fences the rest.
+    mutating func bypasses(_ target: NodeID, by host: SimulatedHost, at time: TrueTime) {
+        guard let agent: SimulatedHost.Agent = host.agent else { return }
+        let voters: [NodeID] = agent.core.state.configuration.voters.map(\.id)
+        // Relative to its newest message, because the agent may have been paused.
+        let oldest: TrueTime = (agent.heard.max() ?? time) - Duration.seconds(15).nanoseconds
+        let heard: Int = voters.count {
+            $0 == host.id || $0 != target && agent.heard[Int($0.rawValue)] > max(0, oldest)
+        }
+        if heard * 2 <= voters.count { fail("S5: \(host.id) fences \(target) without a majority") }
+    }
+
     /// S5: half of the voters may power the other half off without a committed order, if it has nobody else to ask.
     mutating func fencesForQuorum(_ target: NodeID, _ incarnation: Incarnation, by host: SimulatedHost) {
         guard let core = host.agent?.core.consensus else { return }

@@ -10,6 +10,8 @@ import ReplicatedState
 struct ObservedHistory: Sendable {
     /// Which.
     let mark: BranchMark
+    /// The branch with which this one shares S1: its own ID, or after a bypass that of its parent.
+    let scope: UInt64
     /// The rules of the log and of leases.
     var log: Invariants
     /// What was ever committed, applied.
@@ -33,6 +35,7 @@ struct ObservedHistory: Sendable {
     /// The history that the cluster begins with.
     init(_ initial: ClusterState) {
         mark = .origin
+        scope = mark.id
         log = Invariants(voters: initial.configuration.voters.map(\.id))
         state = initial
         states = [state]
@@ -54,8 +57,10 @@ struct ObservedHistory: Sendable {
         _ initial: ClusterState
     ) {
         mark = branch.mark
+        let base: LogIndex = branch.voters?.index ?? disk.lastIndex
+        scope = disk.lastIndex > base ? parent.scope : mark.id
         // What the founder lacks was committed without it, and is not part of this history.
-        var shared = min(parent.log.decidedIndex, disk.lastIndex)
+        var shared = min(parent.log.decidedIndex, base)
         while shared > 0, !disk.holds(index: shared, term: parent.log.decidedTerm(at: shared)) { shared -= 1 }
         log = parent.log.parted(through: shared, alone: branch.voters ?? ListedVoters(index: 0, set: parent.log.voters))
         entries = Array(parent.entries.prefix(Int(shared)))

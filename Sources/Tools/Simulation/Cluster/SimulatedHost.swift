@@ -100,6 +100,8 @@ final class SimulatedHost {
     var poweredOnAt: TrueTime = 0
     /// When its last boot ends.
     var bootedAt: TrueTime = 0
+    /// Whether an agent has been admitted since then.
+    var isAdmitted: Bool = false
     var port: SwitchPorts = SwitchPorts()
     var load: AgentLoad = AgentLoad()
     /// nil while no agent runs.

@@ -170,7 +170,8 @@ extension World {
             "\(resource) found on node \(node.rawValue)" + (besides.map { ", besides node \($0.rawValue)" } ?? "")
         case .moveEnded(let resource): "end of move of \(resource)"
         case .storeCertificate, .removeCertificate: "certificate change"
-        case .fenceCancelled, .policyAcknowledged, .seedAttributes, .limitStandby, .systemUUIDs, .addressRecords, .liveReading:
+        case .fenceCancelled, .policyAcknowledged, .seedAttributes, .limitStandby, .systemUUIDs, .addressRecords,
+            .liveReading, .bypass, .bypassEnded:
             "\(change)"
         case .fenceConfirmed(let node, _): "node \(node.rawValue) is confirmed off"
         case .stopAll, .stopAllEnded, .stopAllLeavingResources: "stop of all nodes"

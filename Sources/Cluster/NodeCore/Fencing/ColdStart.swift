@@ -1,0 +1,119 @@
+import ClusterModel
+import Consensus
+import Primitives
+import Recovery
+import ReplicatedState
+import Timing
+
+/// Brings up a cluster whose voter set shrank before its nodes went down (RULE 4.2-f).
+///
+/// A majority of the configured voters **bypasses** the rest: it fences them and starts a branch. So a node that has
+/// booted cannot trust its voter set, and holds back until it is **admitted**.
+struct ColdStart: Sendable {
+    /// The progress of one set of nodes; any change to it begins another.
+    private struct Attempt: Sendable {
+        let present: NodeSet
+        var notBefore: Instant
+        var fenced: NodeSet = NodeSet()
+    }
+
+    /// Whether this host has ruled out, since it booted, that others serve on another branch.
+    var isAdmitted: Bool = false
+    private(set) var holdsBack: Bool = false
+    /// The nodes to fence now.
+    private(set) var targets: [NodeID] = []
+    private(set) var wait: ColdStartWait?
+    /// The nodes that this one's new branch bypasses, until it is admitted on that branch.
+    private var founding: [NodeID]?
+    private var attempt: Attempt?
+    private var confirmed: NodeSet = NodeSet()
+    private var readings: PowerSurvey = PowerSurvey()
+
+    /// Whether `review` has nothing to do while there is a quorum.
+    var isAtRest: Bool { isAdmitted && wait == nil }
+
+    /// Continues with a branch that an earlier agent has begun.
+    mutating func restore(_ durable: DurableState, codec: CommandCodec) {
+        guard let base: LogIndex = durable.branch?.voters?.index else { return }
+        let lastIndex: LogIndex = max(durable.log.last?.index ?? 0, durable.snapshot?.lastIndex ?? 0)
+        // The operator has answered for the others with `haven quorum unblock`.
+        if lastIndex == base { isAdmitted = true }
+        if lastIndex == base + 1, case .command(let bytes)? = durable.log.last?.payload,
+            case .bypass(let nodes)? = codec.decodeCommand(bytes)?.change
+        {
+            (founding, isAdmitted) = (nodes, false)
+        }
+    }
+
+    mutating func admit() {
+        self = ColdStart()
+        isAdmitted = true
+    }
+
+    mutating func abort() { (attempt, targets) = (nil, []) }
+
+    mutating func powerRead(_ query: PowerQuery, isOff: Bool?) { readings.take(query, isOff: isOff) }
+
+    /// Takes a verified fence; before the branch, a node that is powered on again gets time to bring its log.
+    mutating func fenced(_ node: NodeID, plan: FencingPlan, state: ClusterState, now: Instant) {
+        guard targets.contains(node) else { return }
+        attempt?.fenced.insert(node)
+        guard plan.levels.indices.contains(where: plan.powersOn) else { return }
+        attempt?.notBefore = now + max(CoreTimes.bootWait, Self.grace(state))
+    }
+
+    /// Takes an operator's confirmation in place of both fences.
+    mutating func confirm(_ node: NodeID) { if targets.contains(node) { confirmed.insert(node) } }
+
+    /// Runs while there is no quorum; returns the nodes to bypass if the branch is due.
+    mutating func review(
+        _ nodes: Attendance,
+        own: NodeID,
+        state: ClusterState,
+        now: Instant,
+        into effects: inout [NodeEffect]
+    ) -> [NodeID]? {
+        let former: Attempt? = attempt.take()
+        (targets, wait, holdsBack) = ([], nil, false)
+        guard state.permitsBypass || founding != nil else { return nil }
+        let voters: NodeSet = NodeSet(state.configuration.voters.map(\.id))
+        let absent: [NodeID] = state.configuration.nodes.map(\.id).filter { !nodes.present.contains($0) }
+        let bypassed: [NodeID] = absent.filter(((state.bypassed ?? []) + (founding ?? [])).contains)
+        // A learner knows nothing of other branches, but one on a new branch is lost to the old one.
+        let surplus: Int =
+            (founding == nil ? nodes.withLog : nodes.present).intersection(voters).count * 2 - voters.count
+        confirmed = confirmed.intersection(NodeSet(absent))
+        if !isAdmitted {
+            let isOutnumbered: Bool = surplus < 0 && !state.usableLevels(for: own).isEmpty
+            let isClear: Bool = founding == nil && (!isOutnumbered && bypassed.isEmpty || readings.areOff(absent))
+            if isClear || bypassed.isEmpty && surplus > 0 { admit() }
+        }
+        holdsBack = !isAdmitted
+        if holdsBack, nodes.isQuorum {
+            wait = .others(absent)
+            if founding == nil { readings.poll(absent, state: state, now: now, into: &effects) }
+        }
+        guard nodes.isCoordinator, surplus > 0, !absent.isEmpty, holdsBack || !nodes.isQuorum else { return nil }
+        let grace: Duration = founding == nil ? Self.grace(state) : CoreTimes.quorumWait
+        let current: Attempt =
+            former.flatMap { $0.present == nodes.present ? $0 : nil }
+            ?? Attempt(present: nodes.present, notBefore: now + grace)
+        let wanted: [NodeID] = nodes.isQuorum ? bypassed : absent
+        let open: [NodeID] = wanted.filter { !current.fenced.union(confirmed).contains($0) }
+        (attempt, wait) = (current, .bypass(wanted))
+        if !open.isEmpty {
+            if now >= current.notBefore || !current.fenced.isEmpty { targets = open }
+        } else if nodes.isQuorum {
+            admit()
+        } else if now >= current.notBefore {
+            (founding, attempt, isAdmitted, holdsBack) = (absent, nil, false, true)
+            return absent
+        }
+        return nil
+    }
+
+    private static func grace(_ state: ClusterState) -> Duration {
+        let startup: Duration = state.configuration.properties.effectiveStartupFenceGrace.duration
+        return max(startup, state.graceTimes.fence, CoreTimes.quorumWait)
+    }
+}

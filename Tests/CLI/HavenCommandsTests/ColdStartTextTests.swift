@@ -1,0 +1,20 @@
+import AdminAPI
+import Testing
+
+@testable import HavenCommands
+
+/// What `haven quorum status` says while a shrunken voter set keeps a cluster down.
+@Suite
+struct ColdStartTextTests {
+    @Test
+    func `Each wait names the absent nodes and the way out`() {
+        let own = QuorumView.Voter(node: "c", incarnation: 4, isHeard: true, lastHeard: nil)
+        var view = QuorumView(isQuorate: false, leader: nil, term: 5, needed: 1, voters: [own])
+        view.mayHaveContinued = ["a", "b"]
+        #expect(
+            QuorumText.text(view).hasSuffix("read off: a, b\nIf they are permanently lost: haven quorum unblock a b")
+        )
+        (view.mayHaveContinued, view.bypassing, view.fencingFailure) = (nil, ["a"], "no route")
+        #expect(QuorumText.text(view).contains("fences them and continues: a\nThey cannot be fenced: no route\n"))
+    }
+}
