@@ -9,7 +9,7 @@ struct GuardReleaseTests {
     func `The watchdog is disarmed after the resources have stopped and before the departure is written`() {
         var departure = Departure()
         func releasesGuard() -> Bool {
-            departure.effects(ofLeaseEndAs: .follower).contains { if case .releaseGuard = $0 { true } else { false } }
+            departure.releasesGuard(as: .follower)
         }
         departure.begin()
         #expect(!releasesGuard())

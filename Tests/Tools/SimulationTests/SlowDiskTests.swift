@@ -1,11 +1,27 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
-import Simulation
 import Testing
+
+@testable import Simulation
 
 @Suite
 struct SlowDiskTests {
+    @Test
+    func `A watchdog does not reset a node that leaves after its lease has ended`() throws {
+        var site = try Site {
+            ($0.configuration.fenceDevices, $0.configuration.properties.selfFence) = ([], .watchdog)
+            $0.configuration.properties.watchdogTimeout = 1000
+            for node in $0.configuration.nodes { $0.syncTimes[node.id] = .seconds(2) }
+        }
+        let (leaver, start) = (site.holder, site.cluster.now)
+        let host = site.cluster.hosts[Int(leaver.rawValue) - 1]
+        site.isolateAll()
+        site.cluster.leave(leaver)
+        try site.run(10)
+        #expect(host.agent == nil && host.isPowered && host.poweredOnAt < start)
+    }
+
     @Test(
         arguments: [
             [150, 150, 150], [2000, 2000, 2000], [0, 2000, 0], [2000, 0, 900], [2000, 0, 2000, 300, 1900],

@@ -19,11 +19,9 @@ struct Departure: Sendable {
     /// What the agent does once consensus has left.
     var finalEffect: NodeEffect { branchToJoin.map { .rejoin($0) } ?? .left }
 
-    /// What follows the end of the lease; a watchdog must not reset a node that is writing its departure to a slow disk.
-    func effects(ofLeaseEndAs role: Role) -> [NodeEffect] {
-        let isFinal: Bool = phase == .leavingConsensus && branchToJoin == nil && role != .leader
-        return [.event(.leaseLost)] + (isFinal ? [.releaseGuard] : [])
-    }
+    /// Whether a node without a lease needs its guard no longer; a watchdog must not reset one that is writing its
+    /// departure to a slow disk.
+    func releasesGuard(as role: Role) -> Bool { phase == .leavingConsensus && branchToJoin == nil && role != .leader }
 
     mutating func begin() {
         if phase == .member { phase = .stoppingResources }

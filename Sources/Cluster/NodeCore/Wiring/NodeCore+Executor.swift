@@ -96,7 +96,10 @@ extension NodeCore {
             retention.leaseRenewed(until: end, times: state.graceTimes, into: &effects)
         }
         effects.append(.lease(until: end))
-        if end == nil { effects += departure.effects(ofLeaseEndAs: consensus.role) }
+        if end == nil {
+            effects.append(.event(.leaseLost))
+            if departure.releasesGuard(as: consensus.role) { effects.append(.releaseGuard) }
+        }
         execute(.lease(until: end, term: consensus.leaseTerm), now: now, into: &effects)
         updateLiveness(of: id, now: now, into: &effects)
     }
@@ -123,6 +126,7 @@ extension NodeCore {
             isIdle: peers.reports[id]?.hasProbedAll == true && !peers.hasActiveResources(id)
         )
         guard mayLeave else { return }
+        if consensus.leaseEnd == nil, departure.releasesGuard(as: consensus.role) { effects.append(.releaseGuard) }
         updateQuorumSettings(now: now, into: &effects)
         step(.leaving, now: now, into: &effects)
     }
