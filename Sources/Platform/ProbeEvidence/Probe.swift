@@ -23,6 +23,8 @@ public struct Probe: Hashable, Sendable {
     static let decoy: HardwareAddress = [0x00, 0x00, 0x5E, 0x00, 0x53, 0xA7]
     /// A later answer still counts, but the probe is a miss until then.
     public static let timeout: Duration = .milliseconds(40)
+    /// Late answers count in the next round, if that begins within this time.
+    public static let longestRoundGap: Duration = .milliseconds(400)
     /// A later reply belongs to another program's request.
     static let lifetime: Duration = .seconds(1)
     /// After this many unanswered requests, an address stays silent without further ones.

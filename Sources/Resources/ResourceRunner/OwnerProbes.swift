@@ -14,9 +14,6 @@ final class OwnerProbes {
         let since: Instant
     }
 
-    /// Late answers count in the next round, if that begins within this time.
-    private static let longestGap: Duration = .milliseconds(400)
-
     private let addresses: AddressOperations
     private var isWaiting: Bool = false
     /// When the last round ended on each link.
@@ -42,7 +39,7 @@ final class OwnerProbes {
                 origin: origin,
                 link: link.index,
                 names: names,
-                since: start - end < Self.longestGap ? end : start
+                since: start - end < Probe.longestRoundGap ? end : start
             )
         }
         isWaiting = true

@@ -3,9 +3,6 @@ import ProbeEvidence
 
 /// An agent's `AddressProber` and `OwnerProbes` without sockets, around the production `LinkEvidence`.
 struct SimulatedProber: Sendable {
-    /// Late answers count in the next round, if that begins within this time.
-    private static let longestGap: Duration = .milliseconds(400)
-
     /// The most ARP packets that were sent in any second.
     private(set) var peakRate: Int = 0
     private var sent: [Instant] = []
@@ -39,7 +36,12 @@ struct SimulatedProber: Sendable {
         let end: Instant = now + Probe.timeout
         let last: Instant = exchange(&roundEnd, with: end) ?? now
         evidence.receive(probes.flatMap(link), now: end)
-        return evidence.verdicts(on: addresses, .takeover, since: now - last < Self.longestGap ? last : now, now: end)
+        return evidence.verdicts(
+            on: addresses,
+            .takeover,
+            since: now - last < Probe.longestRoundGap ? last : now,
+            now: end
+        )
     }
 
     private mutating func read(_ addresses: [IPAddress], peers: [IPAddress], now: Instant) {
