@@ -26,6 +26,13 @@ public struct DurableState: Hashable, Sendable {
     /// The incarnations that got a standing pledge when this node left (RULE 4.3-e).
     public var pledges: [Voter]
 
+    /// How many entries follow the first voter set of a branch that this node began; nil without such a branch.
+    public var entriesOnBranch: UInt64? {
+        let last: LogIndex = max(log.last?.index ?? 0, snapshot?.lastIndex ?? 0)
+        guard let base: LogIndex = branch?.voters?.index, base <= last else { return nil }
+        return last - base
+    }
+
     /// States everything; without arguments, the state of a node that never ran.
     public init(
         term: Term = 0,

@@ -91,6 +91,8 @@ public struct QuorumSettings: Hashable, Sendable {
     public var yields: Bool = false
     /// Whether this node must not stand for election, because others may have continued without it (RULE 4.2-f).
     public var holdsBack: Bool = false
+    /// Whether this node has begun such a branch, which has not served yet.
+    public var isFounding: Bool = false
     /// Whether this node serves clients; nil unless that decides between branches.
     public var serves: Bool?
     /// How long a lost peer may take to return before this node continues alone.

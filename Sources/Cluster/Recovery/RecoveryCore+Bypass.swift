@@ -17,12 +17,13 @@ extension RecoveryCore {
     }
 
     private func isStartAwaited(of unit: Resource, on node: NodeID, _ round: Round) -> Bool {
-        guard let copy: ResourceCopy = unit.copy, copy.promoted != nil, !copy.isPromotion,
-            plan?.node(of: unit.name) == node
-        else { return false }
+        guard let copy: ResourceCopy = unit.copy, copy.promoted != nil, !copy.isPromotion else { return false }
         if let given: Assignment = round.state.assignments[unit.name] {
-            return runState(of: unit.name, given) ?? .starting == .starting
+            return given.node == node && runState(of: unit.name, given) != .running
         }
+        // An instance that cannot start still has the data.
+        if round.state.failures[unit.name]?[node] != nil { return true }
+        guard plan?.node(of: unit.name) == node else { return false }
         // An instance that needs another clone's promotion must not hold that up.
         let needed: Set<ResourceName> = Precedence.reached(from: [unit.name]) { next in
             let primaries: [ResourceName] = graph?.mandatoryPrimaries(of: next, on: node, in: round.state) ?? []

@@ -11,7 +11,7 @@ public enum RecoveryLimits {
     public static func withClockError(_ time: Duration) -> Duration { time * 5 / 4 }
 
     /// A pause that doubles with every repetition up to a limit.
-    static func pause(_ first: Duration, longest: Duration, repetition: Int) -> Duration {
+    public static func pause(_ first: Duration, longest: Duration, repetition: Int) -> Duration {
         min(longest, first * (1 << max(0, min(repetition, 16))))
     }
 }

@@ -13,9 +13,16 @@ extension ClusterState {
     }
 
     /// A bypassed node whose instances of promotable clones may have newer data than any other; nil for none.
-    public var nodeWithNewerData: NodeID? { bypassed?.first { configuration.node($0)?.role.runsResources == true } }
+    public var nodeWithNewerData: NodeID? {
+        bypassed?.first { isDataAwaited(from: $0) && configuration.node($0)?.role.runsResources == true }
+    }
+
+    func isDataAwaited(from node: NodeID) -> Bool {
+        bypassed?.contains(node) == true && writtenOff?.contains(node) != true
+    }
 
     mutating func beginBypass(of nodes: [NodeID]) {
+        endBypass(where: nodes.contains)
         bypassed = Set(nodes).union(bypassed ?? []).sorted()
         endBypass { [configuration] in configuration.node($0) == nil }
     }
@@ -23,5 +30,7 @@ extension ClusterState {
     mutating func endBypass(where isOver: (NodeID) -> Bool) {
         bypassed?.removeAll(where: isOver)
         if bypassed?.isEmpty == true { bypassed = nil }
+        writtenOff?.removeAll(where: isOver)
+        if writtenOff?.isEmpty == true { writtenOff = nil }
     }
 }

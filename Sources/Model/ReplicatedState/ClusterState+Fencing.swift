@@ -40,9 +40,9 @@ extension ClusterState {
         let hadResources: Bool =
             incarnations[node] == incarnation && probes?.leftRunning.removeValue(forKey: node) != nil
         if isProvenDead(node, incarnation), !hadResources {
-            guard bypassed?.contains(node) == true else { return .refused("\(known.name) is already known to be off") }
-            // The operator accepts the loss of its data.
-            endBypass { $0 == node }
+            guard isDataAwaited(from: node) else { return .refused("\(known.name) is already known to be off") }
+            // The operator accepts the loss of its data, but it may still boot on its own branch.
+            writtenOff = (writtenOff ?? []) + [node]
             return .applied(version)
         }
         open(FenceRecord(confirming: incarnation, by: command), of: node)
@@ -90,9 +90,17 @@ extension ClusterState {
     /// under way or has failed.
     public func isLeftToDevices(_ node: NodeID) -> Bool {
         guard configuration.properties.stonithEnabled, stopped == nil, !lacksFencing(node),
-            !configuration.isInMaintenance(node), probes?.leftRunning[node] == nil
+            !configuration.isInMaintenance(node), probes?.leftRunning[node] == nil,
+            bypassed?.contains(node) != true || mayRun(node)
         else { return false }
         return fences[node].map { $0.outcome == .verified } ?? true
+    }
+
+    /// The sum of the priorities of each node's resources, which `priority-fencing-delay` compares.
+    public var fencingPriorities: [NodeID: Int] {
+        assignments.reduce(into: [:]) { sums, entry in
+            sums[entry.value.node, default: 0] += Int(configuration.resource(named: entry.key)?.priority?.value ?? 0)
+        }
     }
 
     /// Puts a record in the place of the node's last one, which is kept among the earlier ones.

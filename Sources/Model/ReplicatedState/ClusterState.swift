@@ -86,6 +86,8 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var fencedAddresses: [ResourceName]?
     /// The nodes that a majority has continued without, until they return; nil for none.
     public var bypassed: [NodeID]?
+    /// Those of them whose data an operator has written off; nil for none.
+    public var writtenOff: [NodeID]?
     /// The requested probes; nil before the first.
     public var probes: ProbeLedger?
 

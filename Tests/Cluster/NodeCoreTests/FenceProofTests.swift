@@ -1,5 +1,6 @@
 import ClusterModel
 import Primitives
+import Recovery
 import ReplicatedState
 import Testing
 
@@ -101,6 +102,24 @@ struct FenceProofTests {
         #expect(remedies().isEmpty, "without priorities the default gap stays")
         state.configuration.resources = [Resource(name: "db", kind: .process(.init(command: ["/bin/db"])))]
         state.configuration.resources[0].priority = Score(1)
+        state.assignments["db"] = Assignment(node: n1, incarnation: 1, epoch: 1)
         #expect(remedies() == ["haven property set priority-fencing-delay=9s"])
+        state.configuration.resources.append(state.configuration.resources[0])
+        state.configuration.resources[1].name = "db2"
+        state.assignments["db2"] = Assignment(node: n2, incarnation: 1, epoch: 1)
+        #expect(remedies().isEmpty, "with equal priorities the default gap stays")
+    }
+
+    @Test
+    func `A reading of off does not outlive its round`() {
+        var (survey, effects): (PowerSurvey, [NodeEffect]) = (PowerSurvey(), [])
+        survey.poll([n2, n3], state: threeNodes(), now: .zero, into: &effects)
+        survey.take(PowerQuery(node: n2, sentAt: .zero), isOff: true)
+        var results: [Bool] = [survey.takeResult(for: [n2, n3]), survey.takeResult(for: [n2])]
+        let later: Instant = .zero + .seconds(60)
+        survey.poll([n2], state: threeNodes(), now: later, into: &effects)
+        survey.take(PowerQuery(node: n2, sentAt: later), isOff: true)
+        results.append(survey.takeResult(for: [n2]))
+        #expect(results == [false, false, true])
     }
 }

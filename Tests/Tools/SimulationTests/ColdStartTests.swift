@@ -19,6 +19,7 @@ struct ColdStartTests {
     /// Three nodes that were shut down in turn; the last one took a change alone.
     private func stopped(
         action: FencedNodes = .off,
+        takesChange: Bool = true,
         _ edit: (inout ClusterOptions) -> Void = { _ in }
     ) throws -> Site {
         var site = try Site {
@@ -31,7 +32,7 @@ struct ColdStartTests {
         site.cluster.configure { $0.fenceDevices = $0.nodes.map(ClusterOptions.device) }
         try site.run(1)
         for node in [n1, n2, last] {
-            if node == last {
+            if node == last, takesChange {
                 try #require(try site.edit(1, on: last) == nil && site.core(of: last)?.consensus.voters == [last])
             }
             site.cluster.leave(node)
@@ -65,13 +66,30 @@ struct ColdStartTests {
         #expect(site.cluster.unfinished(without: []) == nil)
     }
 
-    @Test
-    func `A rebooted node gets time to bring its log`() throws {
+    @Test(arguments: [false, true])
+    func `A rebooted node gets time to bring its log`(majorityFlaps: Bool) throws {
         var site = try stopped(action: .reboot) { $0.bootDelay = 60_000_000_000...60_000_000_000 }
         site.boot(n1, n2)
         site.host(last).isHeldDown = false
+        if majorityFlaps {
+            try site.run(15)
+            site.cluster.partition([[n1], [n2, last]])
+            try site.heal(after: 3)
+        }
         #expect(try site.starts("solo", within: 80))
         #expect(site.cluster.fences == 1 && site.cluster.observer.histories.count == 1)
+    }
+
+    @Test
+    func `A shrunken voter set saves its changes even if the winner counts as many`() throws {
+        var site = try Site { $0.checksDevices = true }
+        site.cluster.leave(n1)
+        try site.run(3)
+        try #require(try site.edit(1, on: last) == nil)
+        let core = try #require(site.core(of: last))
+        let changes = try #require(core.state.operatorChanges)
+        let winner = BranchMark(id: 7, generation: 1, base: changes, founder: n1, founderLed: false)
+        #expect(core.consensus.voters.count == 2 && core.stateDiscarded(for: winner) != nil)
     }
 
     @Test
@@ -99,6 +117,37 @@ struct ColdStartTests {
     }
 
     @Test
+    func `A promotion also waits while the last node's instance fails to start`() throws {
+        var site = try stopped { $0.addClone(promoted: 1, notifies: false) }
+        let role = UnitName.promotions(of: ClusterOptions.copied, 1)[0]
+        site.boot(n1, n2)
+        try #require(try site.starts("solo", within: 20))
+        site.boot(last)
+        _ = site.cluster.inject(Fault(.failsToStart, at: 0, node: last, other: last, length: 60_000, amount: 1000))
+        #expect(try !site.starts(role, within: 15) && site.cluster.holdsLease(last))
+        site.cluster.leave(last)
+        try site.run(5)
+        #expect(try site.outcome(of: .confirmOff(node: "n3"), on: n1) == nil && site.starts(role, within: 10))
+    }
+
+    @Test
+    func `A branch that never served does not stop one that does`() throws {
+        var site = try stopped(takesChange: false)
+        site.boot(n1, n2)
+        try site.cluster.run(for: .seconds(15)) { $0.observer.histories.count == 2 }
+        site.cluster.partition([[n1, last], [n2]])
+        site.cluster.powerOff(n2)
+        site.host(n2).isHeldDown = true
+        site.boot(last)
+        try #require(try site.starts("solo", within: 20))
+        site.cluster.heal()
+        site.boot(n2)
+        try site.run(10)
+        #expect([n1, n2, last].allSatisfy { site.core(of: $0)?.consensus.branch == .origin })
+        #expect(site.cluster.unfinished(without: []) == nil)
+    }
+
+    @Test
     func `The last voter serves alone once the others read off, and needs no BMC to restart its agent`() throws {
         var site = try stopped()
         site.cluster.setController(of: n1, fails: true)
@@ -114,11 +163,12 @@ struct ColdStartTests {
         #expect(site.cluster.leader == last && site.cluster.fences == 0)
     }
 
-    @Test
-    func `A majority that boots again fences a bypassed node that serves unheard`() throws {
+    @Test(arguments: [false, true])
+    func `A majority that boots again fences a bypassed node that serves unheard`(isWrittenOff: Bool) throws {
         var site = try stopped()
         site.boot(n1, n2)
         try #require(try site.starts("solo", within: 20))
+        if isWrittenOff { try #require(try site.outcome(of: .confirmOff(node: "n3"), on: n1) == nil) }
         try site.run(2)
         for node in [n1, n2] { site.cluster.powerOff(node) }
         site.cluster.partition([[n1, n2], [last]])

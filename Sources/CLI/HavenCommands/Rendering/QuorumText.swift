@@ -65,9 +65,7 @@ enum QuorumText {
             : "The nodes that stopped last are missing. Unless they return, this majority fences them and continues: "
                 + names
         let failure: [String] = view.fencingFailure.map { ["They cannot be fenced: \($0)"] } ?? []
-        return [cause] + failure + [
-            "If they are permanently lost: haven quorum unblock \(absent.joined(separator: " "))"
-        ]
+        return [cause] + failure + advice(view, lost: absent.joined(separator: " "))
     }
 
     /// Why there is no quorum, and what would restore it.
@@ -110,7 +108,7 @@ enum QuorumText {
                 lines.append("All voters are reachable, but too many have lost their disks; run: haven quorum unblock")
             } else {
                 lines.append("\(more) more of these must be reachable for quorum: \(names.joined(separator: ", "))")
-                lines += advice(view)
+                lines += advice(view, lost: "NODE …")
             }
         } else {
             lines += withoutLeader(view)
@@ -139,14 +137,14 @@ enum QuorumText {
     }
 
     /// `unblock` would split the cluster if the missing voters run, so it is not offered against such evidence.
-    private static func advice(_ view: QuorumView) -> [String] {
+    private static func advice(_ view: QuorumView, lost nodes: String) -> [String] {
         if view.distinctFaults.contains(where: { $0.fault != .portClosed }) { return [] }
         if view.isPeerServing == true {
             return ["Check the heartbeat network, and that firewalls allow UDP port \(PeerFault.port)."]
         }
         return [
             "First \(PeerFault.checklist(for: "them")).",
-            "If they are permanently lost: haven quorum unblock NODE …",
+            "If they are permanently lost: haven quorum unblock \(nodes)",
         ]
     }
 

@@ -236,6 +236,10 @@ extension ConsensusCore {
             return
         }
         reviewQuorum()
+        // A branch that has never served has nothing to lose, so it yields before the other can compare them.
+        if settings.isFounding, own.branchLeft == nil, heartbeat.leader != nil, !heartbeat.lacksQuorum {
+            return yieldBranch(to: heartbeat.branch)
+        }
         // Followers wait for what their leaders find.
         guard heartbeat.leader == nil || heartbeat.leader == peer, heartbeat.meets == branch.id,
             metBranch != Self.nobody
@@ -256,10 +260,13 @@ extension ConsensusCore {
             hasLog: !heartbeat.isNewcomer || heartbeat.leader != nil,
             service: heartbeat.service
         )
-        guard !claim.prevails(over: other) else { return }
-        own.branchLeft = heartbeat.branch
+        if !claim.prevails(over: other) { yieldBranch(to: heartbeat.branch) }
+    }
+
+    private mutating func yieldBranch(to winner: BranchMark) {
+        own.branchLeft = winner
         if currentRole != .follower { becomeFollower(term: currentTerm, leader: nil) }
         endLease()
-        emit(.branchLost(to: heartbeat.branch))
+        emit(.branchLost(to: winner))
     }
 }

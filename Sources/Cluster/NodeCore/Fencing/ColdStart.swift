@@ -26,19 +26,22 @@ struct ColdStart: Sendable {
     /// The nodes that this one's new branch bypasses, until it is admitted on that branch.
     private var founding: [NodeID]?
     private var attempt: Attempt?
+    /// When the rebooted nodes have had time to return; a later attempt must not cut their boot short.
+    private var bootsEnd: Instant?
     private var confirmed: NodeSet = NodeSet()
     private var readings: PowerSurvey = PowerSurvey()
 
     /// Whether `review` has nothing to do while there is a quorum.
     var isAtRest: Bool { isAdmitted && wait == nil }
 
+    /// Whether this node has begun a branch that has not served yet.
+    var isFounding: Bool { founding != nil }
+
     /// Continues with a branch that an earlier agent has begun.
     mutating func restore(_ durable: DurableState, codec: CommandCodec) {
-        guard let base: LogIndex = durable.branch?.voters?.index else { return }
-        let lastIndex: LogIndex = max(durable.log.last?.index ?? 0, durable.snapshot?.lastIndex ?? 0)
         // The operator has answered for the others with `haven quorum unblock`.
-        if lastIndex == base { isAdmitted = true }
-        if lastIndex == base + 1, case .command(let bytes)? = durable.log.last?.payload,
+        if durable.entriesOnBranch == 0 { isAdmitted = true }
+        if durable.entriesOnBranch == 1, case .command(let bytes)? = durable.log.last?.payload,
             case .bypass(let nodes)? = codec.decodeCommand(bytes)?.change
         {
             (founding, isAdmitted) = (nodes, false)
@@ -59,7 +62,9 @@ struct ColdStart: Sendable {
         guard targets.contains(node) else { return }
         attempt?.fenced.insert(node)
         guard plan.levels.indices.contains(where: plan.powersOn) else { return }
-        attempt?.notBefore = now + max(CoreTimes.bootWait, Self.grace(state))
+        let end: Instant = now + max(CoreTimes.bootWait, Self.grace(state))
+        attempt?.notBefore = end
+        bootsEnd = end
     }
 
     /// Takes an operator's confirmation in place of both fences.
@@ -84,8 +89,9 @@ struct ColdStart: Sendable {
             (founding == nil ? nodes.withLog : nodes.present).intersection(voters).count * 2 - voters.count
         confirmed = confirmed.intersection(NodeSet(absent))
         if !isAdmitted {
+            let areOff: Bool = readings.takeResult(for: absent)
             let isOutnumbered: Bool = surplus < 0 && !state.usableLevels(for: own).isEmpty
-            let isClear: Bool = founding == nil && (!isOutnumbered && bypassed.isEmpty || readings.areOff(absent))
+            let isClear: Bool = founding == nil && (!isOutnumbered && bypassed.isEmpty || areOff)
             if isClear || bypassed.isEmpty && surplus > 0 { admit() }
         }
         holdsBack = !isAdmitted
@@ -97,7 +103,7 @@ struct ColdStart: Sendable {
         let grace: Duration = founding == nil ? Self.grace(state) : CoreTimes.quorumWait
         let current: Attempt =
             former.flatMap { $0.present == nodes.present ? $0 : nil }
-            ?? Attempt(present: nodes.present, notBefore: now + grace)
+            ?? Attempt(present: nodes.present, notBefore: max(now + grace, bootsEnd ?? now))
         let wanted: [NodeID] = nodes.isQuorum ? bypassed : absent
         let open: [NodeID] = wanted.filter { !current.fenced.union(confirmed).contains($0) }
         (attempt, wait) = (current, .bypass(wanted))

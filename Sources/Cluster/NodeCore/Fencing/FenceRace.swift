@@ -15,11 +15,7 @@ struct FenceRace {
     private let otherDelay: ClosedRange<Int64>?
 
     init(targets: [NodeID], voters: [NodeID], state: ClusterState, wallClock: Int64) {
-        var lead: Int = 0
-        for (resource, assignment) in state.assignments {
-            let priority: Int = Int(state.configuration.resource(named: resource)?.priority?.value ?? 0)
-            lead += targets.contains(assignment.node) ? -priority : priority
-        }
+        let lead: Int = state.fencingPriorities.reduce(0) { $0 + (targets.contains($1.key) ? -$1.value : $1.value) }
         let configured: Duration = state.configuration.properties.priorityFencingDelay?.duration ?? .zero
         func delay(toFence nodes: [NodeID], adding extra: Duration) -> ClosedRange<Int64>? {
             var (least, most): (Int64, Int64) = (0, 0)

@@ -172,8 +172,7 @@ struct QuorumFencing: Sendable {
 
     /// Restores the confirmations of `haven quorum unblock`, which restarts the agent before they can be logged.
     mutating func restoreConfirmations(from durable: DurableState) {
-        let lastIndex: LogIndex = max(durable.log.last?.index ?? 0, durable.snapshot?.lastIndex ?? 0)
-        guard durable.branch?.voters?.index == lastIndex else { return }
+        guard durable.entriesOnBranch == 0 else { return }
         for fact in durable.deaths.list where fact.proof == .poweredOff {
             confirmations[fact.node] = (fact.incarnation, nil)
         }
@@ -193,7 +192,8 @@ struct QuorumFencing: Sendable {
         if case .checking = phase { phase = .idle }
         if reason != lastFailure { effects.append(.event(.quorumFencingFails(reason))) }
         lastFailure = reason
-        retryAt = now + min(CoreTimes.longestRetryPause, CoreTimes.retryPause * (1 << min(failures, 8)))
+        retryAt =
+            now + RecoveryLimits.pause(CoreTimes.retryPause, longest: CoreTimes.longestRetryPause, repetition: failures)
         failures += 1
     }
 }

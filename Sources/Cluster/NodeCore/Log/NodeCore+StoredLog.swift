@@ -1,3 +1,4 @@
+import ClusterModel
 public import Consensus
 import Primitives
 public import ReplicatedState
@@ -30,8 +31,9 @@ extension NodeCore {
     /// The state to save when this node yields to another branch; nil if that branch has all its operator changes.
     public func stateDiscarded(for winner: BranchMark) -> ClusterState? {
         let last: ClusterState = previewingStoredLog().state
-        // The winner's count may include changes from a branch that a lone voter never saw.
-        let shared: UInt64 = consensus.voters == [id] ? 0 : consensus.branch.changesShared(with: winner)
+        // The winner's count may include changes that a shrunken voter set never saw.
+        let hasShrunk: Bool = consensus.voters == [id] || consensus.voters.count < last.configuration.voters.count
+        let shared: UInt64 = hasShrunk ? 0 : consensus.branch.changesShared(with: winner)
         return last.operatorChanges ?? 0 > shared ? last : nil
     }
 

@@ -90,7 +90,7 @@ extension QuorumSettings {
         // Claims serve such a site without making a later quorum wait for a confirmation.
         pledgesOnLeave = usesPledges && !keepsVoters && core.state.configuration.properties.lastNodeServes != true
         departed = NodeSet(core.state.departures.filter { $1 >= core.newestIncarnation(of: $0) }.keys)
-        holdsBack = core.coldStart.holdsBack
+        (holdsBack, isFounding) = (core.coldStart.holdsBack, core.coldStart.isFounding)
         (startsAlone, isPeerServing) = (core.claims.peer == .absent, core.claims.peer == .serving)
         // Its peer claims the addresses of a node without carrier, which must probe before it answers for them again.
         if yields, core.retainsAddresses, AddressClaims.replaceLease(in: core.state.configuration) {

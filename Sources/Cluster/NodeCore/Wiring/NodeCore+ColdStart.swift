@@ -21,7 +21,9 @@ extension NodeCore {
         }
         if faults.leadAfterBoot, case .others? = coldStart.wait, consensus.branch == .origin { coldStart.admit() }
         if (coldStart.isAdmitted, coldStart.wait) != (before.isAdmitted, before.wait) { effects.append(.changed) }
-        if coldStart.holdsBack != before.holdsBack { updateQuorumSettings(now: now, into: &effects) }
+        if (coldStart.holdsBack, coldStart.isFounding) != (before.holdsBack, before.isFounding) {
+            updateQuorumSettings(now: now, into: &effects)
+        }
         if coldStart.targets != before.targets {
             let voters: [Voter] = coldStart.targets.map { Voter(node: $0, incarnation: newestIncarnation(of: $0)) }
             setQuorumTargets(voters, now: now, into: &effects)

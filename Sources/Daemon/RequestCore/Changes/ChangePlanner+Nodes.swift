@@ -123,9 +123,7 @@ extension ChangePlanner {
             let remedy: String = "its link to this node is down: haven link status"
             return Refusal("another node can reach \(name), so it is not off", remedy: remedy)
         }
-        guard state.isLeftToDevices(node), state.bypassed?.contains(node) != true || state.mayRun(node) else {
-            return nil
-        }
+        guard state.isLeftToDevices(node) else { return nil }
         let remedy: String = "check again in a few seconds: haven stonith history \(name)"
         return Refusal("\(name) has a fence device that has not failed and is about to be used", remedy: remedy)
     }

@@ -21,8 +21,9 @@ public enum SlowFences {
         let most: Int64 = plans.map(\.delayRange.upperBound).max() ?? 0
         let priority: Int64 = state.configuration.properties.priorityFencingDelay?.count ?? 0
         let ranges: [ClosedRange<Int64>] = plans.map(\.delayRange).sorted { $0.upperBound < $1.upperBound }
-        // The priority delay separates the halves only if a resource has a priority.
-        let extra: Int64 = state.configuration.resources.contains { $0.priority?.value ?? 0 != 0 } ? priority : 0
+        // The priority delay separates the halves only if their priorities differ.
+        let priorities: [NodeID: Int] = state.fencingPriorities
+        let extra: Int64 = Set(voters.map { priorities[$0.id] ?? 0 }).count > 1 ? priority : 0
         let last: ClosedRange<Int64> = ranges[ranges.count - 1]
         let delays: RaceDelays = RaceDelays(ranges[0], (last.lowerBound + extra)...(last.upperBound + extra))
         let gap: Int64 = delays.decideOrder ? delays.spread : FencingPlan.defaultRaceGap.milliseconds
