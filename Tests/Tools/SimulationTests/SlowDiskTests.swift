@@ -10,7 +10,8 @@ struct SlowDiskTests {
     @Test
     func `A watchdog does not reset a node that leaves after its lease has ended`() throws {
         var site = try Site {
-            ($0.configuration.fenceDevices, $0.configuration.properties.selfFence) = ([], .watchdog)
+            $0.configuration.fenceDevices = []
+            $0.configuration.properties.selfFence = .watchdog
             $0.configuration.properties.watchdogTimeout = 1000
             for node in $0.configuration.nodes { $0.syncTimes[node.id] = .seconds(2) }
         }
