@@ -45,11 +45,12 @@ extension NodeExecutor {
     /// Continues the lease after a stall that consensus has bridged, and checks what the guard may have ended meanwhile.
     public mutating func bridgeStall(until end: Instant, now: Instant) {
         let gap: (killedLeased: Bool, overran: Bool) = lease.bridge(until: end, now: now)
-        guard let configuration, let graph else { return }
+        // The guard kills whole resources, and so a promotable instance with its role.
+        let guarded: [ResourceName: Requirement] = gap.killedLeased ? configuration?.requirements() ?? [:] : [:]
         for name in names where cells[name]?.phase == .running {
             if cells[name]?.resource.isAddress == true {
                 cells[name]?.isCheckDue = true
-            } else if gap.killedLeased, configuration.requirement(of: name, in: graph) == .lease {
+            } else if guarded[cells[name]?.resource.instance ?? name] == .lease {
                 cells[name]?.reviewAfterGuard()
             }
         }

@@ -1,8 +1,9 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
-import Simulation
 import Testing
+
+@testable import Simulation
 
 /// The way an address moves decides when it falls silent.
 @Suite
@@ -27,6 +28,21 @@ struct AddressRuleTests {
         site.cluster.pause(site.holder, for: .seconds(2))
         #expect(try site.serves(on: site.holder, for: 25))
         #expect(site.stopped.isEmpty)
+    }
+
+    @Test
+    func `A promoted instance that the guard kills during the last node's stall restarts without a failure`() throws {
+        var site = try Site(nodes: 2) {
+            $0.addClone(promoted: 1, notifies: false)
+            $0.configuration.properties.stonithEnabled = false
+            $0.configuration.properties.fenceGrace = 0
+            $0.configuration.properties.onFail = .standby
+        }
+        site.cluster.leave(site.others[0])
+        try site.run(3)
+        site.cluster.pause(site.holder, for: .seconds(1))
+        try site.run(15)
+        #expect(site.cluster.state.failures.isEmpty && site.cluster.answering(for: "vip") == [site.holder])
     }
 
     @Test(arguments: [true, false])
