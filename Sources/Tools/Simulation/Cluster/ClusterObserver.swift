@@ -62,7 +62,7 @@ struct ClusterObserver: Sendable {
         }
         let parent = histories[host.history]
         histories.append(ObservedHistory(branch, from: parent, on: host.disk, table, initial))
-        host.history = histories.count - 1
+        host.branch(to: histories.count - 1)
         // Whatever runs there its own cluster knows of.
         for name in host.active.keys { host.active[name]?.history = host.history }
     }

@@ -284,7 +284,10 @@ extension ClusterSimulator {
         // What is committed nodes may not know yet, and then they count the set before it too.
         let sets = votersThatCount + hosts.flatMap { $0.agent?.core.consensus.activeVoterSets ?? [] }
         let isLost = sets.contains { set in set.voters.filter { knowsItsPast($0.node) }.count * 2 <= set.count }
-        guard isLost else { return }
+        // After a boot, learners do not count towards half of the configured voters (RULE 4.2-f).
+        let configured: [Node] = state.configuration.voters
+        guard isLost || state.permitsBypass && configured.count(where: { knowsItsPast($0.id) }) * 2 < configured.count
+        else { return }
         // Whoever is told that there is a quorum asks on another machine.
         let able = hosts.indices.filter {
             hosts[$0].isRunning && !hosts[$0].disk.durable.isNewcomer

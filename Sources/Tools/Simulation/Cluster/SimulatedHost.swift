@@ -286,6 +286,12 @@ final class SimulatedHost {
             && !operations.values.contains { $0.kind == .start && $0.resource.name == resource }
     }
 
+    /// Founds a branch; its acknowledgements on the former one may still be on their way.
+    func branch(to new: Int) {
+        formerDisks[history] = disk
+        history = new
+    }
+
     /// Begins with an empty disk.
     func replaceDisk(with state: DurableState) {
         formerDisks[history] = disk
