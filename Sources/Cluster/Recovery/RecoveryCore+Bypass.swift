@@ -21,9 +21,11 @@ extension RecoveryCore {
         if let given: Assignment = round.state.assignments[unit.name] {
             return given.node == node && runState(of: unit.name, given) != .running
         }
-        // An instance that cannot start still has the data.
-        if round.state.failures[unit.name]?[node] != nil { return true }
-        guard plan?.node(of: unit.name) == node else { return false }
+        // An instance that has failed or is held back still has the data.
+        let isInactive: Bool =
+            round.state.configuration.node(node).map { $0.id == copy.node && ($0.standby || $0.maintenance) } == true
+        let isKeptDown: Bool = unit.enabled && (isInactive || round.state.failures[unit.name]?[node] != nil)
+        guard isKeptDown || plan?.node(of: unit.name) == node else { return false }
         // An instance that needs another clone's promotion must not hold that up.
         let needed: Set<ResourceName> = Precedence.reached(from: [unit.name]) { next in
             let primaries: [ResourceName] = graph?.mandatoryPrimaries(of: next, on: node, in: round.state) ?? []

@@ -116,14 +116,17 @@ struct ColdStartTests {
         #expect(site.cluster.places(of: UnitName.copy(of: ClusterOptions.copied, on: "n3")) == (returns ? [last] : []))
     }
 
-    @Test
-    func `A promotion also waits while the last node's instance fails to start`() throws {
+    @Test(arguments: [false, true])
+    func `A promotion also waits while the last node's instance does not start`(isInStandby: Bool) throws {
         var site = try stopped { $0.addClone(promoted: 1, notifies: false) }
         let role = UnitName.promotions(of: ClusterOptions.copied, 1)[0]
         site.boot(n1, n2)
         try #require(try site.starts("solo", within: 20))
+        if isInStandby { site.cluster.configure { $0.nodes[2].standby = true } }
+        try site.run(1)
         site.boot(last)
-        _ = site.cluster.inject(Fault(.failsToStart, at: 0, node: last, other: last, length: 60_000, amount: 1000))
+        let fault = Fault(.failsToStart, at: 0, node: last, other: last, length: 60_000, amount: 1000)
+        if !isInStandby { _ = site.cluster.inject(fault) }
         #expect(try !site.starts(role, within: 15) && site.cluster.holdsLease(last))
         site.cluster.leave(last)
         try site.run(5)

@@ -17,8 +17,8 @@ enum NoticeText {
             "may still run on \(name(node)), which could keep it while other nodes were stopped: if \(name(node)) is "
                 + "off and is not being fenced, run: haven stonith confirm \(name(node))"
         case .mayBeStale(let node):
-            "waits for \(name(node)), which stopped last and may have newer data: start its instances, or stop that "
-                + "node and accept the loss with: haven stonith confirm \(name(node))"
+            "waits for \(name(node)), which stopped last and may have newer data: start it, end its standby and clean "
+                + "up its failures; or stop it and accept the loss with: haven stonith confirm \(name(node))"
         case .waitsForLease(let node): "waits until the lease of \(name(node)) has expired"
         case .waitsForStop(let node): "is being stopped on \(name(node)) first"
         case .waitsForDrain(let node): "is stopped on \(name(node)) once requests in flight have finished"
