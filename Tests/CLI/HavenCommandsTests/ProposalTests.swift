@@ -32,6 +32,19 @@ struct ProposalTests {
         return (Haven.run(line.split(separator: " ").map(String.init), session), questions)
     }
 
+    @Test(arguments: [true, false])
+    func `An apply that another one overtakes succeeds only if both wanted the same`(isSame: Bool) {
+        write("properties: {fence-grace: 7s}\n")
+        cluster.answer = { [cluster] request in
+            guard case .edit(.replaceAll, _) = request else { return nil }
+            cluster.configuration.properties.fenceGrace = isSame ? 7000 : 9000
+            cluster.version += 1
+            return nil
+        }
+        #expect(cluster.run("apply -f f").code == (isSame ? 0 : 1))
+        #expect(cluster.configuration.properties.fenceGrace == (isSame ? 7000 : 9000))
+    }
+
     @Test(arguments: ["plan", "apply"])
     func `Every check of the create commands is made, and reported at its line`(command: String) {
         write(

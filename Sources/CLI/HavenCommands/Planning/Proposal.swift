@@ -155,8 +155,22 @@ struct Proposal {
         // First, because agents read their attributes as soon as they are probed.
         if let seed { try session.carryOut(.seedAttributes(seed, resources: merged.ocfResourceNames)) }
         // With the version that the plan was made from, so that a change made meanwhile is not overwritten.
-        try session.carryOut(.edit(.replaceAll(configuration), expected: version))
+        do throws(CommandFailure) {
+            try session.carryOut(.edit(.replaceAll(configuration), expected: version))
+        } catch {
+            guard error.cause == .staleVersion, (try? isInForce(session)) == true else { throw error }
+            session.printError("note: another command has just made the same change")
+        }
         return true
+    }
+
+    /// Whether the cluster has this configuration by now, as when all nodes apply one file at once.
+    private func isInForce(_ session: Session) throws(CommandFailure) -> Bool {
+        try session.awaitPendingChanges()
+        let rest: Proposal = try Proposal(configuration, basedOn: try session.configuration(), source: source)
+        guard hasSecrets else { return rest.differences.isEmpty }
+        let plan: ChangePlan = try rest.forecast(assuming: Supposition(), session)
+        return plan.isComplete && plan.differences.isEmpty
     }
 
     /// `agentState`, if the change creates a resource that could use it.

@@ -30,6 +30,8 @@ struct RepeatableRun {
         let response: AdminResponse = try sendRemainder(of: request)
         // The same script may be running on another node, and may have been faster.
         guard case .failed(let failure) = response, failure.kind == .refused else { return response }
+        // The leader also refuses because of a change that it has not applied yet.
+        _ = try? session.awaitPendingChanges()
         return try sendRemainder(of: request, unlessWhole: response)
     }
 
