@@ -58,7 +58,7 @@ public struct AlertRoute: Hashable, Sendable {
 
     /// Whether the alert about an event's cause stands for the event; an agent gets all that Pacemaker would send.
     func omits(_ notification: AlertNotification) -> Bool {
-        if notification.event.followsProblem { return joinsAlerts }
+        if notification.event.followsProblem { return isGrouping && meta.groupsOutages == true }
         return isGrouping && notification.event.followsMembership
             && (meta.kinds ?? AlertMeta.defaultKinds).contains(notification.event.followsQuorumLoss ? .quorum : .node)
             && (path == nil || notification.kind == .server)

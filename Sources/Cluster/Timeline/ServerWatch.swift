@@ -80,6 +80,8 @@ public struct ServerWatch: Sendable {
             event.reason = reason(sample)
             // The end of a fault that was reported by itself is reported likewise.
             event.cause = !sample.isUp ? sample.cause : wasExplained ? sample.cause ?? latest?.cause : nil
+            // Recipients that got the failure with its outage need its end, even if a node's return explains that.
+            if sample.isUp, latest?.followsProblem == true { event.cause = latest?.cause }
             // An outage that was too short to become a problem would otherwise raise no alert at all.
             if sample.isUp, event.followsProblem, event.cause.flatMap({ log[$0] }) == nil { event.cause = nil }
             if sample.isUp, latest?.severity != .info { event.ends = .warning }

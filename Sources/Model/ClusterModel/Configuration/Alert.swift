@@ -157,6 +157,8 @@ public struct AlertMeta: Hashable, Codable, Sendable {
     public var kinds: [AlertKind]?
     /// `group`: whether consequences and simultaneous events are grouped.
     public var group: Bool?
+    /// `group-outages`: whether `no-server-up` stands for the events of a pool's last servers.
+    public var groupsOutages: Bool?
     /// `timeout`: the limit of one attempt.
     public var timeout: Milliseconds?
     /// `retries`: the attempts after the first.
@@ -176,6 +178,7 @@ public struct AlertMeta: Hashable, Codable, Sendable {
         result.severity = severity ?? base.severity
         result.kinds = kinds ?? base.kinds
         result.group = group ?? base.group
+        result.groupsOutages = groupsOutages ?? base.groupsOutages
         result.timeout = timeout ?? base.timeout
         result.retries = retries ?? base.retries
         result.timestampFormat = timestampFormat ?? base.timestampFormat

@@ -40,6 +40,14 @@ extension AlertMeta {
                     "Whether consequences are grouped under their cause. With `false`, each event is an alert."
             ),
             .optional(
+                "group-outages",
+                \.groupsOutages,
+                .boolean,
+                default: .value(false),
+                level: 6,
+                help: "Whether `no-server-up` replaces the `server-down` and `server-up` of a pool's last servers."
+            ),
+            .optional(
                 "timeout",
                 \.timeout,
                 .duration(100...600_000),

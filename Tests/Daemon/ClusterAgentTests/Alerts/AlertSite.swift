@@ -38,12 +38,13 @@ struct AlertSite {
             listener.servers = nodes.map { Server(name: $0.name, host: $0.name, port: 80) }
             return listener
         }
-        var alerts = ["hook", "chat", "pager", "each", "servers", "manager"].map { Alert(name: $0, path: nil) }
+        var alerts = ["hook", "chat", "pager", "each", "servers", "manager", "short"].map { Alert(name: $0, path: nil) }
         alerts[1].settings.meta.severity = .warning
         alerts[2].settings.meta.severity = .critical
         alerts[3].settings.meta.group = false
         alerts[4].settings.meta.kinds = [.server]
         alerts[5].settings.options = ["format": "alertmanager"]
+        alerts[6].settings.meta.groupsOutages = true
         configuration.alerts = alerts + [Alert(name: "agent", path: "/agent")]
         state = ClusterState(configuration: configuration, level: level)
         changeLeader()

@@ -39,15 +39,24 @@ struct OutageAlertTests {
     }
 
     @Test
+    func `By default a webhook gets the servers' events beside the outage`() {
+        var site = AlertSite(level: 6)
+        set([.down, .down, .down], &site, seconds: 80)
+        #expect(site.take("chat").map(\.event.kind) == [.serverDown, .problemRaised])
+        set([.up, .up, .up], &site, seconds: 80)
+        #expect(site.take("chat").map(\.event.kind) == [.serverUp, .problemCleared])
+    }
+
+    @Test
     func `An outage and its end are one alert each, and a server that stays down is another`() {
         var site = AlertSite(level: 5)
         set([.down, .down, .down], &site, seconds: 80)
-        #expect(site.take("hook").map(\.event.kind) == [.problemRaised])
+        #expect(site.take("short").map(\.event.kind) == [.problemRaised])
         #expect(site.take("each").count == 160 && site.take("agent").count == 160)
         set([.up, .up, .down], &site, seconds: 10)
-        #expect(site.take("hook").map(\.event.kind) == [.problemCleared])
+        #expect(site.take("short").map(\.event.kind) == [.problemCleared])
         site.run(seconds: 60)
-        #expect(site.texts("hook").map { $0.contains("40 servers on ctl3 are down") } == [true])
+        #expect(site.texts("short").map { $0.contains("40 servers on ctl3 are down") } == [true])
     }
 
     @Test
@@ -55,8 +64,8 @@ struct OutageAlertTests {
         var site = AlertSite(level: 5)
         set([.down, .down, .down], &site, seconds: 3)
         set([.up, .up, .up], &site, seconds: 10)
-        #expect(site.take("hook").map(\.event.kind) == [.serverUp])
+        #expect(site.take("short").map(\.event.kind) == [.serverUp])
         set([.down, .down, .down], &site, seconds: 75, raises: false)
-        #expect(site.take("hook").map(\.event.kind) == [.serverDown])
+        #expect(site.take("short").map(\.event.kind) == [.serverDown])
     }
 }
