@@ -33,7 +33,6 @@ struct SyncCertificates {
             "the TLS file \($0) is missing; copy it to this node"
                 + (certificates.contains($0) ? ", or use haven lb cert load" : "")
         }
-            + TLSListCheck.faults(of: configuration.listeners)
             + certificates.sorted().filter { !isStored($0) }.flatMap { CertificateCheck.faults(of: $0, on: host) }
     }
 

@@ -11,7 +11,7 @@ struct SyncCommand: AgentCommand {
 
             Each section replaces the listener or pool of its name. What an earlier sync created and the files no \
             longer have is removed. Everything else stays, and so do drains and maintenance. All nodes may run the \
-            command at once, as root, each with its own files. No flag accepts what haproxy -c refuses.
+            command at once, as root, each with its own files. No flag accepts a syntax error.
 
             Exit codes: 0 the load balancer equals the files, or with --check could; 1 the files were refused; 3 no \
             agent or no quorum; 4 the files are in effect, but a listener does not listen on this node.
@@ -29,7 +29,7 @@ struct SyncCommand: AgentCommand {
     )
     var acceptLoss: [String] = []
 
-    @Flag(help: "Proceed even if the files look incomplete, or are older than another node's.")
+    @Flag(help: "Proceed even if the files look incomplete, lack a certificate, or are older than another node's.")
     var force: Bool = false
 
     @OptionGroup var options: ActionOptions

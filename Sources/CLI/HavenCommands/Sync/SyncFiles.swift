@@ -26,12 +26,16 @@ struct SyncFiles {
     /// The findings, without those that ask for the inputs of a whole import.
     var findings: [ImportFinding] { imported.findings.filter { !$0.asksForMoreInput } }
 
-    /// What `haproxy -c` would refuse.
+    /// The files whose last line has no line end.
+    var signsOfTruncation: [String] {
+        imported.inputs.haproxy.filter { !$0.text.isEmpty && $0.text.utf8.last != 0x0A }
+            .map { "\($0.name): its last line has no line end, so it may be truncated" }
+    }
+
+    /// What else `haproxy -c` would refuse.
     ///
     /// The names in `inUse` need not resolve, so that a failing name service blocks no other change.
     func errors(on host: HostAccess, inUse: Set<String>) -> [String] {
-        let unfinished: [String] = imported.inputs.haproxy.filter { !$0.text.isEmpty && $0.text.utf8.last != 0x0A }
-            .map { "\($0.name): its last line has no line end, so it may be truncated" }
         let nodes: [NodeName] = imported.inputs.haproxyNodes
         let invalid: [ImportFinding] = (nodes.isEmpty ? [""] : nodes).flatMap { node in
             let own: [HAProxyFile] = imported.inputs.haproxyFiles(of: node)
@@ -48,7 +52,7 @@ struct SyncFiles {
                 }
             }
         }
-        return unfinished + invalid.map(\.reportLine)
+        return invalid.map(\.reportLine)
     }
 
     /// Changes whenever one of the files does, including maps and error pages.

@@ -112,6 +112,16 @@ struct SyncCommandTests {
         #expect(site.sync().code == 0 && site.names == ["stats", "api"])
     }
 
+    @Test(arguments: [true, false])
+    func `Force accepts a missing certificate and a missing last line end`(lacksCertificate: Bool) throws {
+        let whole = try #require(site.files[1]?["h.cfg"])
+        site.files[1]?["h.cfg"] =
+            lacksCertificate ? whole.replacing("lb_n1-vip", with: "other") : String(whole.dropLast())
+        #expect(site.sync().errors.contains("--force accepts this") && site.names.isEmpty)
+        let result = site.sync(1, "--force h.cfg")
+        #expect(result.code == 0 && site.names.contains("front"), "\(result.errors)")
+    }
+
     @Test(arguments: [
         ("d", "not a haproxy.cfg"), ("zero", "the file is empty"), ("main d", "d is empty, and the sync would remove"),
         ("main zero", "zero is empty"), ("cut", "may be truncated"), ("global", "no frontend, backend or listen"),
