@@ -17,6 +17,7 @@ nodes:
 # For tests only: without fencing, both nodes run everything while they cannot reach each other.
 properties:
   stonith-enabled: false
+  refuse-unsafe-stop: true  # Scripts need --force to stop a node whose loss would end a service.
 
 resources:
   - name: VirtualIP

@@ -19,6 +19,9 @@ nodes:
   - name: controller3
     addresses: [192.168.0.13]
 
+properties:
+  refuse-unsafe-stop: true  # Scripts need --force to stop a node whose loss would end a service.
+
 resources:
   - name: VirtualIP
     agent: IPaddr2

@@ -29,6 +29,7 @@ extension ClusterDocument {
         keepUnlessNamed("heartbeat-fallback", \.heartbeatFallback)
         keepUnlessNamed("last-node-serves", \.lastNodeServes)
         keepUnlessNamed("standby-cuts-sessions", \.standbyCutsSessions)
+        keepUnlessNamed("refuse-unsafe-stop", \.refusesUnsafeStop)
         if format > 1 { result = OperatorState.keeping(of: current, in: result, except: namedState) }
         return OperatorState.continuingDrains(of: current, in: result)
     }

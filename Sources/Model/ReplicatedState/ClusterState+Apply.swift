@@ -68,7 +68,7 @@ extension ClusterState {
         case .historyGaveWay(let history):
             let others = (historiesGone ?? []).filter { $0 != history }
             historiesGone = (others + [history]).suffix(Self.historiesGoneKept)
-        case .raiseLevel(let wanted): if wanted > protocolLevel { level = wanted }
+        case .raiseLevel(let wanted): raiseLevel(to: wanted, at: command.proposedAt)
         case .watchdog(let node, let incarnation, let watchdog): note(watchdog, of: node, incarnation)
         case .failure(let resource, let node, let reason, let stopFailed, let epoch, let number, let response, _):
             guard isNews(resource, epoch: epoch, number: number) else { break }
@@ -146,6 +146,7 @@ extension ClusterState {
         forgetFenceHosts(changedSince: former)
         forgetMisreadings(changedSince: former)
         endStandbyLimits(since: former)
+        noteInactiveNodes(at: command.proposedAt)
         version += 1
         noteFormerPolicy(former, requirementsChanged: requirementsChanged)
         keepVersion(replacing: former, command)

@@ -88,6 +88,10 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var bypassed: [NodeID]?
     /// Those of them whose data an operator has written off; nil for none.
     public var writtenOff: [NodeID]?
+    /// Since when nodes are in standby or maintenance, in milliseconds since 1970; nil for none.
+    public var inactiveSince: [NodeID: Int64]?
+    /// Whether the cluster was upgraded from protocol level 5; nil for no.
+    public var wasAtLevel5: Bool?
     /// The requested probes; nil before the first.
     public var probes: ProbeLedger?
 

@@ -18,6 +18,16 @@ extension ClusterState {
         if isLimited { standbyLimits = (standbyLimits ?? []) + [StandbyLimit(node: node, renewedAt: now)] }
     }
 
+    /// Below protocol level 6, an older node's snapshot would drop the times.
+    mutating func noteInactiveNodes(at time: Int64) {
+        guard protocolLevel >= 6 else { return }
+        var since: [NodeID: Int64] = [:]
+        for node in configuration.nodes where node.standby || node.maintenance {
+            since[node.id] = inactiveSince?[node.id] ?? time
+        }
+        inactiveSince = since.isEmpty ? nil : since
+    }
+
     /// A limit ends with its standby, so that it cannot end a later one.
     mutating func endStandbyLimits(since former: ClusterConfiguration) {
         endStandbyLimits { [configuration] in

@@ -47,28 +47,38 @@ struct ServiceLossTests {
     ]
 
     @Test(arguments: cases)
-    func `Only what would end service is refused`(
+    func `Only what would end service counts`(
         nodes: String,
         action: ServiceLoss.Action,
         targets: [NodeName],
         reason: String?
-    ) throws {
+    ) {
         let loss: ServiceLoss = ServiceLoss(action: action, nodes: targets, status: status(nodes))
-        guard let reason else { return try loss.refuse() }
-        let failure: CommandFailure? = #expect(throws: CommandFailure.self) { try loss.refuse() }
-        #expect(failure?.message.contains(reason) == true)
+        #expect(reason.map { loss.reason?.contains($0) == true } ?? (loss.reason == nil))
     }
 
     @Test(arguments: [
         ("stonith fence n2", AdminRequest.fence(node: "n2")), ("node remove n2", .stopNode("n2")),
         ("cluster stop", .stop(everyNode: false)),
     ])
-    func `A refused command does nothing until it is forced`(line: String, request: AdminRequest) {
-        let harness: CommandLineHarness = CommandLineHarness(nodes: ["n1", "n2", "n3"])
-        let failure: AdminResponse = .failed(AdminFailure(.refused, "enough"))
-        harness.answer = { $0 == .status ? .status(status("ood")) : $0 == request ? failure : nil }
-        #expect(harness.run(line).errors.contains("--force") && !harness.requests.contains(request))
-        harness.run(line + " --force")
-        #expect(harness.requests.contains(request))
+    func `A terminal is asked, and a script is refused only with the property`(line: String, request: AdminRequest) {
+        func goesOn(refuses: Bool?, level: UInt8 = 6, flag: String = "", answer: String? = nil) -> Bool {
+            let harness = CommandLineHarness(nodes: ["n1", "n2", "n3"])
+            var view = status("ood")
+            (view.refusesUnsafeStop, view.level) = (refuses, level)
+            let failure: AdminResponse = .failed(AdminFailure(.refused, "enough"))
+            harness.answer = { [view] in $0 == .status ? .status(view) : $0 == request ? failure : nil }
+            if let answer {
+                var session = harness.session
+                session.prompt = { _ in Prompt { _ in answer } }
+                _ = Haven.run(line.split(separator: " ").map(String.init), session)
+            } else {
+                #expect(harness.run(line + flag).errors.contains("loss of quorum") == flag.isEmpty)
+            }
+            return harness.requests.contains(request)
+        }
+        #expect(goesOn(refuses: false) && !goesOn(refuses: true) && goesOn(refuses: true, flag: " --force"))
+        #expect(goesOn(refuses: nil, level: 4) && !goesOn(refuses: nil, level: 5))
+        #expect(goesOn(refuses: true, answer: "y") && !goesOn(refuses: false, answer: ""))
     }
 }

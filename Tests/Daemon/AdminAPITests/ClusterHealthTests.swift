@@ -291,6 +291,29 @@ struct ClusterHealthTests {
         #expect(try losing(.node, .quorum, third: .fenced) == "1 node c is OFFLINE (fenced)")
     }
 
+    @Test(arguments: [SurvivalView.Gap.Cause.standby, .servers, .constraint], [false, true])
+    func `A standby excuses its own gaps for a day`(cause: SurvivalView.Gap.Cause, isLong: Bool) throws {
+        var gap = SurvivalView.Gap(cause, "")
+        gap.add("VIP")
+        let text = try verdict {
+            $0.survival = SurvivalView(scenarios: [.init(.node, "a", gaps: [gap])])
+            $0.nodes[2].standby = true
+            $0.nodes[2].isLongInactive = isLong ? true : nil
+        }
+        #expect(text.hasPrefix(isLong || cause == .constraint ? "1 VIP would not survive" : "0 "))
+    }
+
+    @Test(arguments: [0, 2])
+    func `Maintenance excuses only the missing fence of its own node`(index: Int) throws {
+        var gap = SurvivalView.Gap(.fencing, "")
+        gap.add("VIP")
+        let text = try verdict {
+            $0.survival = SurvivalView(scenarios: [.init(.node, "a", gaps: [gap])])
+            $0.nodes[index].maintenance = true
+        }
+        #expect(text.hasPrefix(index == 0 ? "0 " : "1 VIP would not survive"))
+    }
+
     @Test(arguments: ["App", "App:promoted", "VIP"])
     func `A resource that keeps failing explains only its own missing failover`(service: String) throws {
         var gap = SurvivalView.Gap(.unready, "")
@@ -337,6 +360,8 @@ struct ClusterHealthTests {
         #expect(health.problems.map(\.code) == [.noQuorum] && health.level == .critical)
         #expect(health.findings.map(\.code) == [.noQuorum, .nodeOffline, .fenceFailing])
         #expect(health.problems[0].cause == "no fence device for b")
+        #expect(health.findings.count > health.problems.count)
+        #expect(Set(health.entries.map(\.id)).isSuperset(of: health.findings.map(\.id)))
         let remedy = try #require(health.problems[0].remedy)
         #expect(remedy.hasPrefix("check power, network and havend on b") && remedy.hasSuffix("stonith confirm b"))
     }

@@ -64,6 +64,9 @@ struct PropertyCommand: ParsableCommand {
             if derived { return try showDerived(session) }
             let chosen: [String] = try PropertyCommand.choose(names, session)
             var configuration = try session.configuration().0
+            if configuration.properties.refusesUnsafeStop == nil, (try? session.status())?.refusesUnsafeStop == true {
+                configuration.properties.refusesUnsafeStop = true
+            }
             if defaults { configuration.properties = ClusterProperties() }
             let listed = configuration.properties.listed.filter { chosen.contains($0.name) }
             if json {

@@ -199,7 +199,7 @@ struct StonithCommand: ParsableCommand {
                     throw CommandFailure(.failed, "\(node) would be powered on again, so it was not fenced; \(remedy)")
                 }
             }
-            if !force { try ServiceLoss(action: .fence, nodes: [node], status: try session.status()).refuse() }
+            if !force { try ServiceLoss(action: .fence, nodes: [node], status: try session.status()).confirm(session) }
             try session.carryOut(.fence(node: node))
         }
     }

@@ -45,7 +45,7 @@ struct AgentControl {
                 let nodes: [NodeName] = targets.others.map(\.name) + (targets.includesOwn ? [targets.own] : [])
                 // An agent that gives no status must still be stoppable.
                 if !isForced, let status: StatusView = try? session.status() {
-                    try ServiceLoss(action: .stop, nodes: nodes, status: status).refuse()
+                    try ServiceLoss(action: .stop, nodes: nodes, status: status).confirm(session)
                 }
                 PoolWarnings.announce(Supposition(standby: nodes), session)
             }

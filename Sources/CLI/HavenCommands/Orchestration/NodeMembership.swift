@@ -97,7 +97,7 @@ struct NodeMembership {
         }
         let isHeard = node.state == .online || node.state == .suspect
         if isHeard {
-            if !force { try ServiceLoss(action: .remove, nodes: [name], status: view).refuse() }
+            if !force { try ServiceLoss(action: .remove, nodes: [name], status: view).confirm(session) }
             session.print("\(name): stopping")
             _ = try session.perform(.stopNode(name))
             try waitForEnd(of: name)

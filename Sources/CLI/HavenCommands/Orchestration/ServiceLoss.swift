@@ -2,7 +2,7 @@ import AdminAPI
 import ClusterModel
 import Primitives
 
-/// Refuses to take nodes away if that would cost the others their quorum, or leave resources without a node.
+/// Checks whether taking nodes away would cost the others their quorum, or leave resources without a node.
 struct ServiceLoss {
     /// How the nodes go.
     enum Action: String {
@@ -17,11 +17,20 @@ struct ServiceLoss {
     let nodes: [NodeName]
     let status: StatusView
 
-    func refuse() throws(CommandFailure) {
-        guard let reason: String = lostQuorum ?? strandedResources else { return }
+    /// Why a service would end; nil if none would.
+    var reason: String? { lostQuorum ?? strandedResources }
+
+    /// Asks on a terminal; a script gets a warning, or with `refuse-unsafe-stop` an error.
+    func confirm(_ session: Session) throws(CommandFailure) {
+        guard let reason else { return }
+        let text: String = "\(action.rawValue) \(nodes.joined(separator: ", ")) \(reason)"
+        if let prompt: Prompt = session.prompt(false) {
+            if prompt.confirm("warning: \(text). Continue?") { return }
+        } else if !(status.refusesUnsafeStop ?? (status.level == 5)) {
+            return session.printError("warning: \(text)")
+        }
         let whole: String = action == .stop ? ", or --all to stop the cluster" : ""
-        let subject: String = "\(action.rawValue) \(nodes.joined(separator: ", "))"
-        throw CommandFailure(.failed, "\(subject) \(reason); use --force to override\(whole)")
+        throw CommandFailure(.failed, "\(text); use --force to override\(whole)")
     }
 
     private var remaining: [NodeView] {

@@ -40,6 +40,8 @@ public struct StatusView: Hashable, Codable, Sendable {
     public var survival: SurvivalView?
     /// The property `maintenance-mode`; nil for false.
     public var maintenanceMode: Bool?
+    /// `refuse-unsafe-stop` as it applies; nil from an older agent.
+    public var refusesUnsafeStop: Bool?
     /// The agent of the node on which the command was typed, whoever answered the rest.
     public var agent: AgentView?
 
@@ -181,6 +183,8 @@ public struct NodeView: Hashable, Codable, Sendable {
     public var standby: Bool
     /// Whether the cluster does nothing on it for now.
     public var maintenance = false
+    /// Whether its standby or maintenance has lasted for a day; nil for no.
+    public var isLongInactive: Bool?
     /// Whether it votes, runs resources, or both; nil from an older agent.
     public var role: NodeRole?
     /// Its newest incarnation; nil where unknown.

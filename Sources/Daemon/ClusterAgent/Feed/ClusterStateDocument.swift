@@ -104,7 +104,7 @@ extension ClusterStateDocument.Health {
     fileprivate init(_ health: ClusterHealth) {
         level = health.level.rawValue
         summary = "\(level.uppercased()): \(health.summary)"
-        problems = health.problems
+        problems = health.entries
         notes = health.notes
     }
 }

@@ -10,6 +10,9 @@ import RequestCore
 
 /// Builds what operators see from what one node's core knows.
 struct StatusBuilder {
+    /// How long planned work on a node may take, in milliseconds.
+    private static let plannedWorkTime: Int64 = 86_400_000
+
     var core: NodeCore
     let now: Instant
     /// The wall clock, in milliseconds since 1970.
@@ -43,6 +46,7 @@ struct StatusBuilder {
         )
         view.nodes = configuration.nodes.map { node($0, ownDigest: digest) }
         view.level = state.protocolLevel
+        view.refusesUnsafeStop = state.refusesUnsafeStop
         view.stonithEnabled = configuration.properties.stonithEnabled
         view.maintenanceMode = configuration.properties.maintenanceMode ? true : nil
         let dependencies: DisabledDependencies = DisabledDependencies(configuration)
@@ -135,6 +139,9 @@ struct StatusBuilder {
             standby: node.standby || state.failures.standbyCause(of: node.id) != nil
         )
         view.maintenance = node.maintenance
+        if let since: Int64 = state.inactiveSince?[node.id], wallClock - since >= Self.plannedWorkTime {
+            view.isLongInactive = true
+        }
         view.role = node.role
         view.isUnclean = standing.isUnclean
         view.isStopped = standing.isStopped ? true : nil

@@ -20,7 +20,7 @@ function staleView({ source, staleness }) {
 function healthView({ cluster, timeline, statistics, rates, staleness, now }) {
   if (!cluster) return !statistics && note('Waiting for the cluster’s status.');
   const { level, summary, problems, notes = [] } = cluster.health;
-  const [worst, ...others] = problems;
+  const [worst, ...others] = problems.filter((problem) => !problem.isPart);
   const further = worst ? [...others, ...notes.map((message) => ({ level: 'idle', message }))] : [];
   return [
     h('div.verdict', { class: knownLevel(level) },

@@ -22,7 +22,8 @@ const worstLevel = (levels) =>
   ['critical', 'warning', 'unknown', 'busy', 'ok'].find((level) => levels.includes(level)) ?? 'idle';
 
 /** The problems by subject and node, without joining those that share a cause. */
-const findingsOf = (cluster) => cluster?.health.problems.flatMap((problem) => problem.parts ?? problem) ?? [];
+const findingsOf = (cluster) => cluster?.health.problems.filter((problem) => !problem.isPart)
+  .flatMap((problem) => problem.parts ?? problem) ?? [];
 
 /** The worst level that the health check reports for each subject of a kind, so that no row looks better than that. */
 function reportedLevels(cluster, kind) {

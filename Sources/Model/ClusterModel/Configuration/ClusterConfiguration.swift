@@ -224,6 +224,8 @@ public struct ClusterProperties: Hashable, Codable, Sendable {
     public var lastNodeServes: Bool?
     /// `standby-cuts-sessions`; nil means true.
     public var standbyCutsSessions: Bool?
+    /// `refuse-unsafe-stop`; nil for the default, which depends on the cluster's past.
+    public var refusesUnsafeStop: Bool?
 
     /// Whether a node that stays without a lease fences itself.
     public var resetsWithoutQuorum: Bool { withoutQuorum == .fence || selfFence == .watchdog }

@@ -108,6 +108,18 @@ private enum PropertyOptions {
                 """
         ),
         .optional(
+            "refuse-unsafe-stop",
+            \.refusesUnsafeStop,
+            .boolean,
+            default: .value(false),
+            level: 6,
+            help: """
+                Whether a script needs `--force` for a stop, removal or fence that would end a service.
+                Otherwise it gets a warning. On a terminal the command asks. In a cluster that was upgraded from protocol
+                level 5, the default is `true`. A cluster file that does not name the property leaves it as it is.
+                """
+        ),
+        .optional(
             "standby-cuts-sessions",
             \.standbyCutsSessions,
             .boolean,

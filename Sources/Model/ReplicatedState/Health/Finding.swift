@@ -53,6 +53,8 @@ public struct Finding: Hashable, Codable, Sendable {
     public var remedy: String?
     /// The findings with one cause that this one stands for; nil if it is a single one.
     public var parts: [Finding]?
+    /// Whether another entry of the same list has this one among its `parts`; nil for no.
+    public var isPart: Bool?
 
     /// Equal for as long as the same problem lasts.
     public var id: String { "\(code.rawValue)/\(subject ?? "")/\(node ?? "")" }
