@@ -113,7 +113,7 @@ public struct PlannedNode: Hashable, Sendable {
         }
     }
 
-    private static func isLoopback(_ address: IPAddress) -> Bool {
+    static func isLoopback(_ address: IPAddress) -> Bool {
         address.family == .v4 ? address.bytes[0] == 127 : address == IPAddress("::1")
     }
 

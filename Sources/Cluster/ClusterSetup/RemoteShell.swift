@@ -67,6 +67,7 @@ public struct RemoteShell: Sendable, Hashable {
         step: String,
         input: [UInt8] = [],
         outputLimit: Int? = nil,
+        needsRoot: Bool = true,
         timeout: Duration
     ) throws(SetupError) -> RunResult {
         guard let first = words.first, let program = first.contains("/") ? first : Invocation.find(first) else {
@@ -93,7 +94,9 @@ public struct RemoteShell: Sendable, Hashable {
             try run(login, probe, [], min(timeout, Self.timeout))
         }
         switch outcome {
-        case .found(let login): return try run(login, command, input, timeout)
+        case .found(var login):
+            if !needsRoot { login.prefix = [] }
+            return try run(login, command, input, timeout)
         case .unreachable(let result): return result
         }
     }

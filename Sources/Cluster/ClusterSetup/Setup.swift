@@ -49,10 +49,21 @@ public struct Setup: Sendable {
     private static let lookInterval = Duration.milliseconds(20)
 
     /// Does it; when a node fails, those that were done before are undone.
-    public func run() throws(SetupError) {
+    ///
+    /// With `warn`, it also reports the addresses that a node lacks.
+    public func run(warn: ((String) -> Void)? = nil) throws(SetupError) {
         try Joining.refuseMember(paths)
         let identity = try makeIdentity()
+        if let warn, let missing: MissingAddresses = identity.own.flatMap(MissingAddresses.onThisHost) {
+            warn(missing.setupWarning)
+        }
         try joinAll(identity)
+        // After the joins, so that an unreachable node costs one timeout only.
+        for node in nodes where node.id != identity.node {
+            if let warn, let missing: MissingAddresses = MissingAddresses.on(node, over: shell) {
+                warn(missing.setupWarning)
+            }
+        }
         let service: AgentService = AgentService(paths: paths)
         if service.canStartAtBoot { try service.enable() }
         if starts { try start(identity.node) }
@@ -83,7 +94,10 @@ public struct Setup: Sendable {
     private func nodeName(_ id: NodeID) -> NodeName { nodes.first { $0.id == id }?.name ?? id.description }
 
     private func makeIdentity() throws(SetupError) -> Identity {
-        guard let own = nodes.first(where: { $0.addresses.contains(where: Self.isLocal) }) else {
+        // The interfaces decide first, because any address can be bound under `ip_nonlocal_bind`.
+        let present: Set<IPAddress> = Set(AddressListing.local())
+        let listed: Node? = nodes.first { !present.isDisjoint(with: $0.addresses) }
+        guard let own: Node = listed ?? nodes.first(where: { $0.addresses.contains(where: Self.isLocal) }) else {
             throw .notLocal(nodes.map(\.name))
         }
         do {
@@ -101,7 +115,7 @@ public struct Setup: Sendable {
         } catch { throw .failed("\(error)") }
     }
 
-    /// Whether the machine has the address: only then can it be bound.
+    /// Whether this host can bind the address.
     static func isLocal(_ address: IPAddress) -> Bool {
         (try? DatagramSocket(binding: address, port: 0).descriptor.number) != nil
     }

@@ -37,9 +37,11 @@ extension IntegrationTests {
         @Test
         func `Addresses change while nodes run, and while they are stopped`() throws {
             let cluster = try TestCluster.current()
+            try withMistypedAddresses(cluster)
             let nodes = Self.hosts.map { "\($0)=\(address($0, 0))" }
             let setup = try cluster.run("ctl1", ["haven", "cluster", "setup", "--start", "--name", "moving"] + nodes)
             try #require(setup.isSuccess, "\(setup.errors.text)")
+            #expect(!setup.errors.text.contains("does not have"))
             try cluster.waitUntil("all nodes are online", on: "ctl1") { $0.online.count == 3 }
             try cluster.wait("an address that the node lacks is refused") {
                 let words = ["haven", "node", "address", "ctl2=10.99.1.99"]
@@ -50,6 +52,19 @@ extension IntegrationTests {
             try whileRunning(cluster)
             try overFallbackLinks(cluster)
             try whileStopped(cluster)
+        }
+
+        /// The local node is listed last, and could bind the addresses of the other.
+        private func withMistypedAddresses(_ cluster: TestCluster) throws {
+            let script: String = """
+                echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind
+                haven cluster setup typo ctl2=10.99.1.92,10.99.0.12 ctl1=10.99.1.11,10.99.0.91 2>&1
+                echo 0 >/proc/sys/net/ipv4/ip_nonlocal_bind
+                haven cluster destroy --all
+                """
+            let output: String = try cluster.shell("ctl1", script)
+            #expect(output.contains("ctl1 does not have the address 10.99.0.91 (it has 10.99.0.11, 10.99.1.11"))
+            #expect(output.contains("ctl2 does not have the address 10.99.1.92 (it has 10.99.0.12, 10.99.1.12"))
         }
 
         /// The cluster file has left `heartbeat-fallback` on, and a starting agent knows the links without its log.

@@ -33,7 +33,7 @@ enum ClusterMembership {
             setup = try Setup(name: first, nodes: planned, shell: shell(remoteShell), starts: start) { print($0) }
         } catch { throw CommandFailure(.usage, error.description) }
         setup.lastNodeServes = lastNodeServes
-        try reporting { () throws(SetupError) in try setup.run() }
+        try reporting { () throws(SetupError) in try setup.run(warn: session.printError) }
         if setup.nodes.count(where: \.role.votes) == 2, !lastNodeServes {
             session.printError(
                 "note: two nodes fail over only with fence devices; for virtual IPs without them, set up with "
@@ -49,6 +49,9 @@ enum ClusterMembership {
             let identity = try Joining.join(token: token, paths: .standard)
             let own = identity.own?.name ?? ""
             session.print("this host is now node \(own) of the cluster \"\(identity.clusterName)\"")
+            if let missing: MissingAddresses = identity.own.flatMap(MissingAddresses.onThisHost) {
+                session.printError(missing.joinWarning)
+            }
             let service: AgentService = AgentService(paths: .standard)
             do throws(SetupError) { if service.canStartAtBoot { try service.enable() } } catch {
                 // The node has joined, so failing here would make the other side undo half of it.

@@ -71,6 +71,9 @@ struct NodeMembership {
             try shell.join(node, token: token, starts: starts)
         } catch { throw CommandFailure(.failed, error.description) }
         session.print("\(node.name): joined\(starts ? " and started" : "")")
+        if let missing: MissingAddresses = MissingAddresses.on(node, over: shell) {
+            session.printError(missing.joinWarning)
+        }
         if !starts { session.print("start the agent on that node with: haven cluster start") }
     }
 
