@@ -31,11 +31,13 @@ struct RemoteLogin: Sendable {
         if let login: RemoteLogin = known.withLock({ $0[key] }) { return .found(login) }
         var login: RemoteLogin = RemoteLogin()
         var result: RunResult = try run(login, ["id", "-u"])
-        if !result.isSuccess, !result.timedOut, shell == .ssh, let user: UserIdentity = invokingUser {
+        if !result.isSuccess, !result.timedOut, shell.words == RemoteShell.ssh.words,
+            let user: UserIdentity = invokingUser
+        {
             let second: RunResult = try run(RemoteLogin(identity: user), ["id", "-u"])
             if second.isSuccess { (login.identity, result) = (user, second) }
         }
-        if result.timedOut || result.exit == .exited(code: 255) { return .unreachable(result) }
+        if result.isUnreachable { return .unreachable(result) }
         // A restricted shell may allow only haven, and a login script may print lines of its own.
         let id: UInt32? = result.output.text.split(whereSeparator: \.isNewline).last.flatMap { UInt32($0) }
         if result.isSuccess, let id, id != 0, try run(login, sudo + ["haven", "--version"]).isSuccess {
@@ -52,4 +54,9 @@ struct RemoteLogin: Sendable {
         }
         return try? UserIdentity(named: name)
     }
+}
+
+extension RunResult {
+    /// Whether a remote shell did not log in; ssh exits with 255 for its own errors.
+    var isUnreachable: Bool { timedOut || exit == .exited(code: 255) }
 }

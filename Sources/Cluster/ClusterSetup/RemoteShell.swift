@@ -1,5 +1,6 @@
 public import ClusterModel
 import LinuxIO
+import Primitives
 public import Processes
 
 /// The operator's own way to run a command on another machine: `ssh` by default, any words by option.
@@ -9,6 +10,8 @@ public import Processes
 public struct RemoteShell: Sendable, Hashable {
     /// The program and its first arguments.
     public var words: [String]
+    /// The address to log in to instead of the node's name.
+    public private(set) var address: String?
 
     /// How long a remote command may take: agents start, and one token is used, well within it.
     public static let timeout = Duration.seconds(60)
@@ -43,6 +46,32 @@ public struct RemoteShell: Sendable, Hashable {
         throw .step(node: node.name, step: step, reason: Self.reason(result, timeout: Self.timeout))
     }
 
+    /// This shell if haven answers at the node's name, or else one for the first of its addresses where it does.
+    public func reaching(_ node: Node) throws(SetupError) -> RemoteShell {
+        let addresses: [String?] = node.addresses.map { $0.description }
+        var loggedIn: RemoteShell?
+        var failures: [String] = []
+        for address in [nil] + addresses {
+            var shell: RemoteShell = self
+            shell.address = address
+            let result: RunResult = try shell.call(
+                ["haven", "--version"],
+                on: node,
+                step: "join",
+                timeout: Self.timeout
+            )
+            if result.isSuccess { return shell }
+            if result.isUnreachable {
+                failures.append("at \(address ?? node.name): \(Self.reason(result, timeout: Self.timeout))")
+            } else if loggedIn == nil {
+                loggedIn = shell
+            }
+        }
+        // A restricted shell may refuse the probe and still allow the join.
+        if let loggedIn { return loggedIn }
+        throw .step(node: node.name, step: "join", reason: failures.joined(separator: "; "))
+    }
+
     /// Has a node join with a token, and start its agent if `starts` is set.
     public func join(_ node: Node, token: String, starts: Bool) throws(SetupError) {
         let command: [String] = ["haven", "cluster", "join"] + (starts ? ["--start"] : [])
@@ -73,13 +102,14 @@ public struct RemoteShell: Sendable, Hashable {
         guard let first = words.first, let program = first.contains("/") ? first : Invocation.find(first) else {
             throw .step(node: node.name, step: step, reason: "the program \"\(words.first ?? "")\" was not found")
         }
+        let host: String = address ?? node.name
         func run(
             _ login: RemoteLogin,
             _ command: [String],
             _ input: [UInt8],
             _ timeout: Duration
         ) throws(SetupError) -> RunResult {
-            var invocation = Invocation(program, Array(words.dropFirst()) + [node.name] + login.prefix + command)
+            var invocation = Invocation(program, Array(words.dropFirst()) + [host] + login.prefix + command)
             (invocation.identity, invocation.input) = (login.identity, input.isEmpty ? .nothing : .bytes(input))
             if let outputLimit { invocation.output = .capture(limit: outputLimit) }
             do {
@@ -88,7 +118,7 @@ public struct RemoteShell: Sendable, Hashable {
                 throw .step(node: node.name, step: step, reason: error.description)
             }
         }
-        let outcome: RemoteLogin.Outcome = try RemoteLogin.find(self, node: node.name) {
+        let outcome: RemoteLogin.Outcome = try RemoteLogin.find(self, node: host) {
             login,
             probe throws(SetupError) in
             try run(login, probe, [], min(timeout, Self.timeout))

@@ -22,7 +22,13 @@ extension IntegrationTests {
             #expect(try cluster.refused(1, "ctl1", "node", "replace", "ctl3").contains("ctl3 is running"))
             try cluster.shell("ctl3", "haven cluster stop && rm -r /var/lib/haven")
             try cluster.waitUntil("ctl3 has left", on: "ctl1") { $0.online.count == 2 }
-            try cluster.haven("ctl1", "node", "replace", "ctl3", "--start", "--wait")
+            // Without an address in the command, only the name is tried.
+            let shell: String = #"--rsh sh -c '[ $0 != ctl3 ] || exit 255; exec ssh $0 "$@"'"#
+            let failed: String = try cluster.shell("ctl1", "! haven node replace ctl3 \(shell) 2>&1")
+            #expect(failed.contains("ctl3 keeps its settings"), "\(failed)")
+            let replaced: String =
+                try cluster.shell("ctl1", "haven node replace ctl3=10.99.0.13 --start --wait \(shell) 2>&1")
+            #expect(replaced.contains("so 10.99.0.13 is used") && !replaced.contains("does not have"), "\(replaced)")
             try cluster.waitUntil("the new host is online", on: "ctl1") { $0.online.count == 3 }
 
             try cluster.haven("ctl1", "resource", "move", "VirtualIP")

@@ -9,7 +9,7 @@ extension NodeCommand {
                 haven node replace controller3 --start
                 The node keeps its fence devices, constraints, role and configured attributes, and its addresses \
                 unless you specify others. The old host must be stopped, fenced, or confirmed off with haven stonith \
-                confirm.
+                confirm. If the name does not answer, the remote shell tries the addresses that you specify.
                 """
         )
 

@@ -56,7 +56,7 @@ struct NodeMembership {
         }
         try session.carryOut(.replaceNode(name, addresses: node.addresses))
         do throws(CommandFailure) {
-            try join(node, arrival)
+            try join(node, arrival, triesAddresses: word != name)
         } catch {
             session.printError("\(name) keeps its settings; repeat this command when the new host is ready")
             throw error
@@ -64,10 +64,19 @@ struct NodeMembership {
         session.printError("note: \(name) keeps its fence devices; if its BMC has changed, run haven stonith update")
     }
 
-    private func join(_ node: Node, _ arrival: Arrival) throws(CommandFailure) {
+    /// `triesAddresses` is for a name that may still resolve to the replaced host.
+    private func join(_ node: Node, _ arrival: Arrival, triesAddresses: Bool = false) throws(CommandFailure) {
         let token = try token(for: node.name)
         guard case .join(let starts) = arrival else { return session.print(token) }
+        var shell: RemoteShell = self.shell
         do throws(SetupError) {
+            if triesAddresses { shell = try shell.reaching(node) }
+            if let address: String = shell.address {
+                session.printError(
+                    "note: \(node.name) does not answer by name, so \(address) is used; other commands log in by "
+                        + "name, so update DNS, /etc/hosts or known_hosts"
+                )
+            }
             try shell.join(node, token: token, starts: starts)
         } catch { throw CommandFailure(.failed, error.description) }
         session.print("\(node.name): joined\(starts ? " and started" : "")")
