@@ -86,7 +86,7 @@ public struct Session {
         return notes
     }
 
-    private func conclude(_ response: AdminResponse) throws(CommandFailure) {
+    func conclude(_ response: AdminResponse) throws(CommandFailure) {
         for note in try Self.notes(of: response) { print(note) }
     }
 

@@ -30,7 +30,7 @@ public struct NotifyTracker: Sendable {
             joining = Set(members).subtracting(former.members).union(former.joining)
         }
         checks = Set(members.flatMap(configuration.nodeChecks(of:)))
-        let first: ResourceName? = members.first.map { configuration.group(with: $0)?.resources.first ?? $0 }
+        let first: ResourceName? = members.first.map { configuration.firstMember(beside: $0) ?? $0 }
         let name: NodeName? = configuration.node(node)?.name
         (nodeName, addresses) = (name, members.filter { configuration.resource(named: $0)?.isAddress == true })
         let score: Score? = configuration.locations.first { $0.resource == first && $0.node == name }?.score

@@ -31,7 +31,7 @@ extension PlacementInput {
             nodes: nodes,
             current: current,
             failures: state.failures,
-            standingOrders: state.standingOrders ?? [],
+            standingOrders: state.resolvedOrders,
             attributes: state.attributesForRules(leader: leader)
         )
         dates = state.configuration.datesHolding(at: time)

@@ -96,7 +96,7 @@ public enum PlacementReason: Hashable, Sendable {
     case rule(id: String, NodeRule, Score)
     /// It is there, and prefers to stay.
     case stickiness(Score)
-    /// An operator ordered it there: INFINITY.
+    /// An operator moved it there: INFINITY, or the score that the move has left.
     case ordered
     /// An operator banned it there for a while: -INFINITY.
     case banned

@@ -115,7 +115,7 @@ public struct ReadinessRanking {
     private func isAllowed(_ resource: ResourceName, on node: NodeID) -> Bool {
         let configuration: ClusterConfiguration = input.configuration
         if configuration.properties.symmetricCluster != false { return true }
-        let names: [ResourceName?] = [resource, configuration.group(with: resource)?.resources.first]
+        let names: [ResourceName?] = [resource, configuration.firstMember(beside: resource)]
         return configuration.locations.contains {
             names.contains($0.resource) && $0.node == configuration.node(node)?.name
         }

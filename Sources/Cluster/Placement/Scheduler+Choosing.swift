@@ -51,6 +51,9 @@ extension Scheduler {
         }
         guard let best else { return nil }
         let score = row[row.startIndex + best]
+        if let node: Int = input.resources[items[item].resource].destination, row[row.startIndex + node] == .infinity {
+            return (node, min(reason, .highestScore))
+        }
         if let preferred, preferred != best, row[row.startIndex + preferred] >= score {
             return (preferred, .alreadyThere)
         }

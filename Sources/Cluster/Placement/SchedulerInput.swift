@@ -70,6 +70,8 @@ public struct SchedulerResource: Hashable, Sendable {
     public var failures: [NodeFailures] = []
     /// Where an operator ordered it.
     public var orderedTo: Int?
+    /// The node that wins a tie at INFINITY, because this resource or a colocated one is being moved there.
+    public var destination: Int?
     /// How much its agent wants to be promoted, by node.
     public var promotionScores: [PromotionScore] = []
     /// The nodes on which a mandatory dependent of its promoted role is obstructed or not ready.

@@ -21,7 +21,7 @@ struct SchedulerQuestion: Sendable {
     private var rules: [LocationRule] = []
     /// Those of them that forbid a node because a constraint has the resource looked for elsewhere alone.
     private(set) var exclusions = 0..<0
-    /// The reasons of the location constraints that stand for obstacles and node checks, by position.
+    /// The reasons of the location constraints that stand for obstacles, node checks and moves, by position.
     private(set) var obstacles: [Int: PlacementReason] = [:]
     /// The scheduler's colocations.
     private(set) var colocations: [ColocationGraph.Edge] = []
@@ -71,7 +71,8 @@ struct SchedulerQuestion: Sendable {
         addLocations(configuration)
         addExclusions(situation)
         addLocationRules(configuration, situation.dates)
-        addBans(situation.standingOrders, numbers)
+        addOperatorOrders(situation.standingOrders, numbers)
+        addDestinations(situation, numbers)
         addObstacles(situation, numbers)
         addMembers(configuration)
         addCheckWeights(situation, numbers)
@@ -133,13 +134,32 @@ struct SchedulerQuestion: Sendable {
         }
     }
 
-    /// Adds what operators have banned for a while, behind the location constraints, which have names.
-    private mutating func addBans(_ orders: [StandingOrder], _ numbers: [NodeID: Int]) {
-        for order in orders where order.kind == .ban {
+    /// A move wins the tie with a preference of INFINITY, but not with a resource that must be left where it is.
+    private mutating func addDestinations(_ situation: PlacementInput, _ numbers: [NodeID: Int]) {
+        for (unit, target) in situation.moves.sorted(by: { $0.key < $1.key }) {
+            let moving: Set<ResourceName> = Precedence.reached(
+                from: graph.names.filter { graph.groups.areColocated($0, unit) }
+            ) { graph.mandatoryFollowers(of: $0) }
+            let isPinned: Bool = moving.contains { name in
+                guard let node: NodeID = situation.current[name]?.node else { return false }
+                return !situation.configuration.isManaged(name, on: node)
+                    || situation.failures[name]?[node]?.response == .blocked
+            }
+            for (name, place) in zip(graph.names, places) where !isPinned && moving.contains(name) {
+                input.resources[place].destination = numbers[target]
+            }
+        }
+    }
+
+    /// Adds bans and the preferences that moves have left, behind the location constraints, which have names.
+    private mutating func addOperatorOrders(_ orders: [StandingOrder], _ numbers: [NodeID: Int]) {
+        for order in orders where order.kind == .ban || order.score != nil {
             guard let position = graph.positions[order.resource], let node = numbers[order.node] else { continue }
             // What is said of a promoted role is said of its resource in that role.
             let copied = graph.promoted[position]
-            addLocation(copied ?? position, as: copied == nil ? nil : .promoted, .node(node), .minusInfinity)
+            if order.score != nil { obstacles[input.locations.count] = .ordered }
+            let score: Score = order.score ?? .minusInfinity
+            addLocation(copied ?? position, as: copied == nil ? nil : .promoted, .node(node), score)
         }
     }
 
@@ -170,7 +190,7 @@ struct SchedulerQuestion: Sendable {
         input.isSymmetric = configuration.properties.symmetricCluster ?? true
         guard !input.isSymmetric else { return }
         for group in configuration.groups ?? [] {
-            let members = group.resources.compactMap { graph.positions[$0] }.map { places[$0] }
+            let members = configuration.chain(of: group).compactMap { graph.positions[$0] }.map { places[$0] }
             for constraint in input.locations where constraint.resource == members.first {
                 var nodes = constraint.nodes
                 if case .scored(let rule, _) = nodes { nodes = .matching(rule) }

@@ -12,9 +12,8 @@ extension NodeExecutor {
     /// Marks the earlier members of an adopted unit's group that do not run.
     mutating func markGaps(below unit: Resource) {
         let name: ResourceName = UnitName.configured(unit.name)
-        guard let configuration, let members: [ResourceName] = configuration.group(with: name)?.resources else {
-            return
-        }
+        guard let configuration else { return }
+        let members: [ResourceName] = configuration.stack(with: name)
         for member in members.prefix(while: { $0 != name }).map({ configuration.unit(of: $0, on: node) })
         where cells[member]?.phase != .running {
             cells[member]?.restartsDependents = true
@@ -30,9 +29,8 @@ extension NodeExecutor {
     /// The member directly before it may still run then, and starting the unit again would hold up that stop for ever.
     func isAboveStoppingMember(_ name: ResourceName) -> Bool {
         let copied: ResourceName? = UnitName.resource(ofCopy: name)
-        guard let configuration, let members: [ResourceName] = configuration.group(with: copied ?? name)?.resources
-        else { return false }
-        return members.prefix { $0 != copied ?? name }.contains { member in
+        guard let configuration else { return false }
+        return configuration.stack(with: copied ?? name).prefix { $0 != copied ?? name }.contains { member in
             if case .stopping? = cells[configuration.unit(of: member, on: node)]?.phase { true } else { false }
         }
     }

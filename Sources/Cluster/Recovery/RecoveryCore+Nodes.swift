@@ -184,22 +184,37 @@ extension RecoveryCore {
         round.effects.append(.denyLease(wanted))
     }
 
-    /// Ends moves that arrived or cannot arrive.
+    /// Ends moves that cannot arrive, and those that have arrived with all that must run beside the resource.
+    ///
+    /// Until then a dependent may still fail and draw it back, and its stickiness does not count.
     mutating func endMoves(_ round: inout Round) {
         for (resource, target) in round.state.moves.sorted(by: { $0.key < $1.key }) {
-            if plan?.node(of: resource) != target {
+            guard let plan, let graph, plan.node(of: resource) == target else {
                 if !proposals.isUnderWay(.moveEnded(resource)) {
                     round.effects.append(.notice(.moveAbandoned(resource, to: target)))
                 }
                 want(.moveEnded(resource), .moveEnded(resource: resource), &round)
                 continue
             }
-            guard let assignment = round.state.assignments[resource], assignment.node == target,
-                let report = report(of: resource, on: target),
-                report.epoch == assignment.epoch, report.state == .running
-            else { continue }
-            want(.moveEnded(resource), .moveEnded(resource: resource), &round)
+            let hasArrived: Bool = plan.decisions.allSatisfy { decision in
+                let unit: ResourceName = decision.resource
+                guard decision.node == target, graph.groups.areColocated(unit, resource) else { return true }
+                if unit != resource, isLeftAlone(unit, on: target, round.state) { return true }
+                guard let assignment: Assignment = round.state.assignments[unit], assignment.node == target,
+                    let report: ResourceReport = report(of: unit, on: target)
+                else { return false }
+                return report.epoch == assignment.epoch && report.state == .running
+            }
+            guard hasArrived else { continue }
+            let needsScore: Bool =
+                round.state.protocolLevel >= StandingOrder.scoreLevel && !proposals.isUnderWay(.moveEnded(resource), now: round.now)
+            let score: Score? = needsScore ? situation?.score(keeping: resource, on: target, graph, sequence) : nil
+            want(.moveEnded(resource), .moveEnded(resource: resource, score: score), &round)
         }
+    }
+
+    private func isLeftAlone(_ unit: ResourceName, on node: NodeID, _ state: ClusterState) -> Bool {
+        isHandsOff(unit, node, state) || state.failures[unit]?[node]?.response == .blocked || state.mustStayStopped(unit)
     }
 
     /// Whether `cluster stop --all` still has resources to stop.

@@ -10,10 +10,8 @@ extension ClusterConfiguration {
     func unitsStopped(before unit: Resource, on node: NodeID, promotedRoles: [ResourceName]) -> [ResourceName] {
         if unit.copy?.isPromotion == true { return [] }
         let resource: ResourceName = unit.copy?.resource ?? unit.name
-        guard let members: [ResourceName] = group(with: resource)?.resources,
-            let position: Int = members.firstIndex(of: resource)
-        else { return promotedRoles }
-        let later: [ResourceName] = members[(position + 1)...].reversed()
+        let later: [ResourceName] = stack(with: resource).drop { $0 != resource }.dropFirst().reversed()
+        if later.isEmpty { return promotedRoles }
         // For a while after a group was cloned or uncloned, its members run under either name.
         guard unit.copy != nil || clones != nil, let name: NodeName = self.node(node)?.name else { return later }
         return later.flatMap { [$0, UnitName.copy(of: $0, on: name)] } + promotedRoles

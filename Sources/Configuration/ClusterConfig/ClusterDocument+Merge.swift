@@ -57,7 +57,12 @@ extension ClusterDocument {
         }
         if !file.listeners.isEmpty { result.listeners = result.listeners.poolsLast }
         file.resolveMembers(in: result)
-        result.locations.overlay(file.locations) { [$0.resource, $0.node] }
+        result.resolveMembers()
+        for new in file.locations where new.group != nil {
+            let replaced: Int? = result.index(repeatedBy: new, in: result.locations) { [$0.resource, $0.node] }
+            if let replaced { result.locations[replaced].group = new.group }
+        }
+        result.locations.overlay(file.locations) { [$0.group ?? $0.resource, $0.node] }
         for section in ConfigurationSection.constraints where section.id != .locations {
             result.overlay(section, of: file)
         }

@@ -47,6 +47,7 @@ public struct RequestDesk {
         /// The end of the log when it was first found to change nothing.
         var barrier: LogIndex?
         var notes: [String] = []
+        var move: MoveWatch?
 
         /// The log's ID for an attempt; every leader derives the same one.
         func changeID(of attempt: UInt64) -> Random128 { Random128(high: id.high, low: id.low &+ attempt) }
@@ -56,7 +57,7 @@ public struct RequestDesk {
         /// These changes are on their way through the log.
         case proposed(Set<Random128>)
         /// The move was accepted and goes on.
-        case moving(ResourceName, to: NodeID)
+        case moving(MoveWatch)
         /// The fence was ordered and goes on.
         case fencing(NodeID, Incarnation)
     }
@@ -214,7 +215,7 @@ public struct RequestDesk {
             edit = .replaceAll(configuration)
         default: return nil
         }
-        guard let changed: ClusterConfiguration = try? core.state.configuration.applying(edit) else { return nil }
+        guard let changed: ClusterConfiguration = try? core.state.configuration(after: edit) else { return nil }
         let reason: String? = core.objection(to: .configure(expected: core.state.version, changed))
         return reason.map { AdminFailure(.refused, $0) }
     }
@@ -244,7 +245,7 @@ public struct RequestDesk {
         if plan.changes.contains(where: core.wouldStrandClaim) {
             return retry(&request, at: now + core.consensus.timing.heartbeatInterval / 2)
         }
-        request.notes = plan.notes
+        (request.notes, request.move) = (plan.notes, plan.move)
         if plan.changes.isEmpty { return confirmUnchanged(&request, core: core, now: now) }
         coordinator.proposed(request.id)
         var waiting: Set<Random128> = []
@@ -297,8 +298,8 @@ public struct RequestDesk {
 
     private mutating func changeApplied(_ request: inout Pending, version: ConfigurationVersion, _ state: ClusterState)
     {
-        if case .move(let name, _, _) = request.request, let target = state.moves[state.configuration.movable(name)] {
-            request.stage = .moving(state.configuration.movable(name), to: target)
+        if let watch: MoveWatch = request.move {
+            request.stage = .moving(watch)
         } else if case .fence(let name) = request.request, let node = state.configuration.node(named: name)?.id,
             let fence = state.fences[node]
         {
@@ -318,15 +319,12 @@ public struct RequestDesk {
         let done: AdminResponse = .done(version: core.state.version, notes: request.notes)
         switch request.stage {
         case .proposed?, nil: return nil
-        case .moving(let resource, let target)?:
-            guard core.state.moves[resource] == nil else { return nil }
-            guard let assigned: Assignment = core.state.assignments[resource], assigned.node == target else {
-                let text: String = "\(resource) could not be moved to \(core.nodeName(target))"
-                let remedy: String = "see haven why \(UnitName.resource(ofCopy: resource) ?? resource)"
-                return .failed(AdminFailure(.failed, text, remedy: remedy))
+        case .moving(let watch)?:
+            return switch watch.outcome(core) {
+            case .success(let notes)?: .done(version: core.state.version, notes: notes)
+            case .failure(let refusal)?: .failed(refusal.failure)
+            case nil: nil
             }
-            let report: ResourceReport? = core.reports[target]?.resources.first { $0.resource == resource }
-            return report?.epoch == assigned.epoch && report?.state == .running ? done : nil
         case .fencing(let node, let incarnation)?:
             guard let fence: FenceRecord = core.state.fences[node], fence.incarnation >= incarnation else { return nil }
             switch fence.outcome {

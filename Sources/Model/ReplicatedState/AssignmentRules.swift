@@ -14,8 +14,9 @@ struct AssignmentRules {
     init(of units: Set<ResourceName>, in configuration: ClusterConfiguration) {
         var grouped: Set<ResourceName> = []
         for group in configuration.groups ?? [] {
-            for (index, member) in group.resources.enumerated() where grouped.insert(member).inserted && index > 0 {
-                members[member] = group.resources[index - 1]
+            let chain: [ResourceName] = configuration.chain(of: group)
+            for (index, member) in chain.enumerated() where grouped.insert(member).inserted && index > 0 {
+                members[member] = chain[index - 1]
             }
         }
         let resources = Set(units.map { Self.resource(of: $0) })

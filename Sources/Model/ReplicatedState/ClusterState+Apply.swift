@@ -88,7 +88,7 @@ extension ClusterState {
         case .limitStandby(let node, let isLimited): limitStandby(of: node, isLimited, at: command.proposedAt)
         case .cleanup(let resource, let node): return cleanup(resource, on: node)
         case .move(let resource, let node, let end): return move(resource, to: node, for: end, at: command.proposedAt)
-        case .moveEnded(let resource): endMove(of: resource)
+        case .moveEnded(let resource, let score): endMove(of: resource, keepingWith: score, at: command.proposedAt)
         case .ban(let resource, let node, let end): return ban(resource, from: node, for: end, at: command.proposedAt)
         case .clear(let resource, let node): return clear(resource, node)
         case .addresses(let node, let own): setAddresses(own, of: node)
@@ -152,6 +152,7 @@ extension ClusterState {
         keepVersion(replacing: former, command)
         requestProbes(since: former)
         if isWatchdogChanged { forgetWatchdogs() }
+        followGroups(since: former)
         forgetWhatIsGone()
         return .applied(version)
     }
@@ -185,6 +186,7 @@ extension ClusterState {
         for new in wanted where runnable.contains(new.resource) && copied[new.resource] == nil && accepts(new, rules) {
             lastEpoch += 1
             assignments[new.resource] = Assignment(node: new.node, incarnation: new.incarnation, epoch: lastEpoch)
+            endPreferences(of: new.resource, except: new.node)
             // Under a new epoch nothing runs twice any more, and nothing is left as it was after a failure.
             strays?[new.resource]?.double = nil
             if failures[new.resource]?[new.node]?.response == .blocked {
@@ -388,7 +390,7 @@ extension ClusterConfiguration {
     fileprivate func fencesLike(_ other: ClusterConfiguration) -> Bool {
         guard properties.stonithEnabled == other.properties.stonithEnabled, colocations == other.colocations,
             colocationSets == other.colocationSets,
-            groups == other.groups, clones == other.clones
+            groups == other.groups, groups?.map(chain) == other.groups?.map(other.chain), clones == other.clones
         else { return false }
         let pairs = resources.map { ($0.name, $0.requires ?? $0.kind.defaultRequirement) }
         let known = Dictionary(pairs, uniquingKeysWith: { first, _ in first })

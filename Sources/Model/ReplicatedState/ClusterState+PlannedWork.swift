@@ -63,7 +63,9 @@ extension ClusterState {
     }
 
     mutating func requestRestart(of resource: ResourceName, on node: NodeID?) -> RequestAnswer {
-        let units: [ResourceName] = configuration.unitNames(of: resource).filter { unit in
+        let group: ResourceGroup? = configuration.group(named: resource)
+        let members: [ResourceName] = group?.ordered == false ? configuration.members(of: resource) : [resource]
+        let units: [ResourceName] = members.flatMap(configuration.unitNames).filter { unit in
             !UnitName.isPromotion(unit) && assignments[unit].map { node == nil || $0.node == node } == true
         }
         guard !units.isEmpty else {

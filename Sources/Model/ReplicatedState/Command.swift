@@ -91,8 +91,8 @@ public enum Change: Hashable, Codable, Sendable {
     case found(resource: ResourceName, node: NodeID, incarnation: Incarnation, besides: NodeID?)
     /// Orders a move; the resource prefers `to` until it runs there or cannot, and then until that end if one is given.
     case move(resource: ResourceName, to: NodeID, for: OrderEnd? = nil)
-    /// Ends a move.
-    case moveEnded(resource: ResourceName)
+    /// Ends a move; with a score, the resource then prefers the node where it has arrived.
+    case moveEnded(resource: ResourceName, score: Score? = nil)
     /// Keeps a resource from a node, until that end or `clear`.
     case ban(resource: ResourceName, node: NodeID, for: OrderEnd?)
     /// Ends what operators ordered about a resource and a node, or all nodes.
@@ -164,6 +164,7 @@ extension Change {
         case .addressRecords: AddressRecords.protocolLevel
         case .bypass, .bypassEnded: ClusterState.bypassLevel
         case .liveReading: LiveReading.protocolLevel
+        case .moveEnded(_, _?): StandingOrder.scoreLevel
         case .systemUUIDs: 5
         case .fenceCancelled, .policyAcknowledged, .refresh, .adoptFound, .stopAllLeavingResources: 4
         case .addresses, .drain, .restart, .adopt, .fenceHosts: 3

@@ -70,7 +70,7 @@ extension PlantedBug {
         recovery("lease end ignored", 50, [3, 5], ["S1", "S3"]) { $0.recovery.ignoreLeaseEnd = true },
         recovery("recovery before the lease is over", 400, [3, 5], ["S1"]) { $0.recovery.skipLeaseWait = true },
         recovery("recovery before the fence", 50, [3, 5], ["S1"]) { $0.recovery.skipFence = true },
-        recovery("the grace forgotten", 400, [3, 5], ["S1"]) { $0.recovery.forgetGrace = true },
+        recovery("the grace forgotten", 20, .clusterStory(nodes: 3, slowHolder), ["S1"]) { $0.recovery.forgetGrace = true },
         recovery("the epoch ignored", 400, [3, 5], ["S2", "S3", "S1"]) { $0.recovery.ignoreEpoch = true },
         recovery("F10: leases for a node that is to be fenced", 200, [3, 5], ["S5"]) { $0.forgetDeniedLease = true },
         recovery("F10: a lease before the node has looked around", 20, [3, 5], ["S2"]) {
@@ -174,6 +174,20 @@ extension PlantedBug {
         let holders: [NodeID] = simulator.places(of: "solo")
         simulator.partition([holders, simulator.voters.filter { !holders.contains($0) }])
         try simulator.run(for: .seconds(15))
+    }
+
+    /// The holder of an address is cut off while its clock is slow and the others' are fast, which uses up their margin.
+    private static func slowHolder(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        guard let (leader, others) = try led(&simulator) else { return }
+        simulator.change(.move(resource: "vip", to: others[0]), on: leader)
+        for index in simulator.hosts.indices {
+            let node: NodeID = simulator.hosts[index].id
+            let rate: Int = node == others[0] ? -100_000 : 100_000
+            _ = simulator.inject(Fault(.clockRate, at: 0, node: node, other: node, length: 0, amount: rate))
+        }
+        try simulator.run(for: .seconds(5))
+        simulator.partition([[others[0]], [leader, others[1]]])
+        try simulator.run(for: .seconds(3))
     }
 
     /// A service is moved by hand to a node whose probe is slow.

@@ -11,6 +11,13 @@ struct PlantedBugTests {
         #expect(PlantedBug.all.count { $0.seeds <= 50 } >= 10)
     }
 
+    @Test
+    func `A takeover without the grace is caught`() throws {
+        let bug = try #require(PlantedBug.all.first { $0.name == "the grace forgotten" })
+        let seed = try #require((1...UInt64(bug.seeds)).first { bug.run($0)?.reason.contains("S1") == true })
+        #expect(bug.run(seed, isPlanted: false) == nil)
+    }
+
     /// The schedule that is left shows the mistake still.
     @Test
     func `A failing schedule is shortened to what is needed`() throws {

@@ -86,7 +86,7 @@ extension ConstraintCommand.Colocation {
                     "there is no colocation between \(names[0]) and \(names[1]); see haven constraint ref \(names[0])"
                 )
             }
-            try session.edit(together: found.map { .deleteConstraint(id: $0.id) })
+            try session.edit(together: index.narrowing(found, to: names).map { .deleteConstraint(id: $0.id) })
         }
     }
 }
@@ -113,21 +113,28 @@ extension ConstraintCommand.Order {
             guard ConstraintCommand.areResources(ids, in: configuration) else {
                 return try ConstraintCommand.delete(ids, session)
             }
-            let members: Set<ResourceName> = Set(ids.flatMap(configuration.members))
-            var edits: [ConfigurationEdit] = (configuration.orders ?? [])
-                .filter { members.contains($0.first) || members.contains($0.then) }
-                .map { .deleteConstraint(id: $0.id) }
-            for order in configuration.orderSets ?? [] {
-                var rest: OrderSet = order
-                for index in rest.sets.indices { rest.sets[index].resources.removeAll(where: members.contains) }
-                rest.sets.removeAll(where: \.resources.isEmpty)
-                if rest == order { continue }
-                edits += [.deleteConstraint(id: order.id)] + (rest.orders.isEmpty ? [] : [.addOrderSet(rest)])
-            }
+            let edits: [ConfigurationEdit] = removals(from: configuration)
             if edits.isEmpty {
                 throw CommandFailure.missing("no order constraint names \(ids.joined(separator: " or "))")
             }
             try session.edit(together: edits)
+        }
+
+        private func removals(from configuration: ClusterConfiguration) -> [ConfigurationEdit] {
+            let index: ConstraintIndex = ConstraintIndex(configuration)
+            let found: [String] = ids.flatMap { name in
+                index.narrowing(index.entries(naming: name).filter { $0.kind == .order }, to: [name]).map(\.id)
+            }
+            let names: Set<ResourceName> = Set(ids.flatMap(configuration.members) + ids.map(configuration.groupName))
+            var edits: [ConfigurationEdit] = (configuration.orders ?? []).map(\.id).filter(found.contains)
+                .map { .deleteConstraint(id: $0) }
+            for order in configuration.orderSets ?? [] where found.contains(order.id) {
+                var rest: OrderSet = names.isDisjoint(with: order.subjects) ? order.onMembers : order.asWritten
+                for index in rest.sets.indices { rest.sets[index].resources.removeAll(where: names.contains) }
+                rest.sets.removeAll(where: \.resources.isEmpty)
+                edits += [.deleteConstraint(id: order.id)] + (rest.orders.isEmpty ? [] : [.addOrderSet(rest)])
+            }
+            return edits
         }
     }
 }

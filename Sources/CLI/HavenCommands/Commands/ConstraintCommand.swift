@@ -164,7 +164,7 @@ struct ConstraintCommand: ParsableCommand {
             @OptionGroup var script: ShowOptions
 
             func run(_ session: Session) throws(CommandFailure) {
-                let configuration = try session.configuration().0.selectingLocations(words)
+                let configuration = try session.configurationWithMoves().selectingLocations(words)
                 if json { return try session.printJSON(ListedLocation.all(of: configuration)) }
                 session.print(ConfigurationText.locations(configuration))
                 if words.isEmpty { session.noteBans() }
@@ -291,7 +291,7 @@ struct ConstraintCommand: ParsableCommand {
         @OptionGroup var script: ShowOptions
 
         func run(_ session: Session) throws(CommandFailure) {
-            let configuration = try session.configuration().0
+            let configuration = try session.configurationWithMoves()
             if json { return try session.printJSON(ConstraintsJSON(configuration)) }
             session.print(ConfigurationText.locations(configuration))
             session.print(ConfigurationText.colocations(configuration))

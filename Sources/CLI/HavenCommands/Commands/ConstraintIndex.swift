@@ -3,7 +3,7 @@ import Primitives
 
 /// Finds constraints by the resources that they name, and by the ids that pcs would have given them.
 ///
-/// A constraint on a group or a clone is stored on a member, so its own id names that member.
+/// The generated id of a constraint on a group or a clone names a member.
 struct ConstraintIndex {
     enum Kind {
         case location
@@ -14,6 +14,7 @@ struct ConstraintIndex {
     struct Entry {
         var id: String
         var kind: Kind
+        /// The resources and groups, as the operator named them.
         var resources: [ResourceName]
         /// Whether it relates sets of resources.
         var hasSets: Bool = false
@@ -23,9 +24,12 @@ struct ConstraintIndex {
 
     let entries: [Entry]
     private let configuration: ClusterConfiguration
+    /// The resources that each constraint applies to, by its id.
+    private let resolved: [String: [ResourceName]]
 
-    init(_ configuration: ClusterConfiguration) {
-        self.configuration = configuration
+    init(_ stored: ClusterConfiguration) {
+        configuration = stored.asWritten
+        resolved = Dictionary(stored.constraints.map { ($0.id, $0.onMembers.subjects) }) { first, _ in first }
         var all: [Entry] = configuration.locations.map {
             Entry(id: $0.id, kind: .location, resources: [$0.resource], pcsSuffix: "-\($0.node)-\($0.score)")
         }
@@ -45,17 +49,26 @@ struct ConstraintIndex {
         entries = all
     }
 
-    /// The constraints that name a resource, or a member of a group or clone.
+    /// The constraints that apply to a resource, or to a member of a group or clone.
     func entries(naming name: ResourceName) -> [Entry] {
         let members: [ResourceName] = configuration.members(of: name)
-        return entries.filter { $0.resources.contains(where: members.contains) }
+        return entries.filter { (resolved[$0.id] ?? []).contains(where: members.contains) }
+    }
+
+    /// Those of some constraints that name exactly these resources or groups, as pcs selects them; if none does, all.
+    func narrowing(_ found: [Entry], to names: [ResourceName]) -> [Entry] {
+        let subjects: [ResourceName] = names.map { configuration.clone(addressedBy: $0)?.resource ?? $0 }
+        let exact: [Entry] = found.filter { subjects.allSatisfy($0.resources.contains) }
+        return exact.isEmpty ? found : exact
     }
 
     /// The id of the constraint that has this id, or would have it in pcs; nil if there is none.
     func resolve(_ id: String) -> String? {
         if entries.contains(where: { $0.id == id }) { return id }
         let matches: [Entry] = entries.filter { pcsIDs(of: $0).contains(id.lowercased()) }
-        if let first: Entry = matches.first { return first.id }
+        // A member answers to its group's name only if the group has no such constraint.
+        let ofGroup: Entry? = matches.first { $0.resources != resolved[$0.id] }
+        if let first: Entry = ofGroup ?? matches.first { return first.id }
         // pcs numbers the further constraints that would get the same id.
         guard let dash: String.Index = id.lastIndex(of: "-"), let number: Int = Int(id[id.index(after: dash)...])
         else { return nil }

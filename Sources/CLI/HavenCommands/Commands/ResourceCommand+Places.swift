@@ -9,11 +9,14 @@ extension ResourceCommand {
     /// `resource move`.
     struct Move: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Move a resource to another node, leaving no constraint behind.",
+            abstract: "Move a resource or group to another node, and wait until it runs there.",
             discussion: """
                 haven resource move Shop controller2
                 haven resource move Shop controller2 --for 1h
                 haven resource move Shop --until-back
+
+                The command fails if the resource falls back. If a preference would pull it back, the move leaves a \
+                constraint, which lasts until haven resource clear or until the resource has to leave the node.
 
                 With --for or --until-back, the move stays in effect until then: the resource is kept on the node as \
                 long as the node can run it, and returns there if it had to leave. Afterwards only its constraints and \
@@ -39,7 +42,7 @@ extension ResourceCommand {
             let end: OrderEnd? = try end.read()
             if promoted { _ = try session.promotableClone(name) }
             drain.apply(to: .resources([name]), session)
-            try session.carryOut(.move(resource: name, to: node, for: end))
+            try session.move(name, to: node, for: end, within: script.wait ?? .usual)
         }
     }
 
@@ -185,7 +188,7 @@ extension ResourceCommand {
             _ = try configuration.resources(named: [self.name])
             let name: String = configuration.clone(addressedBy: self.name)?.resource ?? self.name
             if json { return try session.printJSON(RelationsJSON(of: name, in: configuration)) }
-            session.print(RelationTree(of: name, in: configuration).text)
+            session.print(RelationTree(of: name, in: configuration.asWritten).text)
         }
     }
 }

@@ -27,7 +27,7 @@ extension ResourceCommand {
                 if relocation.moves.isEmpty { return session.print(Relocation.nothing) }
                 for move in relocation.moves where !relocation.followsAnother(move) {
                     session.print("moving \(move.resource) from \(move.from) to \(move.to)")
-                    try session.carryOut(.move(resource: move.resource, to: move.to))
+                    try session.move(move.resource, to: move.to, within: script.wait ?? .usual)
                 }
             }
         }

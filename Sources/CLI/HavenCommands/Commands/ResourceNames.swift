@@ -32,14 +32,11 @@ extension ClusterConfiguration {
     }
 
     /// The group that a clone of that name runs; otherwise the name itself.
-    func groupName(for name: String) -> ResourceName {
-        let cloned: ResourceName? = clones?.first { $0.name == name }?.resource
-        return groups?.first { $0.name == cloned }?.name ?? name
-    }
+    func groupName(for name: String) -> ResourceName { group(named: name)?.name ?? name }
 
     /// The name of a resource, and those of its group and its clone.
     func aliases(of resource: ResourceName) -> [ResourceName] {
-        [resource] + [group(with: resource)?.name, clone(of: resource)?.name].compactMap(\.self)
+        [resource] + [group(with: resource)?.name, clone(of: firstMember(of: resource))?.name].compactMap(\.self)
     }
 
     /// Whether only a fence device has that name; in Pacemaker those are resources too.
@@ -83,6 +80,18 @@ extension Session {
                 for edit in edits { wanted = try wanted.applying(edit) }
             } catch {
                 throw CommandFailure(.failed, error.description)
+            }
+            return .replaceAll(wanted)
+        }
+    }
+
+    /// Sets the meta attribute `ordered` of a group; nil leaves it.
+    func setOrdered(_ isOrdered: Bool?, ofGroup name: ResourceName) throws(CommandFailure) {
+        guard let isOrdered else { return }
+        try revise { present throws(CommandFailure) in
+            var wanted: ClusterConfiguration = present
+            if let index: Int = present.groups?.firstIndex(where: { $0.name == name }) {
+                wanted.groups?[index].ordered = isOrdered ? nil : false
             }
             return .replaceAll(wanted)
         }

@@ -107,6 +107,21 @@ struct PcsConstraints {
 }
 
 extension Session {
+    /// The configuration, with the preferences that moves have left among its location constraints.
+    func configurationWithMoves() throws(CommandFailure) -> ClusterConfiguration {
+        var result: ClusterConfiguration = try configuration().0
+        for unit in isStaged ? [] : (try? status().resources) ?? [] {
+            let resource: ResourceName = unit.copy?.resource ?? unit.name
+            for order in unit.orders ?? [] {
+                guard let score: Score = order.score else { continue }
+                let name: ResourceName = order.group ?? resource
+                let left: LocationConstraint = .init(id: "cli-prefer-\(name)", resource: name, node: order.node, score: score)
+                result.locations.append(result.resolving(left))
+            }
+        }
+        return result
+    }
+
     /// Points to the bans and temporary moves, which pcs lists among the location constraints.
     func noteBans() {
         let resources: [ResourceView] = ((try? status().resources) ?? []).filter { $0.orders?.isEmpty == false }

@@ -1,22 +1,35 @@
 import ClusterModel
 import Primitives
 
-/// Finds the constraints that stop covering a group when its members change.
+/// Finds the constraints that do not follow a group when its members change.
 ///
-/// In Pacemaker a constraint names the group. Here it is stored on the first or last member, and stays with it.
+/// They name a member, as all do that were stored before protocol level 6, or their group is dissolved.
 enum PcsGroupConstraints {
     /// The notes for edits of a configuration; none if the edits fail.
     static func notes(on edits: [ConfigurationEdit], of before: ClusterConfiguration) -> [String] {
         guard let groups: [ResourceGroup] = before.groups,
             let after: ClusterConfiguration = try? edits.reduce(before, { try $0.applying($1) })
         else { return [] }
-        return groups.compactMap { group in
-            guard let members: [ResourceName] = after.groups?.first(where: { $0.name == group.name })?.resources
-            else { return nil }
-            let ids: [String] = displaced(in: before, from: group.resources, to: members)
-            if ids.isEmpty { return nil }
-            return "constraints belong to single members, so these no longer cover all of the group \(group.name): "
-                + "\(ids.joined(separator: ", ")); add them again if they were meant for the group"
+        return groups.flatMap { group -> [String] in
+            let members: [ResourceName]? = after.group(named: group.name)?.resources
+            if members == group.resources { return [] }
+            var notes: [String] = []
+            let own: [String] = before.constraints.filter { $0.subjects.contains(group.name) }.map(\.id)
+            let left: [String] = after.constraints.filter { own.contains($0.id) && !$0.subjects.contains(group.name) }.map(\.id)
+            if !left.isEmpty {
+                notes.append(
+                    "these constraints of the group \(group.name) now name single resources: "
+                        + "\(left.joined(separator: ", ")); haven constraint delete removes them"
+                )
+            }
+            let ids: [String] = members.map { displaced(in: before.asWritten, from: group.resources, to: $0) } ?? []
+            if !ids.isEmpty {
+                notes.append(
+                    "these constraints name a member, and do not follow the group \(group.name): "
+                        + "\(ids.joined(separator: ", ")); add them for the group if they were meant for it"
+                )
+            }
+            return notes
         }
     }
 

@@ -43,6 +43,8 @@ struct PcsResourceWords {
     /// The meta attributes, as `NAME=VALUE`.
     private(set) var meta: [String] = []
     private(set) var group: String?
+    /// The meta attribute `ordered` of a group, if it is given.
+    private(set) var isGroupOrdered: Bool?
     private(set) var place: GroupPlace = .end
     private(set) var notes: [String] = []
 
@@ -172,6 +174,10 @@ struct PcsResourceWords {
         name == "promotable" || ResourceClone.options[name] != nil
     }
 
+    private var isGroup: Bool {
+        if case .update(isCloned: false, isContainer: true) = context { true } else { false }
+    }
+
     private var isCloned: Bool {
         if case .update(let isCloned, _) = context { return isCloned }
         return cloneKind != nil
@@ -183,11 +189,14 @@ struct PcsResourceWords {
         switch setting.name {
         case "promotable" where isCloned: try translate(promotable: try Words.boolean(setting.name, setting.value))
         case let name where Self.isCloneOption(name) && isCloned: cloneOptions.append(word)
-        case "ordered" where flag == false, "collocated" where flag == false:
-            let remedy: String = "use separate resources with order or colocation constraints"
-            throw CommandFailure(.usage, "the members of a group are always ordered and colocated; \(remedy)")
-        case "ordered", "collocated":
-            notes.append("\(word) is not stored: a group is always ordered and colocated, and this is not a clone")
+        case "ordered" where isGroup:
+            isGroupOrdered = try setting.value.isEmpty ? true : Words.boolean(setting.name, setting.value)
+        case "ordered" where flag == false:
+            throw CommandFailure(.usage, "\(word) applies to a group or a clone: haven resource meta GROUP \(word)")
+        case "collocated" where flag == false:
+            let remedy: String = "use separate resources with order constraints"
+            throw CommandFailure(.usage, "the members of a group are always colocated; \(remedy)")
+        case "ordered", "collocated": notes.append("\(word) is not stored: it is the default of a group")
         case let name where Self.isCloneOption(name):
             notes.append("\(word) is ignored, because it applies only to a clone; pass it to haven resource clone")
         case "maintenance":

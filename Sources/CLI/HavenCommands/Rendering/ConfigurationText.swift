@@ -47,13 +47,13 @@ enum ConfigurationText {
     }
 
     static func locations(_ configuration: ClusterConfiguration) -> String {
-        let lines = configuration.locations.map { constraint in
+        let lines = configuration.locations.map(\.asWritten).map { constraint in
             let verb = constraint.score < Score(0) ? "avoids" : "prefers"
             let discovery = constraint.discovery.map { " (resource-discovery:\($0.rawValue))" } ?? ""
             return "  \(constraint.resource) \(verb) \(constraint.node) (score:\(constraint.score))\(discovery) "
                 + "(id:\(constraint.id))"
         }
-        let rules = (configuration.locationRules ?? []).map { constraint in
+        let rules = (configuration.locationRules ?? []).map(\.asWritten).map { constraint in
             let score = constraint.scoreAttribute.map { "score-attribute:\($0)" } ?? "score:\(constraint.score)"
             let role = constraint.role.map { " (role:\($0.rawValue))" } ?? ""
             let discovery = constraint.discovery.map { " (resource-discovery:\($0.rawValue))" } ?? ""
@@ -64,12 +64,12 @@ enum ConfigurationText {
     }
 
     static func colocations(_ configuration: ClusterConfiguration) -> String {
-        let lines = configuration.colocations.map { constraint in
+        let lines = configuration.colocations.map(\.asWritten).map { constraint in
             let influence = constraint.influence.map { " (influence:\($0))" } ?? ""
             let options = "(score:\(constraint.score))\(influence) (id:\(constraint.id))"
             return "  \(constraint.followerText) with \(constraint.primaryText) \(options)"
         }
-        let sets = (configuration.colocationSets ?? []).map { constraint in
+        let sets = (configuration.colocationSets ?? []).map(\.asWritten).map { constraint in
             let isSpread = constraint.isSpread
             let words =
                 isSpread
@@ -81,8 +81,8 @@ enum ConfigurationText {
     }
 
     static func orders(_ configuration: ClusterConfiguration) -> String {
-        let lines = (configuration.orders ?? []).map { "  \(text($0)) (id:\($0.id))" }
-        let sets = (configuration.orderSets ?? []).map { order in
+        let lines = (configuration.orders ?? []).map { "  \(text($0.asWritten)) (id:\($0.id))" }
+        let sets = (configuration.orderSets ?? []).map(\.asWritten).map { order in
             "  \(SetWords.text(order.sets, ofOrder: true)) \(options(order.kind, order.symmetrical)) (id:\(order.id))"
         }
         return (["Order Constraints:"] + lines + sets).joined(separator: "\n")

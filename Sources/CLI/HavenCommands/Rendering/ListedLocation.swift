@@ -5,6 +5,7 @@ import Primitives
 struct ListedLocation: Encodable {
     var id: String
     var resource: ResourceName
+    var group: ResourceName?
     var node: NodeName?
     var rule: String?
     var score: Score?
@@ -17,6 +18,7 @@ struct ListedLocation: Encodable {
             ListedLocation(
                 id: constraint.id,
                 resource: constraint.resource,
+ group: constraint.group,
                 node: constraint.node,
                 score: constraint.score,
                 discovery: constraint.discovery
@@ -26,6 +28,7 @@ struct ListedLocation: Encodable {
             ListedLocation(
                 id: constraint.id,
                 resource: constraint.resource,
+ group: constraint.group,
                 rule: "\(constraint.rule)",
                 score: constraint.scoreAttribute == nil ? constraint.score : nil,
                 scoreAttribute: constraint.scoreAttribute,

@@ -5,9 +5,11 @@ import Primitives
 struct ListedOrder: Encodable {
     var id: String
     var first: ResourceName?
+    var firstGroup: ResourceName?
     var firstRole: ConstraintRole?
     var firstAction: OrderAction?
     var then: ResourceName?
+    var thenGroup: ResourceName?
     var thenRole: ConstraintRole?
     var thenAction: OrderAction?
     var sets: [ResourceSet]?
@@ -20,9 +22,11 @@ struct ListedOrder: Encodable {
             ListedOrder(
                 id: order.id,
                 first: order.first,
+ firstGroup: order.firstGroup,
                 firstRole: order.firstRole,
                 firstAction: order.firstAction,
                 then: order.then,
+ thenGroup: order.thenGroup,
                 thenRole: order.thenRole,
                 thenAction: order.thenAction,
                 kind: order.kind,
@@ -41,8 +45,10 @@ struct ListedOrder: Encodable {
 struct ListedColocation: Encodable {
     var id: String
     var resource: ResourceName?
+    var group: ResourceName?
     var role: ConstraintRole?
     var with: ResourceName?
+    var withGroup: ResourceName?
     var withRole: FollowedRole?
     var influence: Bool?
     var sets: [ResourceSet]?
@@ -53,8 +59,10 @@ struct ListedColocation: Encodable {
             ListedColocation(
                 id: constraint.id,
                 resource: constraint.resource,
+ group: constraint.group,
                 role: constraint.role,
                 with: constraint.with,
+ withGroup: constraint.withGroup,
                 withRole: constraint.withRole,
                 influence: constraint.influence,
                 score: constraint.score

@@ -226,7 +226,7 @@ enum StatusText {
                     order.left.map { " for \(TimeText.duration($0)) more" }
                     ?? order.awaited.map { " until \($0) is back" } ?? ""
                 let verb = order.kind == .ban ? "is banned from" : "is kept on"
-                return "  \(resource.name) \(verb) \(order.node)\(rest)"
+                return "  \(order.group ?? resource.name) \(verb) \(order.node)\(rest)"
             }
         }
         return lines.isEmpty ? [] : ["Bans and temporary moves (haven resource clear RESOURCE ends them):"] + lines

@@ -94,6 +94,10 @@ extension Lowering {
             places.note(entry.keyPosition, .groups, index, field: "resources")
             group.resources = entry.value.texts("\"resources\"", &diagnostics).map(\.text)
         }
+        if let text = optionalText("ordered", &reader) {
+            let value = attempt(at: text.at) { () throws(WordProblem) in try Values.boolean("ordered", text.text) }
+            if value == false { group.ordered = false }
+        }
         reader.finish("group \"\(group.name)\"", &diagnostics)
         return group
     }

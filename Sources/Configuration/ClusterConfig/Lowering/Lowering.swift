@@ -48,7 +48,7 @@ struct Lowering {
         configuration.groups.orEmpty = each("groups", .groups, &reader) { $0.group($1, $2) }
         configuration.clones.orEmpty = each("clones", .clones, &reader) { $0.clone($1, $2) }
         if let entry = reader.take("constraints") { constraints(entry, &configuration) }
-        configuration.resolveMembers(in: configuration)
+        configuration.resolveMembers()
         configuration.checks.orEmpty = each("node-checks", .checks, &reader) { $0.attachment($1, $2) }
         configuration.notifyScripts.orEmpty = each("notify-scripts", .notifyScripts, &reader) { $0.attachment($1, $2) }
         configuration.fenceDevices = each("stonith", .fenceDevices, &reader) { $0.fenceDevice($1, $2) }

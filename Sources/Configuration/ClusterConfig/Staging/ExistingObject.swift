@@ -141,40 +141,36 @@ public struct ExistingObject: Hashable, Sendable {
         var bare: ClusterConfiguration = current
         for section in ConfigurationSection.constraints { section.store([], &bare) }
         guard let made: ClusterConfiguration = try? bare.applying(edit) else { return nil }
-        func find<Constraint: IdentifiedConstraint>(
+        func find<Constraint: ResourceConstraint>(
             _ list: WritableKeyPath<ClusterConfiguration, [Constraint]>,
-            isAlike: (Constraint, Constraint) -> Bool
+            key: (Constraint) -> some Equatable
         ) -> Self? {
             guard var new: Constraint = made[keyPath: list].first else { return nil }
             let known: [Constraint] = current[keyPath: list]
             let named: Int? = identifies(edit) ? known.firstIndex { $0.id == new.id } : nil
-            guard let index: Int = named ?? known.firstIndex(where: { isAlike($0, new) }) else { return nil }
+            guard let index: Int = named ?? current.index(repeatedBy: new, in: known, key: key) else { return nil }
             new.id = known[index].id
             return Self("constraint \"\(new.id)\"", in: current) { $0[keyPath: list][index] = new }
         }
         let found: [Self?] = [
-            find(\.locations) { $0.resource == $1.resource && $0.node == $1.node },
-            find(\.locationRules.orEmpty) { $0.resource == $1.resource && $0.rule == $1.rule && $0.role == $1.role },
-            find(\.colocations) { $0.followerText == $1.followerText && $0.primaryText == $1.primaryText },
-            find(\.colocationSets.orEmpty) { $0.sets.map(\.resources) == $1.sets.map(\.resources) },
-            find(\.orders.orEmpty) { $0.steps == $1.steps },
-            find(\.orderSets.orEmpty) { $0.sets.map(\.resources) == $1.sets.map(\.resources) && $0.steps == $1.steps },
+            find(\.locations) { [$0.resource, $0.node] },
+            find(\.locationRules.orEmpty) { [$0.resource, "\($0.rule)", $0.role?.rawValue] },
+            find(\.colocations) { $0.pair },
+            find(\.colocationSets.orEmpty) { $0.sets.map(\.resources) },
+            find(\.orders.orEmpty) { $0.steps },
+            find(\.orderSets.orEmpty) { $0.sets.map { [$0.action.rawValue] + $0.resources } },
         ]
         return found.compactMap { $0 }.first
     }
 
-    /// Whether the id of an edit's constraint identifies it; some generated ids are only made unique by a number.
+    /// Whether the id of an edit's constraint identifies it; a generated id is only made unique by a number.
     private static func identifies(_ edit: ConfigurationEdit) -> Bool {
         switch edit {
         case .addLocationRule(let rule): !rule.id.isEmpty
         case .addColocationSet(let constraint): !constraint.id.isEmpty
         case .addOrderSet(let constraint): !constraint.id.isEmpty
-        case .addColocation(_, _, _, let id, _, _, _): id != nil
-        default: true
+        case .addColocation(_, _, _, let id, _, _, _), .addLocation(_, _, _, let id, _), .addOrder(_, _, _, _, let id, _, _, _): id != nil
+        default: false
         }
     }
-}
-
-extension OrderSet {
-    fileprivate var steps: [OrderAction] { sets.map(\.action) }
 }

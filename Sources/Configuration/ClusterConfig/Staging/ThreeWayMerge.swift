@@ -24,10 +24,12 @@ public struct ThreeWayMerge: Sendable {
         let sides: MergeSides<ClusterConfiguration> = MergeSides(base: base, staged: staged, current: current)
         var merger: Merger = Merger()
         var result: ClusterConfiguration = current
+        let written: MergeSides<ClusterConfiguration> = sides.map(\.asWritten)
         for section in Self.sections {
             if section.id == .resources { result.properties = merger.properties(sides.map(\.properties)) }
-            merger.merge(section, sides, into: &result)
+            merger.merge(section, written, into: &result)
         }
+        result.resolveMembers()
         result.fencingLevels?.sort { ($0.node, $0.number) < ($1.node, $1.number) }
         if merger.conflicts.isEmpty { merger.conflicts = Self.incompatibilities(result, sides) }
         (configuration, conflicts) = (result, merger.conflicts)
@@ -110,7 +112,7 @@ extension Merger {
     }
 
     /// A generated id contains the score, so two constraints about the same pair are matched by that pair.
-    private mutating func constraints<Element: IdentifiedConstraint>(
+    private mutating func constraints<Element: ResourceConstraint>(
         _ sides: MergeSides<[Element]>,
         subject: (Element) -> String
     ) -> [Element] {

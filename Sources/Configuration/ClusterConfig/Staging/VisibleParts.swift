@@ -5,18 +5,6 @@ import RuleLanguage
 
 // What can be compared between a file and the agent's answer: no secrets, and nothing that the leader fills in.
 
-/// A constraint of any kind.
-protocol IdentifiedConstraint: Equatable {
-    var id: String { get set }
-}
-
-extension LocationConstraint: IdentifiedConstraint {}
-extension LocationRule: IdentifiedConstraint {}
-extension ColocationConstraint: IdentifiedConstraint {}
-extension ColocationSet: IdentifiedConstraint {}
-extension OrderConstraint: IdentifiedConstraint {}
-extension OrderSet: IdentifiedConstraint {}
-
 extension FenceDevice {
     var masked: FenceDevice {
         var copy: FenceDevice = self

@@ -55,6 +55,7 @@ public enum ClusterYAML {
             list("groups", configuration.groups ?? []) { writer, group in
                 writer.line("  - name: \(scalar(group.name))")
                 writer.line("    resources: [\(group.resources.map(scalar).joined(separator: ", "))]")
+                if group.ordered == false { writer.line("    ordered: false") }
             }
             list("clones", configuration.clones ?? []) { writer, clone in
                 writer.line("  - name: \(scalar(clone.name))")
@@ -63,7 +64,7 @@ public enum ClusterYAML {
                     writer.line("    \(setting.name): \(scalar(setting.value))")
                 }
             }
-            constraints(configuration)
+            if configuration.constraintCount > 0 { constraints(configuration.asWritten) }
             attachments("node-checks", configuration.checks)
             attachments("notify-scripts", configuration.notifyScripts)
             list("stonith", configuration.fenceDevices) { $0.device($1) }
@@ -140,7 +141,6 @@ public enum ClusterYAML {
 
         mutating func constraints(_ configuration: ClusterConfiguration) {
             let rules = configuration.locationRules ?? []
-            if configuration.constraintCount == 0 { return }
             line("constraints:")
             if !configuration.locations.isEmpty || !rules.isEmpty { line("  location:") }
             for constraint in configuration.locations {

@@ -40,8 +40,23 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
         let secrets: [SecretLocation] =
             EmbeddedSecrets(old).changes(to: EmbeddedSecrets(new))
             + SecretInventory(old).changes(to: SecretInventory(new))
-        return visible(old.maskingAllSecrets(), new.maskingAllSecrets())
+        let comparable: ClusterConfiguration = new.pinningConstraints(constraints(gainingGroupsIn: new, since: old))
+        return visible(old.maskingAllSecrets().asWritten, comparable.maskingAllSecrets().asWritten)
             + secrets.map { ConfigurationDifference(kind: .changed, text: "\($0) differs") }
+    }
+
+    /// The IDs of the constraints that differ only in that they now name the group of their member.
+    ///
+    /// They count as unchanged, so that a file that names groups still matches the cluster that an older release built from it.
+    public static func constraints(gainingGroupsIn new: ClusterConfiguration, since old: ClusterConfiguration) -> Set<String> {
+        let ids: Set<String> = new.groupConstraintIDs.subtracting(old.groupConstraintIDs)
+        if ids.isEmpty { return [] }
+        let pinned: ClusterConfiguration = new.pinningConstraints(ids)
+        let unchanged: [ConfigurationObject] = ConfigurationSection.constraints.flatMap { section in
+            let known: [String: [ConfigurationObject]] = Dictionary(grouping: section.objects(old), by: \.name)
+            return section.objects(pinned).filter { known[$0.name] == [$0] }
+        }
+        return ids.intersection(unchanged.map(\.name))
     }
 
     private static func visible(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {
@@ -142,7 +157,9 @@ extension Facts {
         switch object.value {
         case let node as Node: describe(node)
         case let resource as Resource: describe(resource)
-        case let group as ResourceGroup: add("resources", group.resources.joined(separator: ","))
+        case let group as ResourceGroup:
+            add("resources", group.resources.joined(separator: ","))
+            add("ordered", group.ordered?.description)
         case let clone as ResourceClone:
             settings = [Setting(name: "resource", value: clone.resource)] + CloneWords.settings(clone)
         case let constraint as LocationConstraint: describe(constraint)

@@ -12,7 +12,7 @@ struct Election {
     private static let noPreemptStickiness: Score = Score(30_000)
 
     private(set) var scores: [(node: NodeName, score: Score)] = []
-    /// The stickiness of the whole group; nil for the cluster's default.
+    /// The stickiness of each address; nil for the cluster's default.
     private(set) var stickiness: Score?
 
     /// - Parameters:

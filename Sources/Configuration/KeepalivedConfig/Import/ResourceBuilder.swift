@@ -5,6 +5,10 @@ import Primitives
 
 /// Turns address groups into virtual IPs, groups and location constraints.
 struct ResourceBuilder {
+    /// Each member has the stickiness, so that any can be deleted. A group has their sum, which must stay below one
+    /// step of priority, and with `nopreempt` below INFINITY.
+    private static let mostStickyMembers: Int = 32
+
     private(set) var resources: [Resource] = []
     private(set) var groups: [ResourceGroup] = []
     private(set) var locations: [LocationConstraint] = []
@@ -40,8 +44,7 @@ struct ResourceBuilder {
                 among: &usedNames
             )
             var resource: Resource = Resource(name: name, kind: .virtualIP(address.virtualIP))
-            // The stickiness of a group is the sum over its members.
-            resource.stickiness = election.stickiness.map { members.isEmpty ? $0 : Score(0) }
+            resource.stickiness = election.stickiness.map { members.count < Self.mostStickyMembers ? $0 : Score(0) }
             Self.validate(resource, address.origin, &report)
             resources.append(resource)
             members.append(name)
@@ -54,11 +57,15 @@ struct ResourceBuilder {
                 among: &usedNames
             )
             groups.append(ResourceGroup(name: name, resources: members))
+            groups[groups.count - 1].ordered = false
         }
+        let groupName: ResourceName? = members.count > 1 ? groups.last?.name : nil
         locations += election.scores.map { node, score in
-            LocationConstraint(id: "location-\(first)-\(node)", resource: first, node: node, score: score)
+            var location: LocationConstraint = .init(id: "location-\(first)-\(node)", resource: first, node: node, score: score)
+            location.group = groupName
+            return location
         }
-        return members.count > 1 ? groups.last?.name : first
+        return groupName ?? first
     }
 
     /// One definition of each address, reconciled between the nodes.

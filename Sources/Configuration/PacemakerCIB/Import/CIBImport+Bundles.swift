@@ -138,7 +138,7 @@ extension CIBImport {
         for (number, name) in names.enumerated() { readResource(replica(number, of: bundle, named: name, meta: meta)) }
         (fates[bundle.id], replicas[bundle.id]) = (.left, names)
         let leaders: [ResourceName] = names.compactMap { name in
-            if case .carried(let first, _) = fates[name] { first } else { nil }
+            if case .carried(let subject) = fates[name] { subject.first } else { nil }
         }
         let isExclusive: Bool = bundle.replicasPerHost == 1
         let label: String = element.label

@@ -52,7 +52,7 @@ extension CIBImport {
         readZeroLimits(pairs, of: label, members)
         writeDefaults(ofInstances: members)
         inheritPriority(options, members)
-        fates[name] = .carried(first: first, last: last)
+        fates[name] = .carried(.init(first: first, last: last, group: group?.name))
         draft.configuration.clones = (draft.configuration.clones ?? []) + [result]
         draft.note(.clones, clone.line)
     }

@@ -75,6 +75,7 @@ extension CIBImport {
                 with: pair.score == .infinity ? subjects[pair.with].last : subjects[pair.with].first,
                 score: pair.score
             )
+            (constraint.group, constraint.withGroup) = (subjects[pair.resource].group, subjects[pair.with].group)
             if let problem = addRoles(of: pair, to: &constraint) {
                 return findings.missing(element.line, label, problem)
             }
@@ -110,7 +111,7 @@ extension CIBImport {
         {
             return findings.note(element.line, label, "\(resource) and \(with) always run together")
         }
-        let pair = [constraint.followerText, constraint.primaryText]
+        let pair: [String] = constraint.asWritten.pair
         if let index = colocationPlaces[pair] {
             let scores: [Score] = [draft.configuration.colocations[index].score, constraint.score]
             if scores.contains(.infinity), scores.contains(where: { $0 < Score(0) }) {

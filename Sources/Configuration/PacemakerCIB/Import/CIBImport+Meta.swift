@@ -72,7 +72,7 @@ extension CIBImport {
         case "allow-migrate":
             if isTrue { tell(pair, of: owner, "live migration is not supported; a move stops and starts the resource") }
         case "ordered", "collocated":
-            if !isTrue { tell(pair, of: owner, "group members are always ordered and colocated") }
+            if !isTrue { tell(pair, of: owner, "the members of an imported group are ordered and colocated") }
         case "container", "remote-node", "remote-addr", "remote-port", "remote-connect-timeout":
             let remedy = "to run resources in a guest, add it as a node: haven node add NODE=ADDRESS --role satellite"
             tell(pair, of: owner, "guest nodes are not supported", remedy)

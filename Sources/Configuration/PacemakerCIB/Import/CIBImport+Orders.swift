@@ -89,6 +89,7 @@ extension CIBImport {
             let firsts = step.firsts.map { step.pair.firstAction.ends ? subjects[$0].first : subjects[$0].last }
             let then = subjects[step.pair.then]
             (order.first, order.then) = (firsts[0], step.pair.thenAction.ends ? then.last : then.first)
+            (order.firstGroup, order.thenGroup) = (subjects[step.firsts[0]].group, then.group)
             (order.firstAction, order.thenAction) = (step.pair.firstAction, step.pair.thenAction)
             guard isPromotable(firsts, order.firstRole), isPromotable([order.then], order.thenRole) else {
                 return findings.missing(
@@ -100,7 +101,7 @@ extension CIBImport {
             order.id = (attributes["id"] ?? "order") + (steps.count == 1 ? "" : "-\(number + 1)")
             if firsts.count > 1 {
                 isImplied = false
-                addChoice(of: firsts, order, element)
+                addChoice(of: step.firsts.map { subjects[$0].group ?? subjects[$0].last }, order, element)
                 continue
             }
             order.requireAll = requireAll(of: order, element, isChoice: step.pair.minimum != nil)
@@ -193,17 +194,17 @@ extension CIBImport {
             return findings.missing(element.line, label, reason)
         }
         guard draft.hasRoom(for: element, &findings) else { return }
-        var set = OrderSet(id: order.id, sets: [ResourceSet(firsts), ResourceSet([order.then])])
+        var set = OrderSet(id: order.id, sets: [ResourceSet(firsts), ResourceSet([order.thenGroup ?? order.then])])
         set.sets[0].requireAll = false
         (set.sets[0].action, set.sets[1].action) = (order.firstAction, order.thenAction)
         set.symmetrical = order.symmetrical
-        draft.configuration.orderSets = known + [set]
+        draft.configuration.orderSets = known + [draft.configuration.resolving(set)]
         draft.note(.orderSets, element.line)
     }
 
     private mutating func add(_ order: OrderConstraint, _ element: XMLElement) {
         let label = element.label
-        if let index = orderPlaces[order.steps], let known = draft.configuration.orders?[index] {
+        if let index = orderPlaces[order.asWritten.steps], let known = draft.configuration.orders?[index] {
             let reason = "it orders the same actions as the constraint on line \(draft.line(.orders, index))"
             if order.kind == known.kind {
                 // Both apply, so the stricter setting of each does.
@@ -223,7 +224,7 @@ extension CIBImport {
         }
         guard draft.hasRoom(for: element, &findings) else { return }
         if draft.configuration.orders == nil { draft.configuration.orders = [] }
-        orderPlaces[order.steps] = draft.configuration.orders?.count
+        orderPlaces[order.asWritten.steps] = draft.configuration.orders?.count
         draft.configuration.orders?.append(order)
         draft.note(.orders, element.line)
     }

@@ -73,7 +73,7 @@ extension CIBImport {
             fates[name] = .left
             return nil
         }
-        fates[name] = .carried(first: name, last: name)
+        fates[name] = .carried(.init(first: name, last: name))
         var resource = Resource(name: name, kind: kind)
         resource.operations = readOperations(of: element, kind, label)
         let (own, pairs) = findings.settings(element.children("meta_attributes"), of: label)
@@ -125,7 +125,7 @@ extension CIBImport {
             }
             return nil
         }
-        fates[name] = .carried(first: first, last: last)
+        fates[name] = .carried(.init(first: first, last: last, group: name))
         for member in members { groupOf[member] = name }
         inheritPriority(options.over(inherited), members)
         let group = ResourceGroup(name: name, resources: members)

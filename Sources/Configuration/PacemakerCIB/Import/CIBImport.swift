@@ -11,7 +11,7 @@ struct CIBImport {
     /// What became of something that constraints name.
     enum Fate {
         /// A resource, or a group by its first and its last member.
-        case carried(first: ResourceName, last: ResourceName)
+        case carried(SubjectResolver.Subject)
         /// A fence device.
         case fenceDevice
         /// A load balancer on every node, which this product has in itself.

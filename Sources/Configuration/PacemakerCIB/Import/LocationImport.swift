@@ -41,7 +41,7 @@ struct LocationImport {
         guard !element.children.contains(where: { $0.name == "lifetime" }) else { return }
         guard let subjects = subjects(of: element, &findings) else { return }
         guard SubjectResolver.isPlain(attributes["role"]) else {
-            return readRole(element, subjects.map(\.first), &draft, &findings)
+            return readRole(element, subjects, &draft, &findings)
         }
         if cluster.properties.symmetricCluster == false, let name: String = attributes["rsc"],
             let group: ResourceGroup = cluster.group(with: name), group.resources.count > 1,
@@ -63,12 +63,12 @@ struct LocationImport {
                     node: preference.node,
                     score: preference.score
                 )
-                constraint.discovery = discovery
+                (constraint.discovery, constraint.group) = (discovery, subject.group)
                 add(constraint, element, &draft, &findings)
             }
         }
         for rule in element.children("rule") where !Self.isAboutNames(rule) {
-            readRule(rule, of: element, subjects.map(\.first), discovery, &draft, &findings)
+            readRule(rule, of: element, subjects, discovery, &draft, &findings)
         }
         if !preferences.isEmpty { tellOfLeftover(element, &findings) }
     }
@@ -76,7 +76,7 @@ struct LocationImport {
     /// A preference for where a copy is promoted, which is a rule here.
     private func readRole(
         _ element: XMLElement,
-        _ resources: [ResourceName],
+        _ resources: [SubjectResolver.Subject],
         _ draft: inout ImportDraft,
         _ findings: inout ImportFindings
     ) {
@@ -235,7 +235,7 @@ struct LocationImport {
         {
             return findings.note(element.line, element.label, "it has no effect: its score is 0")
         }
-        let pair = [constraint.resource, constraint.node]
+        let pair = [constraint.group ?? constraint.resource, constraint.node]
         if let index = indices[pair] {
             draft.configuration.locations[index].score = draft.configuration.locations[index].score + constraint.score
             if let discovery = constraint.discovery { draft.configuration.locations[index].discovery = discovery }
@@ -254,7 +254,7 @@ struct LocationImport {
     private func readRule(
         _ element: XMLElement,
         of constraint: XMLElement,
-        _ resources: [ResourceName],
+        _ resources: [SubjectResolver.Subject],
         _ discovery: ResourceDiscovery?,
         _ draft: inout ImportDraft,
         _ findings: inout ImportFindings
@@ -309,24 +309,24 @@ struct LocationImport {
     /// Adds a rule for each resource.
     private func add(
         _ wanted: LocationRule,
-        _ resources: [ResourceName],
+        _ resources: [SubjectResolver.Subject],
         _ element: XMLElement,
         _ draft: inout ImportDraft,
         _ findings: inout ImportFindings
     ) {
         for resource in resources where draft.hasRoom(for: element, &findings) {
             var constraint = wanted
-            constraint.resource = resource
-            if resources.count > 1 { constraint.id = "\(wanted.id)-\(resource)" }
+            (constraint.resource, constraint.group) = (resource.first, resource.group)
+            if resources.count > 1 { constraint.id = "\(wanted.id)-\(resource.first)" }
             draft.configuration.locationRules = (draft.configuration.locationRules ?? []) + [constraint]
             draft.note(.locationRules, element.line)
         }
     }
 
     /// The promoted role, where all of the resources have copies that can be promoted.
-    private func role(_ word: String?, of resources: [ResourceName]) -> ConstraintRole? {
+    private func role(_ word: String?, of resources: [SubjectResolver.Subject]) -> ConstraintRole? {
         guard let role = word.flatMap({ ConstraintRole(word: $0) }) else { return nil }
-        return resources.allSatisfy { cluster.clone(of: $0)?.promoted != nil } ? role : nil
+        return resources.allSatisfy { cluster.clone(of: $0.first)?.promoted != nil } ? role : nil
     }
 
     /// Whether a rule asks for nothing but dates and attributes of nodes, compared with fixed values.

@@ -7,9 +7,10 @@ import XML
 /// Finds the imported resources that a constraint names, and reports the names that lead to none.
 struct SubjectResolver {
     /// What a constraint names: a resource, or a group by the first and the last of its members.
-    struct Subject {
+    struct Subject: Equatable {
         var first: ResourceName
         var last: ResourceName
+        var group: ResourceName?
     }
 
     /// The resources that one constraint is about; a longer list is told and left out, for pairs multiply.
@@ -50,7 +51,7 @@ struct SubjectResolver {
         var needless: String?
         for id in ids {
             switch fates[id] {
-            case .carried(let first, let last): subjects.append(Subject(first: first, last: last))
+            case .carried(let subject): subjects.append(subject)
             case .fenceDevice: needless = "every node can use the fence device \"\(id)\""
             case .balancer where element.attributes["node"] != nil && hasDependents(id):
                 let reason: String =

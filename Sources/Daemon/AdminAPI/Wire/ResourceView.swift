@@ -63,6 +63,10 @@ public struct ResourceView: Hashable, Codable, Sendable {
         public var left: Milliseconds?
         /// The node that ends it by coming back.
         public var awaited: NodeName?
+        /// The group that it is about; nil for the resource alone.
+        public var group: ResourceName?
+        /// The score of the preference that a move has left.
+        public var score: Score?
 
         /// States an order.
         public init(node: NodeName, kind: StandingOrder.Kind, left: Milliseconds?) {

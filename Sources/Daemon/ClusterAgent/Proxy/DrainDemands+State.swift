@@ -65,7 +65,7 @@ extension DrainDemands {
             let resource: ResourceName = UnitName.resource(ofCopy: unit) ?? unit
             let isDisabled: Bool = disabled.contains(resource) && configuration.isManaged(unit, on: assignment.node)
             guard assignment.drain != nil || isDisabled else { return nil }
-            let members: [ResourceName] = configuration.group(with: resource)?.resources ?? [resource]
+            let members: [ResourceName] = configuration.stack(with: resource)
             return Stop(
                 node: assignment.node,
                 drain: assignment.drain,

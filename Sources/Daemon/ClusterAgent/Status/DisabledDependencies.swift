@@ -26,7 +26,8 @@ struct DisabledDependencies {
         var result: [ResourceName: [ResourceName]] = [:]
         for group in configuration.groups ?? [] {
             members[group.name] = group.resources
-            for (first, next) in zip(group.resources, group.resources.dropFirst()) {
+            let chain: [ResourceName] = configuration.chain(of: group)
+            for (first, next) in zip(chain, chain.dropFirst()) {
                 result[first, default: []].append(next)
             }
         }

@@ -190,6 +190,7 @@ struct StatusBuilder {
                 let left = core.standingOrders.left(of: order, now: now).map { Milliseconds($0.milliseconds) }
                 var view = ResourceView.Order(node: name(of: order.node), kind: order.kind, left: left)
                 view.awaited = order.awaited.map { name(of: $0.node) }
+                (view.group, view.score) = (configuration.group(named: order.resource)?.name, order.score)
                 return view
             }
         }
@@ -212,9 +213,10 @@ struct StatusBuilder {
 
     /// Whether an order about places is shown with a resource: one about a clone is with the copy on that node.
     private func isAbout(_ resource: Resource, _ order: StandingOrder) -> Bool {
-        if order.resource == resource.name { return true }
+        let subject: ResourceName = core.state.configuration.firstMember(of: order.resource)
+        if subject == resource.name { return true }
         guard let copy = resource.copy, !copy.isPromotion else { return false }
-        return copy.resource == order.resource && copy.node ?? order.node == order.node
+        return copy.resource == subject && copy.node ?? order.node == order.node
     }
 
     /// A device with what those who ask it say; of nodes that are not heard nothing newer will come.

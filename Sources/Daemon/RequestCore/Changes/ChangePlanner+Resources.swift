@@ -7,7 +7,7 @@ import Primitives
 import Recovery
 import ReplicatedState
 
-/// Moves, bans, restarts and cleanups. A group is moved, banned and restarted by its first member.
+/// Moves, bans, restarts and cleanups.
 extension ChangePlanner {
     func move(_ name: ResourceName, to nodeName: NodeName?, for end: OrderEnd?) throws(Refusal) -> Plan {
         try check(end)
@@ -25,7 +25,9 @@ extension ChangePlanner {
         guard state.configuration.isManaged(resource, on: current) else {
             throw Refusal("\(resource) is unmanaged or in maintenance")
         }
-        guard let target: NodeID = try nodeName.map(node) ?? ForecastAnswer(core: core).destination(of: resource) else {
+        // A request that is repeated to a new leader continues its move.
+        let chosen: NodeID? = try nodeName.map(node) ?? state.moves[resource]
+        guard let target: NodeID = chosen ?? ForecastAnswer(core: core).destination(of: resource) else {
             throw Refusal("no other node could run \(resource)", remedy: "see haven why \(name)")
         }
         guard let node: Node = state.configuration.node(target), !node.standby, node.role.runsResources,
@@ -40,8 +42,11 @@ extension ChangePlanner {
             let text: String = current == nil ? "\(resource) is not running" : "\(resource) is already there"
             throw Refusal("\(text), so there is no previous node to wait for", remedy: "specify a duration: --for 1h")
         }
-        if current == target, end == nil { return Plan([], note: "\(resource) is already there") }
-        return Plan([.move(resource: resource, to: target, for: end)])
+        let watch: MoveWatch = MoveWatch(of: name, to: target, state)
+        if end == nil, case .success? = watch.outcome(core) { return Plan([], note: "\(resource) is already there") }
+        var plan: Plan = Plan([.move(resource: group(name) ?? resource, to: target, for: end)])
+        plan.move = watch
+        return plan
     }
 
     func ban(_ name: ResourceName, from nodeName: NodeName?, for end: OrderEnd?) throws(Refusal) -> Plan {
@@ -65,19 +70,24 @@ extension ChangePlanner {
                 .plan(state.configuration, without: [], orders: (state.standingOrders ?? []) + [new])
             if plan.node(of: resource) == nil { notes.append("no other node can run it now, so it stops") }
         }
-        return Plan([.ban(resource: resource, node: target, for: end)], notes: notes)
+        return Plan([.ban(resource: group(name) ?? resource, node: target, for: end)], notes: notes)
     }
 
-    /// Ends the temporary moves and bans of a resource, or of all members of a group.
+    /// Ends the temporary moves and bans of a resource, or of a group and all its members.
     func clear(_ name: ResourceName, on node: NodeID?) throws(Refusal) -> Plan {
         let members: [ResourceName] = state.configuration.members(of: name).flatMap { member in
             // Those of a clone's promoted role belong to the clone.
             [member] + UnitName.promotions(of: member, state.configuration.clone(of: member)?.promoted)
         }
         guard members.contains(where: { state.configuration.resource(named: $0) != nil }) else { throw unknown(name) }
-        let ordered: [ResourceName] = members.filter { member in
-            let orders: [StandingOrder] = (state.standingOrders ?? []).filter { $0.resource == member }
-            return node == nil ? state.moves[member] != nil || !orders.isEmpty : orders.contains { $0.node == node }
+        func hasOrders(_ subject: ResourceName) -> Bool {
+            let orders: [StandingOrder] = (state.standingOrders ?? []).filter { $0.resource == subject }
+            return node == nil ? state.moves[subject] != nil || !orders.isEmpty : orders.contains { $0.node == node }
+        }
+        var ordered: [ResourceName] = (members + [group(name)].compactMap(\.self)).filter(hasOrders)
+        // The status lists a group's orders with its first member, so scripts clear them by that name too.
+        if ordered.isEmpty, state.configuration.firstMember(beside: name) == name {
+            ordered = [state.configuration.group(with: name)?.name].compactMap(\.self).filter(hasOrders)
         }
         if ordered.isEmpty {
             return Plan([], note: "\(name) has no temporary move or ban\(node == nil ? "" : " on that node")")
@@ -121,7 +131,8 @@ extension ChangePlanner {
             let remedy: String = "end the maintenance, or run haven resource manage \(name)"
             throw Refusal("\(name) is unmanaged or in maintenance", remedy: remedy)
         }
-        return Plan([.restart(resource: resource, node: target)])
+        let unordered: Bool = configuration.group(named: name)?.ordered == false
+        return Plan([.restart(resource: unordered ? name : resource, node: target)])
     }
 
     /// What `--now` applies to; nil for unknown names, which the main request refuses.
@@ -137,6 +148,11 @@ extension ChangePlanner {
                     .map { .resource($0) }
             }
         return targets.count > 1 ? .all : targets.first
+    }
+
+    /// The group that a name stands for, if the log may name it.
+    private func group(_ name: ResourceName) -> ResourceName? {
+        state.protocolLevel >= ResourceGroup.objectLevel ? state.configuration.group(named: name)?.name : nil
     }
 
     private func check(_ end: OrderEnd?) throws(Refusal) {

@@ -23,6 +23,8 @@ struct ChangePlanner {
     struct Plan {
         let changes: [Change]
         let notes: [String]
+        /// What the response waits for once the entries are applied.
+        var move: MoveWatch?
 
         init(_ changes: [Change], note: String? = nil) { self.init(changes, notes: note.map { [$0] } ?? []) }
         init(_ changes: [Change], notes: [String]) { (self.changes, self.notes) = (changes, notes) }
@@ -92,7 +94,7 @@ struct ChangePlanner {
 
     func applying(_ edit: ConfigurationEdit) throws(Refusal) -> ClusterConfiguration {
         do throws(EditError) {
-            return try state.configuration.applying(edit)
+            return try state.configuration(after: edit)
         } catch {
             throw Refusal("\(error)")
         }
@@ -139,6 +141,14 @@ struct ChangePlanner {
     private func secret(bytes: Int) throws(Refusal) -> Secret {
         guard let secret: Secret = newSecret(bytes) else { throw Refusal(AdminFailure.noRandomness.message) }
         return secret
+    }
+}
+
+extension ClusterState {
+    /// The configuration after an edit; constraints stay on members while older nodes would drop the group's name.
+    func configuration(after edit: ConfigurationEdit) throws(EditError) -> ClusterConfiguration {
+        let changed: ClusterConfiguration = try configuration.applying(edit)
+        return protocolLevel >= ResourceGroup.objectLevel ? changed : changed.pinningConstraints(changed.groupConstraintIDs)
     }
 }
 

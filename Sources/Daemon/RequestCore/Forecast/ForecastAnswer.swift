@@ -164,7 +164,7 @@ public struct ForecastAnswer {
     /// Where the scheduler would put a resource that is banned from its present node; nil for nowhere.
     func destination(of resource: ResourceName) -> NodeID? {
         // A move replaces the earlier temporary move.
-        var orders: [StandingOrder] = (state.standingOrders ?? []).filter { $0.resource != resource || $0.kind == .ban }
+        var orders: [StandingOrder] = state.resolvedOrders.filter { $0.resource != resource || $0.kind == .ban }
         let current: NodeID? = state.assignments[resource]?.node
         if let current { orders.append(StandingOrder(resource: resource, node: current, kind: .ban, begun: 0)) }
         let target: NodeID? = plan(state.configuration, without: [], orders: orders).node(of: resource)

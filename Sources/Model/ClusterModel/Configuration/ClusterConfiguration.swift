@@ -350,6 +350,8 @@ public struct LocationConstraint: Hashable, Codable, Sendable {
     public var id: String
     /// The resource.
     public var resource: ResourceName
+    /// The group that `resource` stands for; nil if the constraint names the resource itself.
+    public var group: ResourceName?
     /// The node.
     public var node: NodeName
     /// The preference.

@@ -6,10 +6,14 @@ public struct ColocationConstraint: Hashable, Codable, Sendable {
     public var id: String
     /// The resource that follows.
     public var resource: ResourceName
+    /// The group that `resource` stands for; nil if the constraint names the resource itself.
+    public var group: ResourceName?
     /// The role in which it follows, Pacemaker's rsc-role; nil for running at all.
     public var role: ConstraintRole?
     /// The resource that is placed first.
     public var with: ResourceName
+    /// The group that `with` stands for, or nil.
+    public var withGroup: ResourceName?
     /// The preference; ±INFINITY is mandatory.
     public var score: Score
     /// The role that `with` must have there, Pacemaker's with-rsc-role; nil for any.
@@ -25,6 +29,9 @@ public struct ColocationConstraint: Hashable, Codable, Sendable {
         self.with = with
         self.score = score
     }
+
+    /// The dependent and the primary with their roles; one constraint is allowed for each such pair.
+    public var pair: [String] { [followerText, primaryText] }
 
     /// What follows, as pcs writes it: its role and its name.
     public var followerText: String { (role.map { "\($0.rawValue) " } ?? "") + resource }

@@ -14,6 +14,9 @@ extension ClusterConfiguration {
         for device in fenceDevices { level = max(level, device.level) }
         for resource in resources { level = resource.level(atLeast: level) }
         for clone in clones ?? [] { level = ResourceClone.options.level(of: clone, atLeast: level) }
+        if !groupConstraintIDs.isEmpty || groups?.contains(where: { $0.ordered != nil }) == true {
+            level = max(level, ResourceGroup.objectLevel)
+        }
         if sync != nil { level = max(level, SyncRecord.protocolLevel) }
         for listener in listeners { level = listener.level(atLeast: level) }
         return level

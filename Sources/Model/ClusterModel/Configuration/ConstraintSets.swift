@@ -5,6 +5,8 @@ public import Primitives
 public struct ResourceSet: Hashable, Codable, Sendable {
     /// The resources, in the order in which an operator wrote them.
     public var resources: [ResourceName]
+    /// The same list with groups in place of their members; nil if the constraint names no group here.
+    public var named: [ResourceName]?
     /// Whether they are in order among each other too.
     public var sequential = true
     /// The role in which they follow and are followed in a colocation, or that an order is about (see `action`);

@@ -6,6 +6,8 @@ public struct LocationRule: Hashable, Codable, Sendable {
     public var id: String
     /// The resource.
     public var resource: ResourceName
+    /// The group that `resource` stands for; nil if the constraint names the resource itself.
+    public var group: ResourceName?
     /// Which nodes.
     public var rule: NodeRule
     /// The preference.

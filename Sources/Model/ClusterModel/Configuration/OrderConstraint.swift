@@ -8,6 +8,10 @@ public struct OrderConstraint: Hashable, Codable, Sendable {
     public var first: ResourceName
     /// The resource that starts after it.
     public var then: ResourceName
+    /// The group that `first` stands for; nil if the constraint names the resource itself.
+    public var firstGroup: ResourceName?
+    /// The group that `then` stands for, or nil.
+    public var thenGroup: ResourceName?
     /// How binding it is.
     public var kind: OrderKind
     /// Whether they stop in reverse order, and a mandatory one holds for what runs already; default true.
@@ -33,6 +37,7 @@ public struct OrderConstraint: Hashable, Codable, Sendable {
     /// What is stored: alternatives belong to the set that they come from.
     private enum CodingKeys: String, CodingKey {
         case id, first, then, kind, symmetrical, firstRole, thenRole, firstEnds, thenEnds, requireAll
+        case firstGroup, thenGroup
     }
 
     /// Pacemaker's first-action.
@@ -54,6 +59,7 @@ public struct OrderConstraint: Hashable, Codable, Sendable {
     public var reversed: OrderConstraint {
         var result = self
         (result.first, result.then) = (then, first)
+        (result.firstGroup, result.thenGroup) = (thenGroup, firstGroup)
         (result.firstAction, result.thenAction) = (thenAction.reverse, firstAction.reverse)
         return result
     }

@@ -14,7 +14,7 @@ extension ClusterConfiguration {
     /// Whether a node is asked if it runs a resource, and may run it; what holds for the first member of a group holds for
     /// all.
     public func isLookedFor(_ resource: ResourceName, on node: NodeName) -> Bool {
-        let names = [resource, group(with: resource)?.resources.first]
+        let names = [resource, firstMember(beside: resource)]
         let constraints = locations.filter { $0.discovery != nil && names.contains($0.resource) }
         if constraints.contains(where: { $0.discovery == .never && $0.node == node }) { return false }
         if let locationRules, locationRules.contains(where: { $0.discovery != nil && names.contains($0.resource) }) {

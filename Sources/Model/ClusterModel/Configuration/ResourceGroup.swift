@@ -7,6 +7,11 @@ public struct ResourceGroup: Hashable, Codable, Sendable {
     public var name: ResourceName
     /// Its members, the first to start first; at least one, and each in one group only.
     public var resources: [ResourceName]
+    /// False if a member may be restarted or disabled without the later ones; nil otherwise.
+    public var ordered: Bool?
+
+    /// The protocol level from which constraints and bans can name a group, and a group can be unordered.
+    public static let objectLevel: UInt8 = 6
 
     /// Names a group.
     public init(name: ResourceName, resources: [ResourceName]) {
@@ -21,7 +26,8 @@ extension ClusterConfiguration {
         guard let groups else { return statedColocations }
         var result = statedColocations
         for group in groups {
-            for (one, next) in zip(group.resources, group.resources.dropFirst()) {
+            let members: [ResourceName] = chain(of: group)
+            for (one, next) in zip(members, members.dropFirst()) {
                 result.append(ColocationConstraint(id: group.name, resource: next, with: one, score: .infinity))
             }
         }
@@ -34,12 +40,39 @@ extension ClusterConfiguration {
         return groups?.first { $0.name == name }?.resources ?? [name]
     }
 
+    /// The members of which each needs the previous one; an unordered group runs without its disabled members.
+    public func chain(of group: ResourceGroup) -> [ResourceName] {
+        guard group.ordered == false else { return group.resources }
+        let enabled: [ResourceName] = group.resources.filter { place(of: $0).map { resources[$0].enabled } ?? true }
+        return enabled.isEmpty ? group.resources : enabled
+    }
+
     /// The resource that others of a group follow, or the name itself.
-    public func firstMember(of name: ResourceName) -> ResourceName { members(of: name).first ?? name }
+    public func firstMember(of name: ResourceName) -> ResourceName {
+        (group(named: name).map(chain) ?? members(of: name)).first ?? name
+    }
+
+    /// The first member of a resource's group, which carries the group's location constraints.
+    public func firstMember(beside resource: ResourceName) -> ResourceName? {
+        group(with: resource).flatMap { chain(of: $0).first }
+    }
+
+    /// The members of a resource's ordered group, of which the later ones restart with the earlier; else the resource.
+    public func stack(with resource: ResourceName) -> [ResourceName] {
+        guard let group: ResourceGroup = group(with: resource), group.ordered != false else { return [resource] }
+        return group.resources
+    }
+
+    /// The group of that name, or the one that a clone of that name runs.
+    public func group(named name: ResourceName) -> ResourceGroup? {
+        guard let groups else { return nil }
+        let own: ResourceName = clones?.first { $0.name == name }?.resource ?? name
+        return groups.first { $0.name == own }
+    }
 
     /// The member of its group that a resource starts after; nil for the first, and outside of groups.
     public func member(before resource: ResourceName) -> ResourceName? {
-        guard let members = group(with: resource)?.resources, let at = members.firstIndex(of: resource), at > 0 else {
+        guard let members = group(with: resource).map(chain), let at = members.firstIndex(of: resource), at > 0 else {
             return nil
         }
         return members[at - 1]

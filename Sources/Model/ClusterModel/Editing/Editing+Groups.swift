@@ -43,7 +43,10 @@ extension ClusterConfiguration {
     mutating func forgetMember(_ name: ResourceName) {
         guard var list = groups else { return }
         for index in list.indices { list[index].resources.removeAll { $0 == name } }
-        for group in list where group.resources.isEmpty { forgetClone(of: group.name) }
+        for group in list where group.resources.isEmpty {
+            forgetClone(of: group.name)
+            deleteConstraints(naming: group.name)
+        }
         setGroups(list)
     }
 
@@ -56,7 +59,29 @@ extension ClusterConfiguration {
     }
 
     private mutating func setGroups(_ list: [ResourceGroup]) {
+        for group in list where group.resources.isEmpty { passConstraintsToMembers(of: group.name) }
         groups.orEmpty = list.filter { !$0.resources.isEmpty }
+    }
+
+    /// The members of a dissolved group keep running, so they still need what the group needed.
+    ///
+    /// Where a member has such a constraint of its own, that one stays.
+    private mutating func passConstraintsToMembers(of group: ResourceName) {
+        let resolver: ReferenceResolver = ReferenceResolver(self)
+        var passed: Set<String> = []
+        self = updatingReferences { id, reference in
+            guard reference.resources.contains(group) else { return }
+            passed.insert(id)
+            let members: [ResourceName] = resolver.members(of: group, reference.members)
+            reference.resources = reference.resources.flatMap { $0 == group ? members : [$0] }
+        }
+        func dropRepeats<Constraint: ResourceConstraint>(_ list: inout [Constraint], key: (Constraint) -> [String]) {
+            var seen: Set<[String]> = Set(list.filter { !passed.contains($0.id) }.map(key))
+            list = list.filter { !passed.contains($0.id) || seen.insert(key($0)).inserted }
+        }
+        dropRepeats(&locations) { [$0.resource, $0.node] }
+        dropRepeats(&colocations, key: \.pair)
+        dropRepeats(&orders.orEmpty, key: \.normalized.steps)
     }
 }
 

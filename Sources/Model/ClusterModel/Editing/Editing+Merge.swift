@@ -80,6 +80,7 @@ extension ClusterConfiguration {
         result.listeners = result.listeners.map { keepingDrains(keepingKey($0)) }
         result.userLists = try file.userLists?.map { list throws(EditError) in try unmasking(list) }
         result.alerts = try file.alerts?.map { alert throws(EditError) in try unmasking(alert) }
+        result.resolveMembers()
         return result
     }
 

@@ -8,10 +8,46 @@ extension ClusterConfiguration {
     /// The result has no problem that this configuration does not have, so that one that is bad already can be mended
     /// step by step.
     public func applying(_ edit: ConfigurationEdit) throws(EditError) -> ClusterConfiguration {
-        var copy = self
+        let changed: ClusterConfiguration = try edited(by: edit)
+        do throws(EditError) {
+            return try validating(changed)
+        } catch {
+            guard let result: ClusterConfiguration = applyingWithPinnedConstraints(edit, changed) else { throw error }
+            return result
+        }
+    }
+
+    /// A constraint that cannot follow its group stays on its member, as when its other resource joins the group.
+    private func applyingWithPinnedConstraints(
+        _ edit: ConfigurationEdit,
+        _ changed: ClusterConfiguration
+    ) -> ClusterConfiguration? {
+        if case .replaceAll = edit { return nil }
+        let groups: Set<ResourceName> = ReferenceResolver(self).groups(differingIn: ReferenceResolver(changed))
+        var pinned: Set<String> = Set(constraints.filter { !groups.isDisjoint(with: $0.subjects) }.map(\.id))
+        func attempt(_ ids: Set<String>) -> ClusterConfiguration? {
+            try? validating(pinningConstraints(ids).edited(by: edit))
+        }
+        guard !pinned.isEmpty, var result: ClusterConfiguration = attempt(pinned) else { return nil }
+        for id in pinned.sorted() {
+            guard let better: ClusterConfiguration = attempt(pinned.subtracting([id])) else { continue }
+            pinned.remove(id)
+            result = better
+        }
+        return result
+    }
+
+    /// Edits see the constraints as they were written, so those of a group outlast its members.
+    private func edited(by edit: ConfigurationEdit) throws(EditError) -> ClusterConfiguration {
+        var copy: ClusterConfiguration = asWritten
         try copy.make(edit)
+        copy.resolveMembers()
         copy.reattach(after: edit, of: self)
         copy.pruneSyncRecord()
+        return copy
+    }
+
+    private func validating(_ copy: ClusterConfiguration) throws(EditError) -> ClusterConfiguration {
         let alike = listenersAlike(in: copy)
         let after = copy.validate(sparing: alike.there, RuleValidation(copy, comparedWith: self, awaitsFiles: false))
         if after.isEmpty { return copy }
@@ -61,14 +97,8 @@ extension ClusterConfiguration {
             try create(resource, in: \.resources)
             try add(clone, isNew: true)
         case .uncloneResource(let name): try removeClone(name)
-        case .addLocation(let resource, let node, let score, let id, let discovery):
-            try addLocation(resource, node, score, id, discovery)
-        case .addLocationRule(let rule): try addLocationRule(rule)
-        case .addColocation: if let constraint = ColocationConstraint(edit) { try add(constraint) }
-        case .addOrder(let first, let then, let kind, let symmetrical, let id, let action, let thenAction, let all):
-            try addOrder((first, action), (then, thenAction), kind, symmetrical: symmetrical, requireAll: all, id)
-        case .addOrderSet(let constraint): try addOrderSet(constraint)
-        case .addColocationSet(let constraint): try addColocationSet(constraint)
+        case .addLocation, .addLocationRule, .addColocation, .addOrder, .addOrderSet, .addColocationSet:
+            try addConstraint(edit)
         case .deleteConstraint(let id): try deleteConstraint(id)
         case .nodeCheck(let edit): try change(edit)
         case .notifyScript(let edit): try change(edit)
@@ -147,11 +177,7 @@ extension ClusterConfiguration {
 
     private mutating func deleteResource(_ name: ResourceName) throws(EditError) {
         resources.remove(at: try position(of: name, in: resources))
-        locations.removeAll { $0.resource == name }
-        locationRules.orEmpty.removeAll { $0.resource == name }
-        colocations.removeAll { $0.resource == name || $0.with == name }
-        orders.orEmpty.removeAll { $0.first == name || $0.then == name }
-        forgetInSets(name)
+        deleteConstraints(naming: name)
         forgetMember(name)
         forgetClone(of: name)
         forgetService(name)
@@ -179,78 +205,8 @@ extension ClusterConfiguration {
         for name in names.flatMap(members) { resources[try position(of: name, in: resources)].managed = managed }
     }
 
-    /// A group goes where its first member goes.
-    private mutating func addLocation(
-        _ name: ResourceName,
-        _ node: NodeName,
-        _ score: Score,
-        _ id: String?,
-        _ discovery: ResourceDiscovery?
-    ) throws(EditError) {
-        let resource = firstMember(of: name)
-        _ = try position(of: resource, in: resources)
-        _ = try position(of: node, in: nodes)
-        let id = id ?? "location-\(resource)-\(node)-\(score)"
-        var constraint = LocationConstraint(id: id, resource: resource, node: node, score: score)
-        constraint.discovery = discovery
-        locations.store(constraint) { [$0.resource, $0.node] }
-    }
-
     private mutating func replace(_ changed: [Resource], _ clone: ResourceClone?) throws(EditError) {
         for resource in changed { try replace(resource, in: \.resources) }
         if let clone { try add(clone) }
-    }
-
-    /// A group follows with its first member; who follows a group is with its last one, and so comes after all.
-    ///
-    /// - Parameter wanted: The constraint; without an id it gets one.
-    /// - Throws: when it names what does not exist, or there is one about the same two.
-    private mutating func add(_ wanted: ColocationConstraint) throws(EditError) {
-        var constraint = wanted
-        constraint.resource = firstMember(of: wanted.resource)
-        constraint.with = members(of: wanted.with).last ?? wanted.with
-        _ = try position(of: constraint.resource, in: resources)
-        _ = try position(of: constraint.with, in: resources)
-        let names = (constraint.followerText, constraint.primaryText)
-        if let other = colocations.first(where: { ($0.followerText, $0.primaryText) == names }) {
-            throw .constraintExists(id: other.id)
-        }
-        if wanted.id.isEmpty {
-            constraint.id = freeID("colocation-\(constraint.resource)-\(constraint.with)-\(constraint.score)")
-        }
-        colocations.append(constraint)
-    }
-
-    private mutating func deleteConstraint(_ id: String) throws(EditError) {
-        let known = constraintIDs
-        guard known.contains(id) else { throw .unknown(.constraint, id, known: known) }
-        for section in ConfigurationSection.constraints {
-            section.store(section.objects(self).filter { $0.name != id }, &self)
-        }
-    }
-
-    /// The ids of all constraints.
-    var constraintIDs: [String] { ConfigurationSection.constraints.flatMap { $0.objects(self).map(\.name) } }
-
-    /// A name for a constraint that an operator gave none.
-    func freeID(_ name: String) -> String {
-        let taken = Set(constraintIDs)
-        var (id, number) = (name, 1)
-        while taken.contains(id) {
-            number += 1
-            id = "\(name)-\(number)"
-        }
-        return id
-    }
-}
-
-extension ColocationConstraint {
-    /// What an edit adds, without an id where it gives none; nil for any other edit.
-    fileprivate init?(_ edit: ConfigurationEdit) {
-        guard
-            case .addColocation(let resource, let with, let score, let id, let withRole, let influence, let role) = edit
-        else { return nil }
-        self.init(id: id ?? "", resource: resource, with: with, score: score)
-        (self.role, self.withRole, self.influence) = (role, withRole, influence)
     }
 }

@@ -17,7 +17,7 @@ extension ClusterConfiguration {
             if colocation.resource == colocation.with {
                 findings.add(place, "it colocates \(colocation.resource) with itself")
             }
-            if !pairs.insert([colocation.followerText, colocation.primaryText]).inserted {
+            if !pairs.insert(colocation.asWritten.pair).inserted {
                 let pair = "\(colocation.followerText) with \(colocation.primaryText)"
                 findings.add(place, "another constraint already colocates \(pair)", remedy: "delete one of them")
             }

@@ -32,7 +32,7 @@ extension ClusterConfiguration {
             findings.checkConstraintID(location.id, &ids, place.at("id"))
             findings.checkKnown(location.resource, resourceNames, "resource", place.at("resource"))
             findings.checkKnown(location.node, nodeNames, "node", place.at("node"), missing: .node)
-            if !pairs.insert([location.resource, location.node]).inserted {
+            if !pairs.insert([location.group ?? location.resource, location.node]).inserted {
                 findings.add(
                     place,
                     "another constraint already exists for \(location.resource) and \(location.node)",

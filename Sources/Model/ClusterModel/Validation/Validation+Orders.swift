@@ -14,7 +14,7 @@ extension ClusterConfiguration {
             where role == .promoted && clone(of: name)?.promoted == nil {
                 findings.add(place.at(field), "\(name) is not promotable", remedy: "haven resource promotable \(name)")
             }
-            if !pairs.insert(order.normalized.steps).inserted {
+            if !pairs.insert(order.asWritten.normalized.steps).inserted {
                 findings.add(
                     place,
                     "another constraint already orders \(order.first) and \(order.then)",

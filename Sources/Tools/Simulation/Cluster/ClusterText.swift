@@ -80,7 +80,7 @@ enum ClusterText {
         case .clear(let resource, _): "clear \(resource)"
         case .found(let resource, let node, _, let besides):
             "\(resource) found on node \(node.rawValue)" + (besides.map { ", besides node \($0.rawValue)" } ?? "")
-        case .moveEnded(let resource): "end of move of \(resource)"
+        case .moveEnded(let resource, let score): "end of move of \(resource)" + (score.map { " with \($0)" } ?? "")
         case .installKey(let generation, _, _): "secret \(generation) for everybody"
         case .useKey(let generation): "secret \(generation) in use"
         case .retireKeys: "earlier secrets retired"

@@ -16,7 +16,8 @@ enum OperatorEdits {
             changeCopiedGroup(&configuration, number / 5)
         case 0 where knowsGroups && !needsOneCopy && (number / 5).isMultiple(of: 2):
             // A group comes and goes.
-            let group = ResourceGroup(name: "pair", resources: ["solo", "vip"])
+            var group = ResourceGroup(name: "pair", resources: ["solo", "vip"])
+            if (number / 10).isMultiple(of: 3) { group.ordered = false }
             configuration.groups = configuration.groups == nil ? [group] : nil
         case 0
         where knowsGroups && configuration.resources.contains(where: { $0.name == ClusterOptions.copied })

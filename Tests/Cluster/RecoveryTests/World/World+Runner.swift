@@ -168,7 +168,7 @@ extension World {
         case .clear(let resource, _): "clear \(resource)"
         case .found(let resource, let node, _, let besides):
             "\(resource) found on node \(node.rawValue)" + (besides.map { ", besides node \($0.rawValue)" } ?? "")
-        case .moveEnded(let resource): "end of move of \(resource)"
+        case .moveEnded(let resource, _): "end of move of \(resource)"
         case .storeCertificate, .removeCertificate: "certificate change"
         case .fenceCancelled, .policyAcknowledged, .seedAttributes, .limitStandby, .systemUUIDs, .addressRecords,
             .liveReading, .bypass, .bypassEnded:
