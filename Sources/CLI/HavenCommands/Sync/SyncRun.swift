@@ -46,10 +46,7 @@ struct SyncRun {
         var names: Set<String> = Set(running.flatMap(\.servers).compactMap(\.host))
         for case .udp(let host, _) in running.flatMap(\.logTargets).map(\.destination) { names.insert(host) }
         try stopUnlessForced(files.signsOfTruncation)
-        let errors: [String] =
-            files.errors(on: session.host, inUse: names)
-            + TLSListCheck.faults(of: files.imported.configuration.listeners)
-        if !errors.isEmpty { throw refusal(errors, remedy: nil) }
+        try stop(for: files.errors(on: session.host, inUse: names))
         for finding in files.findings where command.check || finding.kind != .note {
             session.printError(finding.reportLine)
         }
@@ -84,6 +81,7 @@ struct SyncRun {
     private func checkCertificates(on node: NodeName) throws(CommandFailure) {
         let certificates: SyncCertificates = SyncCertificates(files.imported.configuration, node: node, session)
         for warning in certificates.warnings { session.printError("warning: \(warning)") }
+        try stop(for: TLSListCheck.faults(of: files.imported.configuration.listeners))
         try stopUnlessForced(certificates.faults)
     }
 
@@ -200,6 +198,10 @@ struct SyncRun {
     private func stopUnlessForced(_ problems: [String]) throws(CommandFailure) {
         if !problems.isEmpty, !command.force { throw refusal(problems, remedy: "--force") }
         for problem in problems { session.printError("warning: \(problem)") }
+    }
+
+    private func stop(for problems: [String]) throws(CommandFailure) {
+        if !problems.isEmpty { throw refusal(problems, remedy: nil) }
     }
 
     private func isAccepted(_ name: String) -> Bool { command.acceptLosses || command.acceptLoss.contains(name) }

@@ -222,4 +222,13 @@ struct SyncCommandTests {
         #expect([1, 2, 1, 2].map { site.sync($0).code } == [0, 0, 0, 0])
         #expect(site.configuration.properties.proxyThreads == 16)
     }
+
+    @Test
+    func `Ciphers cannot be forced, but an offline check of several nodes does not try them`() {
+        site.deploy(SyncedSite.template + " server c 10.0.0.3:5000 ssl verify none ciphers FOO\n")
+        let forced = site.sync(1, "--force h.cfg")
+        #expect(forced.code == 1 && forced.errors.contains("OpenSSL refuses"))
+        site.hasLeader = false
+        #expect(site.sync(1, "--check n1=h.cfg n2=h.cfg").output == "the files are valid")
+    }
 }
