@@ -11,8 +11,12 @@ struct ColdStartTextTests {
         let own = QuorumView.Voter(node: "c", incarnation: 4, isHeard: true, lastHeard: nil)
         var view = QuorumView(isQuorate: false, leader: nil, term: 5, needed: 1, voters: [own])
         view.mayHaveContinued = ["a", "b"]
-        #expect(QuorumText.text(view).contains("read off: a, b\n"))
-        #expect(QuorumText.text(view).hasSuffix("If they are permanently lost: haven quorum unblock a b"))
+        let end = """
+            read off: a, b
+            First \(PeerFault.checklist(for: "them")).
+            If they are permanently lost: haven quorum unblock a b
+            """
+        #expect(QuorumText.text(view).hasSuffix(end))
         view.isPeerServing = true
         #expect(!QuorumText.text(view).contains("unblock"))
         (view.mayHaveContinued, view.bypassing, view.fencingFailure) = (nil, ["a"], "no route")

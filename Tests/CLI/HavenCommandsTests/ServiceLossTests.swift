@@ -73,7 +73,9 @@ struct ServiceLossTests {
                 session.prompt = { _ in Prompt { _ in answer } }
                 _ = Haven.run(line.split(separator: " ").map(String.init), session)
             } else {
-                #expect(harness.run(line + flag).errors.contains("loss of quorum") == flag.isEmpty)
+                let errors = harness.run(line + flag).errors
+                #expect(errors.contains("loss of quorum") == flag.isEmpty)
+                #expect(harness.requests.contains(request) || errors.contains("--force"))
             }
             return harness.requests.contains(request)
         }

@@ -85,4 +85,21 @@ struct WatchTests {
         report(&second, [true, false], since: 30)
         #expect(log.count == 0)
     }
+
+    @Test(arguments: [true, false])
+    func `A server's return keeps the cause of its failure only if that was an outage`(isOutage: Bool) throws {
+        var (watch, log) = (ServerWatch(), EventLog())
+        let cause = isOutage ? "\(EventCategory.resource)/problem/web/1" : "loss"
+        log.record(
+            TimelineEvent(id: cause, time: 1, kind: .problemRaised, severity: .critical, origin: "n", message: "out")
+        )
+        func report(isUp: Bool, cause: String) -> TimelineEvent? {
+            var sample = ServerWatch.Sample(listener: "web", server: "s", isUp: isUp, since: 10)
+            sample.cause = cause
+            return watch.events(for: [sample], log: log, origin: "n", wallClock: 99, reason: { _ in nil }).first
+        }
+        let failure = try #require(report(isUp: false, cause: cause))
+        log.record(failure)
+        #expect(report(isUp: true, cause: "comeback")?.cause == (isOutage ? cause : "comeback"))
+    }
 }

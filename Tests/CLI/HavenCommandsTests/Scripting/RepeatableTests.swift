@@ -1,5 +1,7 @@
 import AdminAPI
+import AdminIO
 import ClusterModel
+import HavenCommands
 import Testing
 
 extension CommandLineHarness {
@@ -155,5 +157,22 @@ struct RepeatableTests {
             return nil
         }
         #expect(try harness.succeed("resource create VIP IPaddr2 ip=192.168.0.30 --if-not-exists").contains("exists"))
+    }
+
+    @Test
+    func `A refusal because of the same change, not yet applied, is no failure`() throws {
+        let line = "resource create VIP IPaddr2 ip=192.168.0.30 --if-not-exists"
+        let (harness, faster) = (CommandLineHarness(), CommandLineHarness())
+        try faster.succeed(line)
+        harness.answer = { if case .edit = $0 { .failed(AdminFailure(.refused, "it exists")) } else { nil } }
+        var session = harness.session
+        session.sendWithin = { request, _ throws(AdminClientError) in
+            guard request == .barrier else { return try harness.session.send(request) }
+            let wasRefused = harness.requests.contains { if case .edit = $0 { true } else { false } }
+            if wasRefused { harness.configuration = faster.configuration }
+            return .done(version: harness.version, notes: [])
+        }
+        let code = Haven.run(line.split(separator: " ").map(String.init), session)
+        #expect(code == 0 && harness.configuration == faster.configuration)
     }
 }
