@@ -83,4 +83,20 @@ struct ServiceLossTests {
         #expect(goesOn(refuses: nil, level: 4) && !goesOn(refuses: nil, level: 5))
         #expect(goesOn(refuses: true, answer: "y") && !goesOn(refuses: false, answer: ""))
     }
+
+    @Test
+    func `The property is shown as it applies, or not at all`() {
+        let harness = CommandLineHarness()
+        var view = status("ooo")
+        view.level = 5
+        harness.answer = { [view] in $0 == .status ? .status(view) : nil }
+        harness.run("property show --defaults")
+        harness.run("property show arbiter")
+        #expect(!harness.requests.contains(.status))
+        #expect(harness.run("property show refuse-unsafe-stop").output == "refuse-unsafe-stop=true")
+        harness.answer = { $0 == .status ? .failed(AdminFailure(.refused, "enough")) : nil }
+        #expect(harness.run("property show refuse-unsafe-stop").code == 1)
+        let all = harness.run("property show")
+        #expect(all.code == 0 && !all.output.contains("refuse-unsafe-stop"))
+    }
 }

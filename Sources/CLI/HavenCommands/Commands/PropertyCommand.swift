@@ -62,12 +62,24 @@ struct PropertyCommand: ParsableCommand {
 
         func run(_ session: Session) throws(CommandFailure) {
             if derived { return try showDerived(session) }
-            let chosen: [String] = try PropertyCommand.choose(names, session)
+            var chosen: [String] = try PropertyCommand.choose(names, session)
             var configuration = try session.configuration().0
-            if configuration.properties.refusesUnsafeStop == nil, (try? session.status())?.refusesUnsafeStop == true {
-                configuration.properties.refusesUnsafeStop = true
+            let unsafeStop: String = "refuse-unsafe-stop"
+            if defaults {
+                configuration.properties = ClusterProperties()
+            } else if chosen.contains(unsafeStop), configuration.properties.refusesUnsafeStop == nil, !session.isStaged
+            {
+                // Its default depends on the cluster's past, which only the status shows.
+                do throws(CommandFailure) {
+                    if try session.status().effectiveRefusesUnsafeStop {
+                        configuration.properties.refusesUnsafeStop = true
+                    }
+                } catch {
+                    guard names.isEmpty else { throw error }
+                    session.printError("warning: \(unsafeStop) is left out: \(error.message)")
+                    chosen.removeAll { $0 == unsafeStop }
+                }
             }
-            if defaults { configuration.properties = ClusterProperties() }
             let listed = configuration.properties.listed.filter { chosen.contains($0.name) }
             if json {
                 return try session.printJSON(Dictionary(uniqueKeysWithValues: listed.map { ($0.name, $0.value) }))

@@ -26,7 +26,7 @@ struct ServiceLoss {
         let text: String = "\(action.rawValue) \(nodes.joined(separator: ", ")) \(reason)"
         if let prompt: Prompt = session.prompt(false) {
             if prompt.confirm("warning: \(text). Continue?") { return }
-        } else if !(status.refusesUnsafeStop ?? (status.level == 5)) {
+        } else if !status.effectiveRefusesUnsafeStop {
             return session.printError("warning: \(text)")
         }
         let whole: String = action == .stop ? ", or --all to stop the cluster" : ""

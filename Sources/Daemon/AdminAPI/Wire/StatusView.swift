@@ -45,6 +45,9 @@ public struct StatusView: Hashable, Codable, Sendable {
     /// The agent of the node on which the command was typed, whoever answered the rest.
     public var agent: AgentView?
 
+    /// `refuse-unsafe-stop` with any agent; the release of protocol level 5 always refused.
+    public var effectiveRefusesUnsafeStop: Bool { refusesUnsafeStop ?? (level == 5) }
+
     /// Starts a view; the lists are filled in afterwards.
     public init(
         cluster: String,
