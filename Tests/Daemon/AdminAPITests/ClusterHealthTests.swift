@@ -294,6 +294,7 @@ struct ClusterHealthTests {
     @Test(arguments: [SurvivalView.Gap.Cause.standby, .servers, .constraint], [false, true])
     func `A standby excuses its own gaps for a day`(cause: SurvivalView.Gap.Cause, isLong: Bool) throws {
         var gap = SurvivalView.Gap(cause, "")
+        if cause == .servers { gap.node = "c" }
         gap.add("VIP")
         let text = try verdict {
             $0.survival = SurvivalView(scenarios: [.init(.node, "a", gaps: [gap])])
@@ -301,6 +302,18 @@ struct ClusterHealthTests {
             $0.nodes[2].isLongInactive = isLong ? true : nil
         }
         #expect(text.hasPrefix(isLong || cause == .constraint ? "1 VIP would not survive" : "0 "))
+    }
+
+    @Test(arguments: [UInt8(5), 6])
+    func `A standby does not excuse the servers of other nodes, once the leader names them`(level: UInt8) throws {
+        var gap = SurvivalView.Gap(.servers, "")
+        gap.add("web")
+        let text = try verdict {
+            $0.survival = SurvivalView(scenarios: [.init(.node, "a", gaps: [gap])])
+            $0.nodes[2].standby = true
+            $0.level = level
+        }
+        #expect(text.contains("web would not survive") == (level == 6))
     }
 
     @Test(arguments: [0, 2])

@@ -3,18 +3,23 @@ import ReplicatedState
 
 extension HealthFindings {
     /// Warns of each node whose loss would end a service, unless another problem is the reason; call it last.
-    mutating func addSurvival(_ survival: SurvivalView, nodes: [NodeView]) {
+    mutating func addSurvival(_ survival: SurvivalView, nodes: [NodeView], level: UInt8?) {
         let known: [Finding] = problems
         let hasPlannedWork: Bool =
             nodes.contains { $0.standby || $0.maintenance } && !nodes.contains { $0.isLongInactive == true }
         for scenario in survival.scenarios where scenario.kind == .node {
-            var planned: [SurvivalView.Gap.Cause] = hasPlannedWork ? [.standby, .servers] : []
-            // A node in maintenance is not fenced.
-            if hasPlannedWork, nodes.contains(where: { $0.name == scenario.subject && $0.maintenance }) {
-                planned.append(.fencing)
+            func isPlanned(_ gap: SurvivalView.Gap) -> Bool {
+                switch gap.cause {
+                case .standby: true
+                // A leader of protocol level 5 names no node.
+                case .servers: gap.node != nil || level == 5
+                // A node in maintenance is not fenced.
+                case .fencing: nodes.contains { $0.name == scenario.subject && $0.maintenance }
+                default: false
+                }
             }
             let gaps: [SurvivalView.Gap] = scenario.gaps.filter { $0.isProblem(beside: known) }
-            if let gap: SurvivalView.Gap = gaps.first(where: { !planned.contains($0.cause) }) {
+            if let gap: SurvivalView.Gap = gaps.first(where: { !hasPlannedWork || !isPlanned($0) }) {
                 let text: String = "\(gap.summary) would not survive the loss of \(scenario.subject)"
                 add(.noFailover, .warning, scenario.subject, text, cause: gap.reason, remedy: gap.remedy)
             } else if !gaps.isEmpty {

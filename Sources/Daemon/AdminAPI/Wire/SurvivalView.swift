@@ -64,6 +64,8 @@ public struct SurvivalView: Hashable, Codable, Sendable {
         public var reason: String
         /// What would change the outcome.
         public let remedy: String?
+        /// With the cause `servers`, a node in standby or maintenance that has one of the other servers.
+        public var node: String?
 
         /// A reason without services yet.
         public init(_ cause: Cause, _ reason: String, remedy: String? = nil) {

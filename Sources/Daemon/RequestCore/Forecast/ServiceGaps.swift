@@ -86,18 +86,7 @@ struct ServiceGaps {
         for pool in forecast.entries(down: down) where pool.outcome == .emptied {
             let servers: [Server] = configuration.listener(named: pool.listener)?.servers ?? []
             if servers.contains(where: { $0.resource.map(ended.contains) == true }) { continue }
-            let hasOther: Bool = servers.contains {
-                $0.clusterNode(in: core.state).map { loss.nodes.contains($0.id) } != true
-            }
-            let gap: Gap =
-                hasOther
-                ? Gap(
-                    .servers,
-                    "the other servers are down or out of rotation",
-                    remedy: "see haven lb status \(pool.listener)"
-                )
-                : Gap(.pinned, "no server is on another node", remedy: "haven lb server add \(pool.listener)")
-            add(pool.listener, gap)
+            add(pool.listener, serverGap(of: pool.listener, servers: servers))
         }
     }
 
@@ -124,7 +113,7 @@ struct ServiceGaps {
 
     private mutating func add(_ service: String, _ gap: Gap) {
         ended.insert(service)
-        let alike: [Int] = all.indices.filter { all[$0].cause == gap.cause }
+        let alike: [Int] = all.indices.filter { all[$0].cause == gap.cause && all[$0].node == gap.node }
         let index: Int =
             alike.first { all[$0].reason == gap.reason } ?? (alike.count < Self.mostPerCause ? all.count : alike[0])
         if index == all.count { all.append(gap) }
@@ -183,6 +172,22 @@ struct ServiceGaps {
         }
         if outlook.decides { return PlacementGap(core: core, plan: resources.plan).gap(of: unit) }
         return Gap(.quorum, "there would be no quorum", remedy: claims + "afterwards: haven quorum unblock")
+    }
+
+    private func serverGap(of pool: String, servers: [Server]) -> Gap {
+        let nodes: [Node] = servers.compactMap { $0.clusterNode(in: core.state) }
+        if nodes.count(where: { loss.nodes.contains($0.id) }) == servers.count {
+            return Gap(.pinned, "no server is on another node", remedy: "haven lb server add \(pool)")
+        }
+        let inactive: Node? = nodes.first { !loss.nodes.contains($0.id) && ($0.standby || $0.maintenance) }
+        let detail: String = inactive.map { " (\($0.name) is in \($0.standby ? "standby" : "maintenance"))" } ?? ""
+        var result: Gap = Gap(
+            .servers,
+            "the other servers are down or out of rotation\(detail)",
+            remedy: "see haven lb status \(pool)"
+        )
+        result.node = inactive?.name
+        return result
     }
 
     private func fencingGap(of node: NodeID, alternative: String) -> Gap {
