@@ -77,7 +77,8 @@ struct ServerSamples {
 
     /// The `no-server-up` problem that stands for the failures of a pool's last servers.
     private static func outage(of pool: ListenerStatus, _ context: TimelineContext, log: EventLog) -> String? {
-        guard context.state.protocolLevel >= 5, pool.servers.allSatisfy({ $0.status == .down || $0.status == .maint })
+        // A node of protocol level 5 would send no `server-up` for a failure with this cause.
+        guard context.state.protocolLevel >= 6, pool.servers.allSatisfy({ $0.status == .down || $0.status == .maint })
         else { return nil }
         let isNew: Bool = pool.servers.contains { abs(context.time - $0.since) < settleTime }
         return ProblemWatch.eventID(of: Finding(.noServerUp, subject: pool.name, "").id, isExpected: isNew, log: log)

@@ -49,7 +49,7 @@ struct OutageAlertTests {
 
     @Test
     func `An outage and its end are one alert each, and a server that stays down is another`() {
-        var site = AlertSite(level: 5)
+        var site = AlertSite(level: 6)
         set([.down, .down, .down], &site, seconds: 80)
         #expect(site.take("short").map(\.event.kind) == [.problemRaised])
         #expect(site.take("each").count == 160 && site.take("agent").count == 160)
@@ -61,11 +61,19 @@ struct OutageAlertTests {
 
     @Test
     func `An outage that becomes no problem is still reported`() {
-        var site = AlertSite(level: 5)
+        var site = AlertSite(level: 6)
         set([.down, .down, .down], &site, seconds: 3)
         set([.up, .up, .up], &site, seconds: 10)
         #expect(site.take("short").map(\.event.kind) == [.serverUp])
         set([.down, .down, .down], &site, seconds: 75, raises: false)
         #expect(site.take("short").map(\.event.kind) == [.serverDown])
+    }
+
+    @Test
+    func `With mixed versions a server's failure does not name the outage`() {
+        var site = AlertSite(level: 5)
+        set([.down, .down, .down], &site, seconds: 80)
+        let failures = site.take("each").map(\.event).filter { $0.kind == .serverDown }
+        #expect(failures.count == 120 && failures.allSatisfy { $0.cause == nil })
     }
 }
