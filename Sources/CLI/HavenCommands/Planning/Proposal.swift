@@ -138,7 +138,7 @@ struct Proposal {
         // Only the leader can compare secrets.
         let needsLeader: Bool = hasSecrets || prompt != nil && !differences.isEmpty
         let plan: ChangePlan = needsLeader ? try forecast(assuming: Supposition(), session) : ChangePlan(differences)
-        if plan.differences.isEmpty, !hasSecrets || plan.isComplete {
+        if changesNothing(plan) {
             session.print("nothing changes")
             return false
         }
@@ -168,9 +168,13 @@ struct Proposal {
     private func isInForce(_ session: Session) throws(CommandFailure) -> Bool {
         try session.awaitPendingChanges()
         let rest: Proposal = try Proposal(configuration, basedOn: try session.configuration(), source: source)
-        guard hasSecrets else { return rest.differences.isEmpty }
-        let plan: ChangePlan = try rest.forecast(assuming: Supposition(), session)
-        return plan.isComplete && plan.differences.isEmpty
+        let plan: ChangePlan =
+            hasSecrets ? try rest.forecast(assuming: Supposition(), session) : ChangePlan(rest.differences)
+        return changesNothing(plan)
+    }
+
+    private func changesNothing(_ plan: ChangePlan) -> Bool {
+        plan.differences.isEmpty && (!hasSecrets || plan.isComplete)
     }
 
     /// `agentState`, if the change creates a resource that could use it.
