@@ -178,4 +178,16 @@ struct ProposalTests {
         #expect(onTerminal("apply -f f") { "" } == (1, 1))
         #expect(onTerminal("apply -f f --yes") { "" } == (0, 0))
     }
+
+    @Test(arguments: [
+        ("clone db promotable=true", true), ("meta db-clone promotable=true", true), ("promotable db", false),
+        ("master db", false),
+    ])
+    func `Only the commands for promotion refuse an agent that cannot promote`(line: String, isAccepted: Bool) {
+        let harness = CommandLineHarness()
+        harness.run("resource create db ocf:heartbeat:Dummy" + (line.hasPrefix("meta") ? " clone" : ""))
+        let result = harness.run("resource \(line)")
+        #expect(result.code == (isAccepted ? 0 : 1))
+        #expect((result.output + result.errors).contains("has no promote action"))
+    }
 }

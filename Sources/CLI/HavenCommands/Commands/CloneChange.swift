@@ -7,7 +7,7 @@ import Primitives
 
 /// `--force` for the commands that can make a clone promotable.
 struct PromotionCheckOption: ParsableArguments {
-    @Flag(help: "Proceed even if the resource agent is not installed on this node or has no promote action.")
+    @Flag(help: "Do not check that the resource agent is installed on this node and has a promote action.")
     var force: Bool = false
 }
 
@@ -34,6 +34,14 @@ struct CloneChange {
         else { throw CommandFailure(.usage, "expected [CLONE] and clone options as NAME=VALUE, such as clone-max=2") }
         if let existing, words.first.map({ Setting($0) != nil || $0 == "meta" }) ?? true { clone.name = existing.name }
         self.clone = clone
+    }
+
+    /// Refuses a resource agent that cannot promote, of which the commit only warns.
+    func checkPromotion() throws(CommandFailure) {
+        // The commit reports why an edit is invalid.
+        guard let wanted: ClusterConfiguration = try? configuration.applying(.cloneResource(clone)) else { return }
+        let report: CheckReport = try session.report(of: ChangeChecks(from: configuration, to: wanted, newSecrets: []))
+        if let refusal: AdminFailure = report.refusal { throw CommandFailure(refusal) }
     }
 
     func suggestNotifications() {

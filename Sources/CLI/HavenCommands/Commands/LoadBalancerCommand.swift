@@ -70,7 +70,7 @@ struct LoadBalancerCommand: ParsableCommand {
 
 /// `--force` for the commands that can add a bind.
 struct PortCheckOption: ParsableArguments {
-    @Flag(help: "Proceed even if another program on this node listens on the address of a single writer.")
+    @Flag(help: "Do not warn if another program on this node listens on the address of a single writer.")
     var force: Bool = false
 }
 

@@ -58,6 +58,7 @@ extension ResourceCommand {
 
         func run(_ session: Session) throws(CommandFailure) {
             let change: CloneChange = try CloneChange(resource, .promotable, options.words, session)
+            if !checks.force { try change.checkPromotion() }
             try change.commit(force: checks.force)
             if !checks.force { change.suggestNotifications() }
         }
@@ -89,6 +90,7 @@ extension ResourceCommand {
             }
             let rest: [String] = Array(names.dropLast()) + words.dropFirst(names.count)
             let change: CloneChange = try CloneChange(resource, .master, rest, session)
+            if !checks.force { try change.checkPromotion() }
             try change.commit(force: checks.force)
             if !checks.force { change.suggestNotifications() }
         }

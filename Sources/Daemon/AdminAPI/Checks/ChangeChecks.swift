@@ -46,15 +46,15 @@ public struct ChangeChecks: Sendable {
     private var found: CheckReport = CheckReport()
     private let repeatedRecipients: [ConfigurationProblem]
     private let sharedWriter: SharedWriter
-    private var requiresPromoteAction: Bool = true
+    /// Whether a shared port or an agent that cannot promote is an error; released versions accept both in single edits.
+    private var isStrict: Bool = true
 
     /// The checks of an edit.
     public init(_ edit: ConfigurationEdit, of current: ClusterConfiguration) throws(EditError) {
         let wanted: ClusterConfiguration = edit.needsChecks ? try current.applying(edit) : current
         let owners: [String] = SecretInventory(current).changes(to: SecretInventory(wanted)).map(\.owner)
         self.init(from: current, to: wanted, newSecrets: Set(owners))
-        // Released versions accept `resource create … promotable` for agents whose metadata omits the action.
-        if case .createClone = edit { requiresPromoteAction = false }
+        isStrict = if case .replaceAll = edit { true } else { false }
     }
 
     /// `newSecrets` names the owners of changed secrets, which a masked configuration does not show.
@@ -89,9 +89,8 @@ public struct ChangeChecks: Sendable {
     /// Checks the ports of new single writers, if any; `listening` finds the node's listening sockets at some addresses.
     public mutating func checkPorts(listening: (Set<IPAddress>) throws -> Set<Endpoint>) rethrows {
         if sharedWriter.binds.isEmpty { return }
-        found.errors += sharedWriter.objections(
-            listening: try listening(Set(sharedWriter.binds.map(\.endpoint.address)))
-        )
+        let taken: Set<Endpoint> = try listening(Set(sharedWriter.binds.map(\.endpoint.address)))
+        for problem in sharedWriter.objections(listening: taken) { refuseOrWarn(problem) }
     }
 
     /// The query for the next check; nil when `report` is complete.
@@ -140,9 +139,9 @@ public struct ChangeChecks: Sendable {
                     "its resource agent has no promote action",
                     remedy: Self.remedy(see: "resource describe \(agent.type)")
                 )
-                if requiresPromoteAction { found.errors.append(problem) } else { found.warnings.append(problem) }
+                refuseOrWarn(problem)
             } else if case .failed(let failure) = response, failure.kind == .refused {
-                found.errors.append(ConfigurationProblem(place, failure.message, remedy: "install it, or use --force"))
+                refuseOrWarn(ConfigurationProblem(place, failure.message, remedy: "install it, or use --force"))
             } else {
                 return false
             }
@@ -156,6 +155,10 @@ public struct ChangeChecks: Sendable {
             }
         }
         return true
+    }
+
+    private mutating func refuseOrWarn(_ problem: ConfigurationProblem) {
+        if isStrict { found.errors.append(problem) } else { found.warnings.append(problem) }
     }
 
     private static func repeatedRecipients(
