@@ -34,8 +34,9 @@ struct SyncFiles {
 
     /// What else `haproxy -c` would refuse.
     ///
-    /// The names in `inUse` need not resolve, so that a failing name service blocks no other change.
-    func errors(on host: HostAccess, inUse: Set<String>) -> [String] {
+    /// The names in `inUse` need not resolve, so that a failing name service blocks no other change. Unless
+    /// `requiresFiles` is set, a missing map, list or error page is left to the import, which reports it as a loss.
+    func errors(on host: HostAccess, inUse: Set<String>, requiresFiles: Bool) -> [String] {
         let nodes: [NodeName] = imported.inputs.haproxyNodes
         let invalid: [ImportFinding] = (nodes.isEmpty ? [""] : nodes).flatMap { node in
             let own: [HAProxyFile] = imported.inputs.haproxyFiles(of: node)
@@ -43,7 +44,7 @@ struct SyncFiles {
                 switch requirement {
                 case .hostName(let name): inUse.contains(name.lowercased()) || host.resolve(name) != nil
                 case .file(let path):
-                    path == "/dev/null" || host.isFile(path)
+                    !requiresFiles || path == "/dev/null" || host.isFile(path)
                         || ReferencedFiles(host: host, root: nil).text(
                             path,
                             besides: own[0].name,

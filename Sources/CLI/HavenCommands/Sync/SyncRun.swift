@@ -46,7 +46,7 @@ struct SyncRun {
         var names: Set<String> = Set(running.flatMap(\.servers).compactMap(\.host))
         for case .udp(let host, _) in running.flatMap(\.logTargets).map(\.destination) { names.insert(host) }
         try stopUnlessForced(files.signsOfTruncation)
-        try stop(for: files.errors(on: session.host, inUse: names))
+        try stop(for: files.errors(on: session.host, inUse: names, requiresFiles: !command.acceptLosses))
         for finding in files.findings where command.check || finding.kind != .note {
             session.printError(finding.reportLine)
         }

@@ -231,4 +231,12 @@ struct SyncCommandTests {
         site.hasLeader = false
         #expect(site.sync(1, "--check n1=h.cfg n2=h.cfg").output == "the files are valid")
     }
+
+    @Test
+    func `A missing error page can be accepted as a loss`() {
+        site.deploy(SyncedSite.template + Self.extra)
+        #expect(site.sync(1, "--force h.cfg").code == 1)
+        let result = site.sync(1, "--accept-losses h.cfg")
+        #expect(result.code == 0 && result.errors.contains("503.http") && site.names.contains("extra"))
+    }
 }
