@@ -88,10 +88,7 @@ struct SyncRun {
     private func sync(on node: NodeName) throws(CommandFailure) {
         let (current, version): (ClusterConfiguration, ConfigurationVersion) = try VersionClient(session).revealed()
         var source: SyncSource = try files.source(on: node, session.host, current: current)
-        if try session.status().level ?? 0 < 5 {
-            // Earlier releases took these lines for tuning, so they must not block a sync during an upgrade.
-            (source.configuration.properties.proxyThreads, source.configuration.properties.hardStopAfter) = (nil, nil)
-        }
+        if try session.status().level ?? 0 < 5 { try reduceToLevel4(&source.configuration) }
         let plan: SyncPlan
         do throws(EditError) {
             plan = try SyncPlan(source, author: node, current: current, version: version)
@@ -113,6 +110,25 @@ struct SyncRun {
         }
         report(plan, current)
         if !command.check { try verifyListeners(plan.configuration.sync?.listeners ?? []) }
+    }
+
+    /// Lines that the release of protocol level 4 passed over must not block a sync during an upgrade from it.
+    private func reduceToLevel4(_ configuration: inout ClusterConfiguration) throws(CommandFailure) {
+        // That release did not count these three settings as losses.
+        (configuration.properties.proxyThreads, configuration.properties.hardStopAfter) = (nil, nil)
+        var losses: [String] = []
+        for index in configuration.listeners.indices {
+            var listener: Listener = configuration.listeners[index]
+            for server in listener.servers.indices { listener.servers[server].preferredFamily = nil }
+            if listener.level(atLeast: 4) > 4 {
+                losses.append(
+                    "\(listener.name): settings that need protocol level 5 are not carried over until every node is upgraded"
+                )
+                listener = listener.reducedToLevel4
+            }
+            configuration.listeners[index] = listener
+        }
+        try stopUnlessAccepted(losses, as: "protocol-level")
     }
 
     /// Why these files must not undo another node's sync; nil if they may.

@@ -239,4 +239,18 @@ struct SyncCommandTests {
         let result = site.sync(1, "--accept-losses h.cfg")
         #expect(result.code == 0 && result.errors.contains("503.http") && site.names.contains("extra"))
     }
+
+    @Test(arguments: [
+        "option prefer-last-server", "http-after-response set-header a b", "http-request set-timeout server 5s",
+        "server c 10.0.0.3:5000 check init-state down ssl verify none curves X25519 sni req.hdr(host)",
+        "server-template t 2 db.test:80 init-addr none resolve-prefer ipv6",
+    ])
+    func `A line that needs protocol level 5 is a loss until then`(line: String) {
+        func level() -> UInt8? { site.configuration.listener(named: "api")?.level(atLeast: 4) }
+        site.deploy(SyncedSite.template + " \(line)\n")
+        #expect(site.sync().errors.contains("--accept-loss protocol-level"))
+        #expect(site.sync(1, "--accept-losses h.cfg").code == 0 && level() == 4)
+        site.level = 5
+        #expect(site.sync().code == 0 && level() == 5)
+    }
 }
