@@ -119,11 +119,3 @@ extension WatchdogRecord {
     /// A guard that did not run for a moment may have fed it once more when that time was nearly over.
     var patience: Duration { time.duration * 2 * 5 / 4 }
 }
-
-extension FenceRecord {
-    /// The `reason` of a fence for silence.
-    static let lossReason: String = "the node is lost"
-
-    /// Whether only the node's silence asks for this fence.
-    var isForLoss: Bool { request == nil && reason == Self.lossReason }
-}

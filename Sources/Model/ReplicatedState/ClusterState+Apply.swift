@@ -107,6 +107,7 @@ extension ClusterState {
 
     private mutating func announce(_ node: NodeID, _ incarnation: Incarnation) {
         if incarnation > incarnations[node, default: 0] {
+            endFailures(of: Array(failures.keys), on: node, after: incarnations[node, default: 0])
             incarnations[node] = incarnation
             probes?.leftRunning[node] = nil
         }
@@ -262,7 +263,10 @@ extension ClusterState {
     /// Whoever releases knows that the resource does not run there, so a failed stop is no longer in doubt, and nothing is
     /// left that an operator should find as it is.
     private mutating func withdraw(_ resource: ResourceName, from node: NodeID) {
-        assignments[resource] = nil
+        let ended: Assignment? = assignments.removeValue(forKey: resource)
+        if let ended, ended.incarnation < incarnations[node, default: 0] {
+            endFailures(of: [resource], on: node, after: ended.incarnation)
+        }
         probes?.released(resource)
         failures[resource]?[node]?.stopFailed = false
         if failures[resource]?[node]?.response == .blocked { failures[resource]?[node]?.response = nil }

@@ -154,6 +154,12 @@ extension ClusterState {
 }
 
 extension FenceRecord {
+    /// The `reason` of a fence for silence.
+    public static let lossReason: String = "the node is lost"
+
+    /// Whether only the node's silence asks for this fence.
+    public var isForLoss: Bool { request == nil && reason == Self.lossReason }
+
     /// Whether no attempt is under way.
     public var isOver: Bool { outcome != .ordered }
 

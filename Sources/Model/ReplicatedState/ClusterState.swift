@@ -193,7 +193,7 @@ public struct DoubleActivity: Hashable, Codable, Sendable {
     }
 }
 
-/// Failures of a resource on a node since the last cleanup or expiry.
+/// Failures of a resource on a node since the last cleanup, expiry or rejoin.
 public struct FailureRecord: Hashable, Codable, Sendable {
     /// How many.
     public var count: Int

@@ -73,7 +73,8 @@ private enum MetaAttributes {
             level: 2,
             help: """
                 The number of failures that ban the resource from a node.
-                0 and INFINITY mean no limit. The ban lasts until `failure-timeout` or `haven resource cleanup`.
+                0 and INFINITY mean no limit. The ban lasts until `failure-timeout` or `haven resource cleanup`, or
+                until the node rejoins.
                 """
         ),
         .optional(

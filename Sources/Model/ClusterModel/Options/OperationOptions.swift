@@ -127,8 +127,8 @@ private enum OperationOptions {
                   `migration-threshold` failures.
                 - `ignore`: count and show the failure, but ban no node.
                 - `block`: leave the resource as it is until `haven resource cleanup`, or until its node is fenced.
-                - `stop`: stop the resource until `haven resource cleanup`.
-                - `standby`: move all resources off the node until `haven resource cleanup`.
+                - `stop`: stop the resource until `haven resource cleanup`, or until its node rejoins.
+                - `standby`: move all resources off the node until `haven resource cleanup`, or until it rejoins.
                 - `fence`: fence the node. Requires `stonith-enabled=true`.
                 - `demote`: demote a promoted instance without stopping it, then promote again; elsewhere after
                   `migration-threshold` failures. An unpromoted or stopped instance is restarted. Requires a promotable
