@@ -15,6 +15,7 @@ extension Listener {
         result.servers.removeAll { ($0.addressSlot ?? 1) > 1 || $0.portOffset != nil }
         for index in result.servers.indices {
             result.servers[index].addressSlot = nil
+            result.servers[index].preferredFamily = nil
             result.servers[index].tls?.curves = nil
             result.servers[index].check?.tls?.settings?.curves = nil
             result.servers[index].check?.initialState = nil

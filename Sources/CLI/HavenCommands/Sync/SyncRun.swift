@@ -114,19 +114,12 @@ struct SyncRun {
 
     /// Lines that the release of protocol level 4 passed over must not block a sync during an upgrade from it.
     private func reduceToLevel4(_ configuration: inout ClusterConfiguration) throws(CommandFailure) {
-        // That release did not count these three settings as losses.
+        // That release took these for tuning, so they are no losses.
         (configuration.properties.proxyThreads, configuration.properties.hardStopAfter) = (nil, nil)
         var losses: [String] = []
-        for index in configuration.listeners.indices {
-            var listener: Listener = configuration.listeners[index]
-            for server in listener.servers.indices { listener.servers[server].preferredFamily = nil }
-            if listener.level(atLeast: 4) > 4 {
-                losses.append(
-                    "\(listener.name): settings that need protocol level 5 are not carried over until every node is upgraded"
-                )
-                listener = listener.reducedToLevel4
-            }
-            configuration.listeners[index] = listener
+        for (index, listener) in configuration.listeners.enumerated() where listener.level(atLeast: 4) > 4 {
+            losses.append("\(listener.name): settings of protocol level 5 are left out until every node is upgraded")
+            configuration.listeners[index] = listener.reducedToLevel4
         }
         try stopUnlessAccepted(losses, as: "protocol-level")
     }

@@ -46,7 +46,7 @@ public struct ChangeChecks: Sendable {
     private var found: CheckReport = CheckReport()
     private let repeatedRecipients: [ConfigurationProblem]
     private let sharedWriter: SharedWriter
-    /// Whether a shared port or an agent that cannot promote is an error; released versions accept both in single edits.
+    /// Whether a shared port or an agent that cannot promote is an error; single edits of fa9ad1b4 accept both.
     private var isStrict: Bool = true
 
     /// The checks of an edit.
