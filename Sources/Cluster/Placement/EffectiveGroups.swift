@@ -44,7 +44,9 @@ public struct EffectiveGroups: Sendable {
             colocated.join(graph.names[edge.resource], graph.names[edge.with])
         }
         if colocated.isEmpty { return }
-        for chain in (configuration.groups ?? []).map(configuration.chain) + configuration.mandatoryStartOrders.map(\.pair) {
+        for chain in (configuration.groups ?? []).map(configuration.chain)
+            + configuration.mandatoryStartOrders.map(\.pair)
+        {
             for (first, then) in zip(chain, chain.dropFirst()) where areColocated(first, then) {
                 groups.join(first, then)
             }

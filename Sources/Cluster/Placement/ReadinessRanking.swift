@@ -73,7 +73,16 @@ public struct ReadinessRanking {
                 "cannot serve \(listeners.failed.sorted().listed())" + (listeners.reason.map { " (\($0))" } ?? "")
             )
         }
-        if !parts.isEmpty { return parts.joined(separator: "; ") }
+        // A recent failure decides between nodes that otherwise lack the same.
+        if let text: String = recentFault(of: readiness, for: unit, configured) { parts.append(text) }
+        return parts.isEmpty ? nil : parts.joined(separator: "; ")
+    }
+
+    private func recentFault(of readiness: NodeReadiness, for unit: ResourceName, _ configured: [NodeCheck]) -> String?
+    {
+        let (checks, listeners): (Faults, Faults) = (
+            readiness.checks.only(configured), readiness.listeners[unit] ?? Faults()
+        )
         if readiness.networks?.recovering.contains(unit) == true { return "was cut off from the network recently" }
         if let held: NodeCheck = configured.first(where: { $0.failOn != nil && checks.recovering.contains($0.name) }) {
             return "\(held.name) failed there earlier (haven resource move fails back)"

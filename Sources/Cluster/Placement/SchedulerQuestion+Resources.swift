@@ -44,7 +44,8 @@ extension SchedulerQuestion {
         }
         result.failures.sort { $0.node ?? 0 < $1.node ?? 0 }
         let standing: NodeID? = situation.standingOrders.first {
- $0.kind == .prefer && $0.score == nil && $0.resource == resource.name }?.node
+            $0.kind == .prefer && $0.score == nil && $0.resource == resource.name
+        }?.node
         result.orderedTo = (situation.moves[resource.name] ?? standing).flatMap { numbers[$0] }
         return result
     }

@@ -207,14 +207,16 @@ extension RecoveryCore {
             }
             guard hasArrived else { continue }
             let needsScore: Bool =
-                round.state.protocolLevel >= StandingOrder.scoreLevel && !proposals.isUnderWay(.moveEnded(resource), now: round.now)
+                round.state.protocolLevel >= StandingOrder.scoreLevel
+                && !proposals.isUnderWay(.moveEnded(resource), now: round.now)
             let score: Score? = needsScore ? situation?.score(keeping: resource, on: target, graph, sequence) : nil
             want(.moveEnded(resource), .moveEnded(resource: resource, score: score), &round)
         }
     }
 
     private func isLeftAlone(_ unit: ResourceName, on node: NodeID, _ state: ClusterState) -> Bool {
-        isHandsOff(unit, node, state) || state.failures[unit]?[node]?.response == .blocked || state.mustStayStopped(unit)
+        isHandsOff(unit, node, state) || state.failures[unit]?[node]?.response == .blocked
+            || state.mustStayStopped(unit)
     }
 
     /// Whether `cluster stop --all` still has resources to stop.

@@ -124,7 +124,8 @@ extension ClusterState {
     /// Passes the orders of a dissolved group to its first member, and a group's move to its new first member.
     mutating func followGroups(since former: ClusterConfiguration) {
         guard protocolLevel >= ResourceGroup.objectLevel else { return }
-        for (index, order) in (standingOrders ?? []).enumerated() where configuration.group(named: order.resource) == nil {
+        for (index, order) in (standingOrders ?? []).enumerated()
+        where configuration.group(named: order.resource) == nil {
             standingOrders?[index].resource = former.firstMember(of: order.resource)
         }
         for resource in moves.keys.sorted() where former.firstMember(beside: resource) == resource {

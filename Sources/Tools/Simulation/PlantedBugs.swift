@@ -70,7 +70,9 @@ extension PlantedBug {
         recovery("lease end ignored", 50, [3, 5], ["S1", "S3"]) { $0.recovery.ignoreLeaseEnd = true },
         recovery("recovery before the lease is over", 400, [3, 5], ["S1"]) { $0.recovery.skipLeaseWait = true },
         recovery("recovery before the fence", 50, [3, 5], ["S1"]) { $0.recovery.skipFence = true },
-        recovery("the grace forgotten", 20, .clusterStory(nodes: 3, slowHolder), ["S1"]) { $0.recovery.forgetGrace = true },
+        recovery("the grace forgotten", 20, .clusterStory(nodes: 3, slowHolder), ["S1"]) {
+            $0.recovery.forgetGrace = true
+        },
         recovery("the epoch ignored", 400, [3, 5], ["S2", "S3", "S1"]) { $0.recovery.ignoreEpoch = true },
         recovery("F10: leases for a node that is to be fenced", 200, [3, 5], ["S5"]) { $0.forgetDeniedLease = true },
         recovery("F10: a lease before the node has looked around", 20, [3, 5], ["S2"]) {

@@ -47,6 +47,7 @@ extension ResourceCommand {
                 clone == nil && changed.count == 1 ? .replaceResource(changed[0]) : .replaceResources(changed, clone),
                 force: force
             )
+            try session.setOrdered(parts.isGroupOrdered, ofGroup: name)
             session.note(parts.notes)
         }
     }
@@ -63,7 +64,8 @@ extension ResourceCommand {
                 haven resource meta App resource-stickiness=200 priority=
                 haven resource meta Redis-clone clone-max=2 notify=true
 
-                An attribute set on a group applies to each member; one set on a clone applies to the cloned resource.
+                An attribute set on a group applies to each member; one set on a clone applies to the cloned resource. \
+                ordered=false lets the members of a group restart or be disabled without the later ones.
                 """
         )
 
@@ -90,6 +92,7 @@ extension ResourceCommand {
                 try ResourceWords.update(metaOf: name, in: configuration, words: attributes)
             }
             try session.edit(edit, force: checks.force)
+            try session.setOrdered(parts.isGroupOrdered, ofGroup: name)
             session.note(parts.notes)
         }
     }

@@ -5,11 +5,17 @@ import ReplicatedState
 
 extension Session {
     /// Moves a resource. The starts of a group can outlast the agent's timeout, so the status then decides.
-    func move(_ name: ResourceName, to node: NodeName?, for end: OrderEnd? = nil, within wait: WaitTime) throws(CommandFailure) {
+    func move(
+        _ name: ResourceName,
+        to node: NodeName?,
+        for end: OrderEnd? = nil,
+        within wait: WaitTime
+    ) throws(CommandFailure) {
         let before: [ResourceView] = isStaged ? [] : (try? started(name)) ?? []
         let response: AdminResponse = try answer(to: .move(resource: name, to: node, for: end))
         guard case .failed(let failure) = response, failure.kind == .timeout,
-            let target: NodeName = try? started(name).first?.node, target == node ?? target, target != before.first?.node
+            let target: NodeName = try? started(name).first?.node, target == node ?? target,
+            target != before.first?.node
         else { return try conclude(response) }
         try SettlementWait(limit: wait.limit, command: nil, self).finish()
         let arrived: Set<ResourceName> = Set(try started(name).filter { $0.node == target }.map(\.name))

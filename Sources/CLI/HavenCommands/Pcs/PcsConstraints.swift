@@ -115,7 +115,12 @@ extension Session {
             for order in unit.orders ?? [] {
                 guard let score: Score = order.score else { continue }
                 let name: ResourceName = order.group ?? resource
-                let left: LocationConstraint = .init(id: "cli-prefer-\(name)", resource: name, node: order.node, score: score)
+                let left: LocationConstraint = .init(
+                    id: "cli-prefer-\(name)",
+                    resource: name,
+                    node: order.node,
+                    score: score
+                )
                 result.locations.append(result.resolving(left))
             }
         }

@@ -15,7 +15,8 @@ enum PcsGroupConstraints {
             if members == group.resources { return [] }
             var notes: [String] = []
             let own: [String] = before.constraints.filter { $0.subjects.contains(group.name) }.map(\.id)
-            let left: [String] = after.constraints.filter { own.contains($0.id) && !$0.subjects.contains(group.name) }.map(\.id)
+            let left: [String] = after.constraints.filter { own.contains($0.id) && !$0.subjects.contains(group.name) }
+                .map(\.id)
             if !left.isEmpty {
                 notes.append(
                     "these constraints of the group \(group.name) now name single resources: "

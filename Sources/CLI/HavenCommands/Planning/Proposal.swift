@@ -139,6 +139,7 @@ struct Proposal {
         let needsLeader: Bool = hasSecrets || prompt != nil && !differences.isEmpty
         let plan: ChangePlan = needsLeader ? try forecast(assuming: Supposition(), session) : ChangePlan(differences)
         if changesNothing(plan) {
+            try recordGroups(session)
             session.print("nothing changes")
             return false
         }
@@ -171,6 +172,16 @@ struct Proposal {
         let plan: ChangePlan =
             hasSecrets ? try rest.forecast(assuming: Supposition(), session) : ChangePlan(rest.differences)
         return changesNothing(plan)
+    }
+
+    /// Makes constraints that are stored on members follow the groups that the file names, which a plan does not show.
+    private func recordGroups(_ session: Session) throws(CommandFailure) {
+        let ids: Set<String> = ConfigurationDifference.constraints(gainingGroupsIn: merged, since: current)
+        guard !ids.isEmpty, try session.status().level ?? 0 >= ResourceGroup.objectLevel else { return }
+        // The cluster already behaves as the file asks, so a conflict or a lack of quorum is no failure.
+        let response: AdminResponse = try session.answer(to: .edit(.replaceAll(configuration), expected: version))
+        let result: String = if case .done = response { "now follow" } else { "may not yet follow" }
+        session.note(["these constraints \(result) their groups: \(ids.sorted().joined(separator: ", "))"])
     }
 
     private func changesNothing(_ plan: ChangePlan) -> Bool {

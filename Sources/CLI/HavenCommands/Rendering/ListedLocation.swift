@@ -18,7 +18,7 @@ struct ListedLocation: Encodable {
             ListedLocation(
                 id: constraint.id,
                 resource: constraint.resource,
- group: constraint.group,
+                group: constraint.group,
                 node: constraint.node,
                 score: constraint.score,
                 discovery: constraint.discovery
@@ -28,7 +28,7 @@ struct ListedLocation: Encodable {
             ListedLocation(
                 id: constraint.id,
                 resource: constraint.resource,
- group: constraint.group,
+                group: constraint.group,
                 rule: "\(constraint.rule)",
                 score: constraint.scoreAttribute == nil ? constraint.score : nil,
                 scoreAttribute: constraint.scoreAttribute,

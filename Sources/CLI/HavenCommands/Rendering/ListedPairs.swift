@@ -22,11 +22,11 @@ struct ListedOrder: Encodable {
             ListedOrder(
                 id: order.id,
                 first: order.first,
- firstGroup: order.firstGroup,
+                firstGroup: order.firstGroup,
                 firstRole: order.firstRole,
                 firstAction: order.firstAction,
                 then: order.then,
- thenGroup: order.thenGroup,
+                thenGroup: order.thenGroup,
                 thenRole: order.thenRole,
                 thenAction: order.thenAction,
                 kind: order.kind,
@@ -59,10 +59,10 @@ struct ListedColocation: Encodable {
             ListedColocation(
                 id: constraint.id,
                 resource: constraint.resource,
- group: constraint.group,
+                group: constraint.group,
                 role: constraint.role,
                 with: constraint.with,
- withGroup: constraint.withGroup,
+                withGroup: constraint.withGroup,
                 withRole: constraint.withRole,
                 influence: constraint.influence,
                 score: constraint.score

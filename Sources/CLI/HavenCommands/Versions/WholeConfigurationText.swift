@@ -62,7 +62,9 @@ enum WholeConfigurationText {
     }
 
     private static func text(_ group: ResourceGroup, _ configuration: ClusterConfiguration) -> String {
-        let members: String = "\(group.name): \(group.resources.joined(separator: " "))" + (group.ordered == false ? " (ordered=false)" : "")
+        let members: String =
+            "\(group.name): \(group.resources.joined(separator: " "))"
+            + (group.ordered == false ? " (ordered=false)" : "")
         guard let clone: ResourceClone = configuration.clones?.first(where: { $0.resource == group.name }) else {
             return members
         }

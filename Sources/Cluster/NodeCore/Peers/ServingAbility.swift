@@ -7,7 +7,7 @@ enum ServingAbility {
     /// Whether a node is neither a witness nor in standby.
     static func acceptsResources(_ id: NodeID, in state: ClusterState) -> Bool {
         guard let node: Node = state.configuration.node(id) else { return false }
-        return node.role.runsResources && !node.standby && state.failures.standbyCause(of: id) == nil
+        return node.role.runsResources && !state.isInStandby(node)
     }
 
     /// Whether a node accepts resources, and has a network for its own virtual IPs and for at least one.

@@ -169,7 +169,9 @@ public struct ExistingObject: Hashable, Sendable {
         case .addLocationRule(let rule): !rule.id.isEmpty
         case .addColocationSet(let constraint): !constraint.id.isEmpty
         case .addOrderSet(let constraint): !constraint.id.isEmpty
-        case .addColocation(_, _, _, let id, _, _, _), .addLocation(_, _, _, let id, _), .addOrder(_, _, _, _, let id, _, _, _): id != nil
+        case .addColocation(_, _, _, let id, _, _, _), .addLocation(_, _, _, let id, _),
+            .addOrder(_, _, _, _, let id, _, _, _):
+            id != nil
         default: false
         }
     }

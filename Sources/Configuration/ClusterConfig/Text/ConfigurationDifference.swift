@@ -48,7 +48,10 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
     /// The IDs of the constraints that differ only in that they now name the group of their member.
     ///
     /// They count as unchanged, so that a file that names groups still matches the cluster that an older release built from it.
-    public static func constraints(gainingGroupsIn new: ClusterConfiguration, since old: ClusterConfiguration) -> Set<String> {
+    public static func constraints(
+        gainingGroupsIn new: ClusterConfiguration,
+        since old: ClusterConfiguration
+    ) -> Set<String> {
         let ids: Set<String> = new.groupConstraintIDs.subtracting(old.groupConstraintIDs)
         if ids.isEmpty { return [] }
         let pinned: ClusterConfiguration = new.pinningConstraints(ids)

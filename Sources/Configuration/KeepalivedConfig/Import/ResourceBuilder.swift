@@ -61,7 +61,12 @@ struct ResourceBuilder {
         }
         let groupName: ResourceName? = members.count > 1 ? groups.last?.name : nil
         locations += election.scores.map { node, score in
-            var location: LocationConstraint = .init(id: "location-\(first)-\(node)", resource: first, node: node, score: score)
+            var location: LocationConstraint = .init(
+                id: "location-\(first)-\(node)",
+                resource: first,
+                node: node,
+                score: score
+            )
             location.group = groupName
             return location
         }

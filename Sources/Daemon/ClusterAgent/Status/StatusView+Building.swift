@@ -136,7 +136,7 @@ struct StatusBuilder {
             id: node.id,
             addresses: node.addresses,
             state: standing.state,
-            standby: node.standby || state.failures.standbyCause(of: node.id) != nil
+            standby: state.isInStandby(node)
         )
         view.maintenance = node.maintenance
         if let since: Int64 = state.inactiveSince?[node.id], wallClock - since >= Self.plannedWorkTime {

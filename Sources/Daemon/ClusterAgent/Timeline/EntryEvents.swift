@@ -121,12 +121,14 @@ struct EntryEvents {
     }
 
     private func action(_ text: String, _ resource: ResourceName?, _ node: NodeID?) -> TimelineEvent {
+        // Scripts expect a resource, also where the operator named a group.
+        let member: ResourceName? = resource.map(entry.before.configuration.firstMember(of:))
         var event: TimelineEvent = change(
             .operatorAction,
             "\(actor) \(text)",
-            names: [resource, node.map(name)].compactMap(\.self)
+            names: [member, node.map(name)].compactMap(\.self)
         )
-        event.resource = resource.map { UnitName.resource(ofCopy: $0) ?? $0 }
+        event.resource = member.map { UnitName.resource(ofCopy: $0) ?? $0 }
         return event
     }
 

@@ -148,7 +148,8 @@ extension ClusterState {
     /// The configuration after an edit; constraints stay on members while older nodes would drop the group's name.
     func configuration(after edit: ConfigurationEdit) throws(EditError) -> ClusterConfiguration {
         let changed: ClusterConfiguration = try configuration.applying(edit)
-        return protocolLevel >= ResourceGroup.objectLevel ? changed : changed.pinningConstraints(changed.groupConstraintIDs)
+        return protocolLevel >= ResourceGroup.objectLevel
+            ? changed : changed.pinningConstraints(changed.groupConstraintIDs)
     }
 }
 

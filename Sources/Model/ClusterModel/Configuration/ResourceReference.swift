@@ -109,7 +109,8 @@ extension ColocationSet: ResourceConstraint {
 }
 
 extension ResourceSet {
-    fileprivate mutating func update(_ members: ResourceReference.Members, _ change: (inout ResourceReference) -> Void) {
+    fileprivate mutating func update(_ members: ResourceReference.Members, _ change: (inout ResourceReference) -> Void)
+    {
         var reference: ResourceReference = ResourceReference(resources: resources, named: named, members: members)
         change(&reference)
         (resources, named) = (reference.resources, reference.named)

@@ -109,8 +109,8 @@ struct PcsConstraintTests {
     }
 
     @Test
-    func `A change of members names the constraints that no longer cover the group`() {
-        cluster.script("constraint location nfs prefers ctl1=50\nconstraint order nfs then vip")
+    func `A change of members names the constraints that do not follow the group`() {
+        cluster.script("constraint location fs prefers ctl1=50\nconstraint order server then vip")
         #expect(cluster.script("resource create middle Dummy --group nfs --after fs").isEmpty)
         #expect(cluster.script("resource create last Dummy --group nfs").contains("nfs: order-server-vip-mandatory;"))
         #expect(cluster.script("resource delete fs").contains("nfs: location-fs-ctl1-50;"))

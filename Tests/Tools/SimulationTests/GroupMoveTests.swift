@@ -1,0 +1,121 @@
+import AdminAPI
+import ClusterModel
+import Primitives
+import ReplicatedState
+import Testing
+
+@testable import Simulation
+
+/// Moves, bans and edits of the group `shop`, sent as an operator's requests.
+@Suite
+struct GroupMoveTests {
+    private var site: Site
+    private let home: NodeID
+    private let other: NodeID
+
+    init() throws {
+        site = try Site(nodes: 2, onLeader: true) {
+            $0.configuration.colocations = []
+            $0.configuration.groups = [ResourceGroup(name: "shop", resources: ["vip", "app"])]
+            $0.configuration.properties.startFailureIsFatal = true
+        }
+        (home, other) = (site.holder, site.others[0])
+    }
+
+    private var places: [NodeID] { site.cluster.places(of: "vip") + site.cluster.places(of: "app") }
+    private var orders: [StandingOrder] { site.cluster.state.standingOrders ?? [] }
+
+    private func name(_ node: NodeID) -> NodeName { "n\(node.rawValue)" }
+
+    private mutating func request(_ request: AdminRequest) throws {
+        let failure = try site.outcome(of: request, on: other)
+        try #require(failure == nil, "\(String(describing: site.cluster.observer.lastResponse))")
+    }
+
+    private mutating func edit(_ edit: ConfigurationEdit) throws {
+        try request(.edit(edit, expected: nil))
+        try site.run(5)
+    }
+
+    private mutating func prefer(_ resource: ResourceName, _ score: Int) throws {
+        try edit(.addLocation(resource: resource, node: name(home), score: Score(score), id: nil))
+    }
+
+    @Test
+    mutating func `A move ends when the whole group runs, whose stickiness then keeps it there`() throws {
+        try prefer("shop", 150)
+        try request(.move(resource: "shop", to: name(other)))
+        #expect(places == [other, other])
+        try site.run(10)
+        #expect(places == [other, other] && orders.isEmpty)
+    }
+
+    @Test(arguments: ["shop", "vip", "app"])
+    mutating func `A move fails if a later member cannot start`(moved: String) throws {
+        let (responses, target) = (site.cluster.observer.responses, other)
+        SimulatedRequests.submit(.move(resource: moved, to: name(other)), 0, &site.cluster)
+        try site.cluster.run(for: .seconds(10)) { $0.places(of: "app") == [target] }
+        _ = site.cluster.inject(Fault(.failsToStart, at: 0, node: other, other: other, length: 20_001, amount: 1000))
+        try site.run(15)
+        try #require(site.cluster.observer.responses == responses + 1)
+        let kind: AdminFailure.Kind? =
+            if case .failed(let failure)? = site.cluster.observer.lastResponse { failure.kind } else { nil }
+        #expect(kind == .failed && places == [home, home])
+    }
+
+    @Test(arguments: [(1000, 1024), (1_000_000, 1_000_000)], ["shop", "app"])
+    mutating func `A move against a preference stays until it is cleared`(scores: (Int, Int), moved: String) throws {
+        try prefer("shop", scores.0)
+        try request(.move(resource: moved, to: name(other)))
+        try request(.restart(resource: "shop", node: nil))
+        try site.run(10)
+        #expect(places == [other, other] && orders.map(\.score) == [Score(scores.1)])
+        try request(.clear(resource: "shop"))
+        try site.run(10)
+        #expect(places == [home, home] && orders.isEmpty)
+    }
+
+    @Test
+    mutating func `What a move leaves yields to a higher score, and then ends`() throws {
+        try prefer("shop", 1000)
+        try request(.move(resource: "shop", to: name(other)))
+        try prefer("app", 1001)
+        #expect(places == [home, home] && orders.isEmpty)
+    }
+
+    @Test
+    mutating func `A move does not take a group from under an unmanaged member`() throws {
+        try edit(.setManaged(resources: ["app"], managed: false))
+        let failure = try site.outcome(of: .move(resource: "shop", to: name(other)), on: home)
+        #expect(failure == .failed && site.stopped.isEmpty)
+    }
+
+    @Test(arguments: [0, 1, 2], [true, false])
+    mutating func `Bans and moves stay with the group when its first member leaves`(kind: Int, deletes: Bool) throws {
+        try prefer("shop", 1000)
+        let requests: [AdminRequest] = [
+            .ban(resource: "shop", node: name(home), for: nil), .move(resource: "shop", to: name(other)),
+            .move(resource: "shop", to: name(other), for: .time(60_000)),
+        ]
+        try request(requests[kind])
+        try edit(deletes ? .deleteResource("vip") : .removeFromGroup(group: "shop", resources: ["vip"]))
+        #expect(site.cluster.places(of: "app") == [other])
+        #expect(site.cluster.state.resolvedOrders.map(\.resource) == ["app"])
+        try edit(.removeFromGroup(group: "shop", resources: []))
+        #expect(orders.map(\.resource) == ["app"])
+    }
+
+    @Test
+    mutating func `A member of an unordered group is restarted, disabled and enabled alone`() throws {
+        var wanted = site.cluster.state.configuration
+        wanted.groups?[0].ordered = false
+        try edit(.replaceAll(wanted))
+        try request(.restart(resource: "vip", node: nil))
+        try site.run(5)
+        for isEnabled in [false, true] { try edit(.setEnabled(resources: ["vip"], enabled: isEnabled)) }
+        #expect(site.stopped == ["vip"] && places == [home, home])
+        try request(.restart(resource: "shop", node: nil))
+        try site.run(5)
+        #expect(site.stopped == ["app", "vip"] && places == [home, home])
+    }
+}
