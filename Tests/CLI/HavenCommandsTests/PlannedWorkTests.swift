@@ -43,6 +43,40 @@ struct PlannedWorkTests {
         #expect(result.code == (fails ? 1 : 0) && result.errors.contains("on controller1: exit code 1") == fails)
     }
 
+    /// The group G of A and B, C ordered after it, and the unrelated D; all of them run.
+    private func chain() -> (ClusterConfiguration, StatusView) {
+        let cluster = CommandLineHarness()
+        var status = exampleStatus()
+        (status.answeredBy, status.resources) = ("controller2", [])
+        for name in ["A", "B", "C", "D"] {
+            cluster.run("resource create \(name) process command=/bin/\(name)")
+            status.resources.append(ResourceView(name: name, agentName: "process", enabled: true, state: .started))
+        }
+        cluster.run("resource group add G A B")
+        cluster.run("constraint order G then C")
+        return (cluster.configuration, status)
+    }
+
+    @Test(arguments: 0...3)
+    func `A restart waits for later members and for what is ordered after them`(slow: Int) throws {
+        let (configuration, running) = chain()
+        var progress = RestartProgress(of: "A", on: nil, in: configuration, before: running)
+        var starting = running
+        starting.resources[slow].state = .starting
+        let results = try [progress.isComplete(starting), progress.isComplete(running)]
+        #expect(results == [slow == 3, true])
+    }
+
+    @Test(arguments: ["A", "G"])
+    func `An unmanaged member fails only the restart of its group`(name: String) {
+        let (configuration, running) = chain()
+        var status = running
+        status.resources[1].managed = false
+        var progress = RestartProgress(of: name, on: nil, in: configuration, before: status)
+        let isComplete: Bool = (try? progress.isComplete(status)) ?? false
+        #expect(isComplete == (name == "A"))
+    }
+
     @Test
     func `A server names its node, and is drained by that name`() {
         let cluster = CommandLineHarness()

@@ -31,8 +31,13 @@ extension ResourceCommand {
         func run(_ session: Session) throws(CommandFailure) {
             let range: ClosedRange<Milliseconds> = 0...ConfigurationLimits.orderTime.upperBound
             let limit: Milliseconds = try TimeOption("--wait", range, "a time up to 30d, such as 2m").read(wait)
-            let members: [ResourceName] = try session.configuration().0.members(of: name)
-            var progress: RestartProgress = RestartProgress(of: members, before: try session.status())
+            let cluster: ClusterConfiguration = try session.configuration().0
+            var progress: RestartProgress = RestartProgress(
+                of: name,
+                on: node,
+                in: cluster,
+                before: try session.status()
+            )
             drain.apply(to: .resources([name]), session)
             try session.carryOut(.restart(resource: name, node: node))
             if limit == 0 { return }
