@@ -28,10 +28,11 @@ struct SettlementWatchTests {
         _ before: SettlementReading?,
         _ after: SettlementReading,
         subjects: Set<String> = [],
+        goals: [ChangeGoal] = [],
         awaited: [String] = [],
         lasting: Duration = .seconds(60)
     ) -> SettlementWatch.Verdict {
-        var watch = SettlementWatch(before: before, version: 5, subjects: subjects, awaited: awaited)
+        var watch = SettlementWatch(before: before, version: 5, subjects: subjects, goals: goals, awaited: awaited)
         _ = watch.observe(after, now: Instant(nanoseconds: 0))
         return watch.observe(after, now: Instant(nanoseconds: 0) + lasting)
     }
@@ -133,6 +134,62 @@ struct SettlementWatchTests {
         }
         #expect(verdict(faulty, faulty) == .settled(warnings: ["haven-proxy on a: cannot listen"]))
         #expect(verdict(nil, reading(unit("Old", .idle))) == .settled(warnings: ["Old runs nowhere: why"]))
+    }
+
+    private func unmanaged(_ name: String, on node: String?) -> SettlementReading {
+        var left = unit(name, node == nil ? .idle : .running)
+        (left.node, left.isWanted) = (node, false)
+        return reading { $0.cluster.unmanaged = [left] }
+    }
+
+    @Test
+    func `An unmanaged resource fails only the commands that ask it to stop there`() {
+        let left = unmanaged("DB:a", on: "a")
+        let missed: [ChangeGoal] = [
+            .stopped("DB"), .vacated("a"), .banned("DB", from: "a", isPromotion: false),
+            .banned("DB", from: nil, isPromotion: false),
+        ]
+        for goal in missed { #expect(verdict(left, left, goals: [goal]) == .failed(["DB:a still runs on a: why"])) }
+        let met: [ChangeGoal] = [
+            .started("DB"), .stopped("Web"), .vacated("b"), .banned("DB", from: "b", isPromotion: false),
+            .banned("DB", from: "a", isPromotion: true),
+        ]
+        #expect(verdict(left, left, subjects: ["DB"], goals: met) == .settled(warnings: []))
+        #expect(verdict(left, unmanaged("DB:a", on: nil), goals: missed) == .settled(warnings: []))
+    }
+
+    @Test
+    func `A clone whose only instance is in maintenance still runs`() {
+        var after = unmanaged("DB:a", on: "a")
+        after.cluster.units = [unit("DB:b", .idle)]
+        #expect(verdict(reading(unit("DB:a", .running), unit("DB:b", .idle)), after) == .settled(warnings: []))
+    }
+
+    @Test
+    func `Enabling fails if nothing will start the resource`() {
+        var dependent = reading(unit("Web", .idle))
+        dependent.cluster.units[0].isWanted = false
+        dependent.cluster.unmanaged = []
+        for stopped in [dependent, unmanaged("Web", on: nil)] {
+            #expect(verdict(stopped, stopped, goals: [.started("Web")]) == .failed(["Web runs nowhere: why"]))
+            #expect(verdict(stopped, stopped, subjects: ["Web"]) == .settled(warnings: []))
+        }
+    }
+
+    @Test
+    func `A standby fails on a resource that was already blocked on its node`() {
+        var stuck = reading(unit("Web", .blocked))
+        stuck.cluster.units[0].node = "a"
+        #expect(verdict(stuck, stuck, goals: [.vacated("a")]) == .failed(["Web is blocked: why"]))
+        #expect(verdict(stuck, stuck, goals: [.vacated("b")]) == .settled(warnings: []))
+    }
+
+    @Test
+    func `A ban does not fail on an instance that had failed before`() {
+        let broken = reading(unit("DB:a", .running), unit("DB:b", .idle, failures: ["b": 3]))
+        let ban: [ChangeGoal] = [.banned("DB", from: "b", isPromotion: false)]
+        #expect(verdict(broken, broken, subjects: ["DB"], goals: ban) == .settled(warnings: []))
+        #expect(verdict(reading(), broken, subjects: ["DB"], goals: ban) == .failed(["DB:b failed on b: exit 1"]))
     }
 
     @Test

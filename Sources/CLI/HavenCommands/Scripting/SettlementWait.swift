@@ -105,6 +105,7 @@ final class SettlementWait {
             before: before?.reading,
             version: version,
             subjects: ChangeSubjects.of(changes, before: before?.configuration, after: after),
+            goals: ChangeGoal.of(changes, in: after),
             awaited: lifecycle?.startedNodes(among: after.nodes.map(\.name)) ?? []
         )
     }

@@ -3,7 +3,7 @@ public import Primitives
 
 /// Finds the resources that a change is about; `--wait` holds them to account even if they were broken before.
 public enum ChangeSubjects {
-    /// The resources that the requests name, and those whose definition differs between the two configurations.
+    /// The resources that the requests name, and those that were created, changed or deleted.
     public static func of(
         _ requests: [AdminRequest],
         before: ClusterConfiguration?,
@@ -14,6 +14,7 @@ public enum ChangeSubjects {
         if let before, requests.contains(where: { if case .edit = $0.withoutChecks { true } else { false } }) {
             let earlier: Set<Resource> = Set(before.resources)
             names += after.resources.filter { !earlier.contains($0) }.map(\.name)
+            names += Set(before.resources.map(\.name)).subtracting(after.resources.map(\.name))
             names += (after.clones ?? []).filter { before.clones?.contains($0) != true }.map(\.resource)
         }
         return Set(

@@ -22,20 +22,29 @@ struct SettlementAssessor: Sendable {
     private let before: SettlementReading?
     private let version: ConfigurationVersion
     private let subjects: Set<ResourceName>
+    private let goals: [ChangeGoal]
     private let awaited: [NodeName]
     private let earlier: [ResourceName: Unit]
     private let earlierOutages: Set<ResourceName>
     /// The fail counts before the change, by unit and node; lowered when failures are cleared or expire.
     private var counts: [ResourceName: [NodeName: Int]] = [:]
 
-    init(before: SettlementReading?, version: ConfigurationVersion, subjects: Set<ResourceName>, awaited: [NodeName]) {
+    init(
+        before: SettlementReading?,
+        version: ConfigurationVersion,
+        subjects: Set<ResourceName>,
+        goals: [ChangeGoal],
+        awaited: [NodeName]
+    ) {
         let units: [Unit] = before?.cluster.units ?? []
+        let all: [Unit] = units + (before?.cluster.unmanaged ?? [])
+        self.goals = goals.map { $0.resolved(among: all) }
         self.before = before?.cluster.isLeading == true ? before : nil
         (self.version, self.subjects, self.awaited) = (version, subjects, awaited)
         earlier = Dictionary(units.map { ($0.name, $0) }) { first, _ in first }
         // A resource that had failed stays broken while it is not wanted, as with all nodes in standby.
         let failed: [Unit] = units.filter { !$0.isWanted && $0.activity == .idle && !$0.failures.isEmpty }
-        earlierOutages = Set((Self.outages(among: units) + failed).map(\.name))
+        earlierOutages = Set((Self.outages(among: all) + failed).map(\.name))
         for unit in units {
             for failure in unit.failures { counts[unit.name, default: [:]][failure.node] = failure.count }
         }
@@ -50,7 +59,8 @@ struct SettlementAssessor: Sendable {
         var findings: Findings = Findings()
         let ignored: Set<ResourceName> = Set(cluster.units.filter(isBrokenIndependently).map(\.name))
         addUnits(cluster.units.filter { !ignored.contains($0.name) }, to: &findings)
-        addOutages(cluster.units, ignoring: ignored, to: &findings)
+        addOutages(cluster.units + (cluster.unmanaged ?? []), ignoring: ignored, to: &findings)
+        findings.faults += missedGoals(cluster).map { (text: $0, time: SettlementWatch.failureTime) }
         addCluster(cluster, to: &findings)
         for node in cluster.online { addNode(node, reading.nodes[node], ignoring: ignored, to: &findings) }
 
@@ -80,12 +90,33 @@ struct SettlementAssessor: Sendable {
     /// Whether a unit that the change is not about still has the trouble that it had before.
     private func isBrokenIndependently(_ unit: Unit) -> Bool {
         guard !subjects.contains(unit.resource), let old: Unit = earlier[unit.name] else { return false }
+        if isEvicted(unit) { return false }
         if [.blocked, .waiting].contains(old.activity), old.activity == unit.activity { return true }
         if old.activity == .changing, !old.failures.isEmpty { return true }
         // It keeps failing where it did before.
         return unit.failures.contains { failure in
             newFailures(failure, of: unit) > 0 && old.failures.contains { $0.node == failure.node }
         }
+    }
+
+    private func isEvicted(_ unit: Unit) -> Bool { goals.contains { $0.evicts(unit) } }
+
+    /// The goals that the cluster does not work towards, so that they show as neither activity nor outage.
+    private func missedGoals(_ cluster: SettlementView) -> [String] {
+        // An older leader omits the unmanaged units, which may be the ones that run.
+        guard let unmanaged: [Unit] = cluster.unmanaged else { return [] }
+        var texts: [String] = unmanaged.filter(isEvicted).compactMap { unit -> String? in
+            unit.node.map { "\(unit.name) still runs on \($0): \(unit.reason)" }
+        }
+        let instances: [Unit] = (unmanaged + cluster.units).filter { !$0.isPromotion }
+        for case .started(let name) in goals {
+            let own: [Unit] = instances.filter { $0.resource == name }
+            guard let first: Unit = own.first, own.allSatisfy({ $0.activity == .idle && !$0.isWanted }) else {
+                continue
+            }
+            texts.append("\(name) runs nowhere: \(first.reason)")
+        }
+        return texts
     }
 
     private func addUnits(_ units: [Unit], to findings: inout Findings) {
@@ -110,7 +141,9 @@ struct SettlementAssessor: Sendable {
         // A clone with one failed instance still runs, but not as intended.
         for unit in units where unit.isWanted && unit.activity == .idle && !unit.failures.isEmpty {
             let isNew: Bool = before != nil && !ignored.contains(unit.name) && hasNewFailures(unit)
-            guard isNew || subjects.contains(unit.resource) else { continue }
+            // A ban does not ask for an instance that had failed to run; it is often the response to that failure.
+            let isBanned: Bool = goals.contains { $0.bans(unit.resource) }
+            guard isNew || (subjects.contains(unit.resource) && !isBanned) else { continue }
             findings.faults.append((Self.failureText(unit), SettlementWatch.restTime))
             reported.insert(unit.resource)
         }

@@ -49,14 +49,22 @@ public struct SettlementWatch: Sendable {
     ///   - before: The reading before the change; without one, only the subjects must run.
     ///   - version: The configuration's version after the change.
     ///   - subjects: The resources that the change is about. Their faults count even if they had them before.
+    ///   - goals: What the command asks for outright.
     ///   - awaited: The nodes that must be online.
     public init(
         before: SettlementReading?,
         version: ConfigurationVersion,
         subjects: Set<ResourceName> = [],
+        goals: [ChangeGoal] = [],
         awaited: [NodeName] = []
     ) {
-        assessor = SettlementAssessor(before: before, version: version, subjects: subjects, awaited: awaited)
+        assessor = SettlementAssessor(
+            before: before,
+            version: version,
+            subjects: subjects,
+            goals: goals,
+            awaited: awaited
+        )
     }
 
     /// Takes the next reading.

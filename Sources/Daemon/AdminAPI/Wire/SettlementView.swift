@@ -18,6 +18,8 @@ public struct SettlementView: Hashable, Codable, Sendable {
     public var drains: [String] = []
     /// Resources, clone instances and promoted roles, including deleted ones that are not stopped yet.
     public var units: [Unit] = []
+    /// Those that are unmanaged or in maintenance, and so not in `units`; nil from an older agent.
+    public var unmanaged: [Unit]?
 
     /// Starts a view of a cluster with nothing to do.
     public init(version: ConfigurationVersion, isLeading: Bool) {
@@ -65,6 +67,8 @@ public struct SettlementView: Hashable, Codable, Sendable {
         public var isWanted: Bool = true
         /// How it stands to the plan.
         public var activity: Activity
+        /// The online node where it is or may be active; nil for none, and from an older agent.
+        public var node: NodeName?
         /// What it does or waits for, or why it runs nowhere.
         public var reason: String
         /// The failures that count against nodes.

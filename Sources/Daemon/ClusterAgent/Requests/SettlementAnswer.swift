@@ -28,6 +28,7 @@ struct SettlementAnswer {
             .filter { core.drains.left(listener: $0.listener, server: $0.server, now: now) != nil }
             .map { "\($0.listener)/\($0.server)" }
         view.units = units
+        view.unmanaged = configuration.units.filter { !isManaged($0.name) }.map(unmanagedUnit)
         return view
     }
 
@@ -78,6 +79,25 @@ struct SettlementAnswer {
         return units
     }
 
+    private func unmanagedUnit(_ resource: Resource) -> SettlementView.Unit {
+        let found: ResourceStanding = ResourceStanding(resource, core: core, isQuorate: true)
+        let node: NodeName? = [.stopped, .failed].contains(found.state) ? nil : onlineName(found.node)
+        var unit: SettlementView.Unit = SettlementView.Unit(
+            name: resource.name,
+            resource: resource.copy?.resource ?? resource.name,
+            activity: node == nil ? .idle : .running,
+            reason: "it is unmanaged or in maintenance"
+        )
+        (unit.node, unit.isWanted) = (node, false)
+        unit.isPromotion = resource.copy?.isPromotion == true
+        return unit
+    }
+
+    private func onlineName(_ node: NodeID?) -> NodeName? {
+        guard let node, core.isHeard(node) else { return nil }
+        return core.nodeName(node)
+    }
+
     private func isManaged(_ unit: ResourceName) -> Bool {
         configuration.isManaged(unit, on: core.state.assignments[unit]?.node ?? core.plan?.node(of: unit))
     }
@@ -92,6 +112,7 @@ struct SettlementAnswer {
             reason: reason
         )
         unit.isPromotion = resource.copy?.isPromotion == true
+        unit.node = onlineName(core.state.assignments[resource.name]?.node)
         unit.failures = (core.state.failures[resource.name] ?? [:]).filter { $0.value.countAgainstNode > 0 }
             .sorted { $0.key < $1.key }
             .map { ResourceView.Failure(node: core.nodeName($0), count: $1.countAgainstNode, reason: $1.reason) }

@@ -31,6 +31,24 @@ struct WaitOptionTests {
         #expect(harness.version == 1)
     }
 
+    @Test(arguments: ["resource disable Shop", "resource ban Shop", "node standby controller1", "resource delete Job"])
+    func `A later member that does not stop fails the command`(line: String) {
+        let harness = CommandLineHarness()
+        for name in ["App", "Job"] { harness.run("resource create \(name) process command=/bin/\(name) --group Shop") }
+        let isBlocked = line.contains("delete")
+        harness.answer = { request in
+            guard request == .settlement else { return nil }
+            var view = SettlementView(version: harness.version, isLeading: true)
+            var job = SettlementView.Unit(name: "Job", resource: "Job", activity: isBlocked ? .blocked : .running)
+            (job.node, job.isWanted) = ("controller1", false)
+            if isBlocked { view.units = [job] } else { view.unmanaged = [job] }
+            return .settlement(view)
+        }
+        let result = harness.run("\(line) --wait=200ms")
+        #expect(result.code == 1)
+        #expect(result.errors.contains(isBlocked ? "Job is blocked" : "Job still runs on controller1"))
+    }
+
     @Test
     func `The command returns only once the resource runs, or names what is pending`() {
         let harness = CommandLineHarness()
