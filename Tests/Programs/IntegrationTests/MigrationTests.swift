@@ -68,6 +68,8 @@ private struct Migration {
         let report = imported.errors.text
         #expect(!report.contains("to be corrected") && !report.contains("hunter2"), "\(report)")
         try cluster.haven("ctl1", "apply", "-f", "/run/cluster.yaml")
+        // A node that is briefly unready is passed over, and with nopreempt it would never get the addresses.
+        try cluster.haven("ctl1", "resource", "meta", "kolla", "resource-stickiness=1")
         try expectAddresses(on: "ctl3", cluster)
         var answers: Set<String> = []
         try cluster.wait("every server has answered") {
@@ -81,7 +83,6 @@ private struct Migration {
         try expect("301 https://10.99.0.31/a?b", from: "http://10.99.0.31/a?b", cluster)
         let connect = "openssl s_client -tls1_2 -connect 10.99.0.30:5000 </dev/null"
         try cluster.shell("ctl1", "\(connect) -sess_out /run/session")
-        try awaitEqualReadiness(cluster)
         try cluster.haven("ctl1", "node", "standby", "ctl3")
         try expectAddresses(on: "ctl2", cluster)
         try expect("200 ", from: "https://10.99.0.31:5000/v3", cluster)
@@ -94,14 +95,6 @@ private struct Migration {
 
     private func placement(_ cluster: TestCluster) throws -> String {
         try cluster.haven("ctl1", "why", "kolla-10.99.0.30")
-    }
-
-    /// Readiness outranks priority, and differs while the proxies are replaced and find most of their servers down.
-    private func awaitEqualReadiness(_ cluster: TestCluster) throws {
-        try cluster.wait("all nodes lack the same pools: \((try? placement(cluster)) ?? "")") {
-            let lacking = try placement(cluster).matches(of: /cannot serve [^(]*/).map(\.output)
-            return lacking.count == Self.hosts.count && Set(lacking).count == 1
-        }
     }
 
     private func expectAddresses(on host: String, _ cluster: TestCluster) throws {
