@@ -26,9 +26,6 @@ extension PlacementInput {
                 configuration.nodes[index].utilization = state.utilization(of: configuration.nodes[index])
             }
         }
-        for index in configuration.nodes.indices where state.isInTransientStandby(configuration.nodes[index].id) {
-            configuration.nodes[index].standby = true
-        }
         self.init(
             configuration: configuration,
             nodes: nodes,

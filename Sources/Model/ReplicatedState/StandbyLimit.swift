@@ -13,15 +13,8 @@ public struct StandbyLimit: Hashable, Codable, Sendable {
 }
 
 extension ClusterState {
-    /// Whether `crm_attribute --lifetime reboot` has put a node in standby; it ends with the node's transient attributes.
-    public func isInTransientStandby(_ node: NodeID) -> Bool {
-        recorded?.transient[node]?["standby"].flatMap { Bool(word: $0) } == true
-    }
-
     /// Whether a node runs no resources, by an operator's command or after a failure.
-    public func isInStandby(_ node: Node) -> Bool {
-        node.standby || isInTransientStandby(node.id) || failures.standbyCause(of: node.id) != nil
-    }
+    public func isInStandby(_ node: Node) -> Bool { node.standby || failures.standbyCause(of: node.id) != nil }
 
     mutating func limitStandby(of node: NodeID, _ isLimited: Bool, at now: Int64) {
         endStandbyLimits { $0 == node }

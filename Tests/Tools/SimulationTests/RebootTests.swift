@@ -38,18 +38,6 @@ struct RebootTests {
     }
 
     @Test
-    func `A standby with the lifetime reboot moves resources away, and ends when the node leaves`() throws {
-        var site = try Site()
-        let standby = AttributeChange(.node(site.holder, .reboot), "standby", "on")
-        let batch = AttributeBatch(node: site.holder, life: Random128(high: 1, low: 1), number: 1)
-        site.cluster.change(.attributes([standby], batch), on: try #require(site.cluster.leader))
-        #expect(try site.takeover(of: "solo") < 5)
-        site.cluster.leave(site.holder)
-        try site.run(5)
-        #expect(!site.cluster.state.isInTransientStandby(site.holder))
-    }
-
-    @Test
     func `A power cut of both nodes ends their failures`() throws {
         var site = try banned(onLeader: true)
         for node in site.cluster.voters { site.cluster.powerOff(node) }
