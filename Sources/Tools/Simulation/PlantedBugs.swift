@@ -178,7 +178,7 @@ extension PlantedBug {
         try simulator.run(for: .seconds(15))
     }
 
-    /// The holder of an address is cut off while its clock is slow and the others' are fast, which uses up their margin.
+    /// The holder of an address pauses while its clock is slow and the others' are fast, which uses up their margin.
     private static func slowHolder(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         guard let (leader, others) = try led(&simulator) else { return }
         simulator.change(.move(resource: "vip", to: others[0]), on: leader)
@@ -188,7 +188,7 @@ extension PlantedBug {
             _ = simulator.inject(Fault(.clockRate, at: 0, node: node, other: node, length: 0, amount: rate))
         }
         try simulator.run(for: .seconds(5))
-        simulator.partition([[others[0]], [leader, others[1]]])
+        _ = simulator.inject(Fault(.pause, at: 0, node: others[0], other: others[0], length: 3000, amount: 0))
         try simulator.run(for: .seconds(3))
     }
 
