@@ -20,7 +20,7 @@ extension ResourceWords {
                 settings.remove(at: place)
             } else if let place {
                 settings[place] = setting
-            } else {
+            } else if !setting.value.isEmpty {
                 settings.append(setting)
             }
         }

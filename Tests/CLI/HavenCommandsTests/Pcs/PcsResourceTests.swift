@@ -10,6 +10,14 @@ struct PcsResourceTests {
     private let cluster = CommandLineHarness.forPcs()
 
     @Test
+    func `Removing a parameter that is not set changes nothing`() {
+        cluster.script("resource create probe Dummy")
+        let before = cluster["probe"]
+        cluster.script("resource update probe fake=")
+        #expect(cluster["probe"] == before)
+    }
+
+    @Test
     func `A resource joins its group in the change that creates it`() {
         cluster.script("resource create fs Filesystem device=/dev/vg/web directory=/srv fstype=xfs --group web")
         #expect(cluster.version == 2)
