@@ -67,6 +67,17 @@ struct PlannedWorkTests {
         #expect(results == [slow == 3, true])
     }
 
+    @Test
+    func `An unordered group restarts without its disabled first member`() throws {
+        var (configuration, status) = chain()
+        configuration.groups?[0].ordered = false
+        configuration.resources[0].enabled = false
+        (status.resources[0].enabled, status.resources[0].state) = (false, .stopped)
+        var progress = RestartProgress(of: "G", on: nil, in: configuration, before: status)
+        let isComplete: Bool = try progress.isComplete(status)
+        #expect(isComplete)
+    }
+
     @Test(arguments: ["A", "G"])
     func `An unmanaged member fails only the restart of its group`(name: String) {
         let (configuration, running) = chain()

@@ -25,7 +25,8 @@ struct RestartProgress {
         unmanaged = skipped.first { node == nil || $0.node == node }?.name
         // What needs a disabled resource is about to stop for good.
         for unit in running where unit.disabledDependency == nil { expected[Self.resource(unit), default: 0] += 1 }
-        if let first: ResourceName = members.first, expected[first] == nil { expected[first] = 1 }
+        let first: ResourceName = configuration.firstMember(of: name)
+        if expected[first] == nil { expected[first] = 1 }
         for unit in Self.units(of: resources, in: before) { failures[unit.name] = Self.failCount(unit) }
     }
 
