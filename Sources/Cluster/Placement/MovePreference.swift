@@ -9,15 +9,21 @@ extension PlacementInput {
     /// The score with which a moved unit stays on its node once the move has ended; nil if it needs none, or none helps.
     ///
     /// It is the lowest power of two that is enough. INFINITY would also outweigh node checks, connectivity rules and
-    /// promotion scores, and so prevent a failover.
+    /// promotion scores, and so prevent a failover. It must be enough without stickiness, which a stop or the deletion
+    /// of a group member takes away.
     public func score(
         keeping unit: ResourceName,
         on node: NodeID,
         _ graph: ColocationGraph,
         _ sequence: StartSequence?
     ) -> Score? {
+        var unsticky: PlacementInput = self
+        for (index, resource) in configuration.resources.enumerated()
+        where graph.groups.areColocated(resource.name, unit) {
+            unsticky.configuration.resources[index].stickiness = Score(0)
+        }
         func stays(with score: Score?) -> Bool {
-            var input: PlacementInput = self
+            var input: PlacementInput = score == nil ? self : unsticky
             input.moves[unit] = nil
             var order: StandingOrder = StandingOrder(resource: unit, node: node, kind: .prefer, begun: 0)
             order.score = score

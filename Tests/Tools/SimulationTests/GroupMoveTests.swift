@@ -4,6 +4,7 @@ import Primitives
 import ReplicatedState
 import Testing
 
+@testable import RequestCore
 @testable import Simulation
 
 /// Moves, bans and edits of the group `shop`, sent as an operator's requests.
@@ -63,6 +64,20 @@ struct GroupMoveTests {
         #expect(kind == .failed && places == [home, home])
     }
 
+    @Test
+    mutating func `A repeated move fails again while a member that is not critical stays down`() throws {
+        var app = try #require(site.cluster.state.configuration.resource(named: "app"))
+        app.critical = false
+        try edit(.replaceResource(app))
+        let target = other
+        SimulatedRequests.submit(.move(resource: "shop", to: name(other)), 0, &site.cluster)
+        try site.cluster.run(for: .seconds(10)) { $0.places(of: "app") == [target] }
+        _ = site.cluster.inject(Fault(.failsToStart, at: 0, node: other, other: other, length: 20_001, amount: 1000))
+        try site.run(5)
+        try #require(places == [other])
+        #expect(try site.outcome(of: .move(resource: "shop", to: name(other)), on: home) == .failed)
+    }
+
     @Test(arguments: [(1000, 1024), (1_000_000, 1_000_000)], ["shop", "app"])
     mutating func `A move against a preference stays until it is cleared`(scores: (Int, Int), moved: String) throws {
         try prefer("shop", scores.0)
@@ -73,6 +88,14 @@ struct GroupMoveTests {
         try request(.clear(resource: "shop"))
         try site.run(10)
         #expect(places == [home, home] && orders.isEmpty)
+    }
+
+    @Test
+    mutating func `What a move leaves is enough without the stickiness of a deleted member`() throws {
+        try prefer("shop", 300)
+        try request(.move(resource: "shop", to: name(other)))
+        try edit(.deleteResource("app"))
+        #expect(site.cluster.places(of: "vip") == [other])
     }
 
     @Test
@@ -103,6 +126,18 @@ struct GroupMoveTests {
         #expect(site.cluster.state.resolvedOrders.map(\.resource) == ["app"])
         try edit(.removeFromGroup(group: "shop", resources: []))
         #expect(orders.map(\.resource) == ["app"])
+    }
+
+    @Test
+    func `Below protocol level 6, a file with group objects is stored as older nodes understand it`() throws {
+        var state = site.cluster.state
+        state.level = 5
+        var wanted = try state.configuration.applying(
+            .addLocation(resource: "shop", node: "n1", score: Score(1), id: "l")
+        )
+        wanted.groups?[0].ordered = false
+        let stored = try state.configuration(after: .replaceAll(wanted))
+        #expect(stored.level <= 5 && stored.locations.last?.resource == "vip")
     }
 
     @Test

@@ -2,6 +2,7 @@ import AdminAPI
 import ArgumentParser
 import ClusterModel
 import Primitives
+import ReplicatedState
 
 extension ConstraintCommand {
     /// `constraint delete`, also below `location`.
@@ -26,8 +27,8 @@ extension ConstraintCommand {
         for id in ids {
             if let known: String = index.resolve(id) {
                 try session.edit(.deleteConstraint(id: known))
-            } else if let request: AdminRequest = clearing(id, in: configuration) {
-                try session.carryOut(request)
+            } else if let requests: [AdminRequest] = clearing(id, in: configuration, session) {
+                for request in requests { try session.carryOut(request) }
             } else if let device: FenceDevice = configuration.fenceDevices.first(where: { isLocation(id, of: $0) }) {
                 session.note(["fence device \(device.name) has no location constraints, so there is nothing to delete"])
             } else {
@@ -41,11 +42,21 @@ extension ConstraintCommand {
     }
 
     /// In Pacemaker a move or a ban is a constraint named `cli-prefer-RESOURCE` or `cli-ban-RESOURCE-on-NODE`.
-    private static func clearing(_ id: String, in configuration: ClusterConfiguration) -> AdminRequest? {
+    private static func clearing(
+        _ id: String,
+        in configuration: ClusterConfiguration,
+        _ session: Session
+    ) -> [AdminRequest]? {
         for name in configuration.allResourceNames {
-            if id == "cli-prefer-\(name)" { return .clear(resource: name) }
+            if id == "cli-prefer-\(name)" {
+                let orders: [ResourceView.Order] = ((try? session.status().resources(named: name)) ?? []).flatMap {
+                    $0.orders ?? []
+                }
+                guard orders.contains(where: { $0.kind == .ban }) else { return [.clear(resource: name)] }
+                return orders.filter { $0.kind == .prefer }.map { .clearOnNode(resource: name, node: $0.node) }
+            }
             if let node: Node = configuration.nodes.first(where: { id == "cli-ban-\(name)-on-\($0.name)" }) {
-                return .clearOnNode(resource: name, node: node.name)
+                return [.clearOnNode(resource: name, node: node.name)]
             }
         }
         return nil

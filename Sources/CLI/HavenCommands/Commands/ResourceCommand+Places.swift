@@ -41,8 +41,7 @@ extension ResourceCommand {
         func run(_ session: Session) throws(CommandFailure) {
             let end: OrderEnd? = try end.read()
             if promoted { _ = try session.promotableClone(name) }
-            drain.apply(to: .resources([name]), session)
-            try session.move(name, to: node, for: end, within: script.wait ?? .usual)
+            try session.move(name, to: node, for: end, skippingDrain: drain.now, within: script.wait ?? .usual)
         }
     }
 

@@ -88,6 +88,10 @@ extension Session {
     /// Sets the meta attribute `ordered` of a group; nil leaves it.
     func setOrdered(_ isOrdered: Bool?, ofGroup name: ResourceName) throws(CommandFailure) {
         guard let isOrdered else { return }
+        if !isOrdered, !isStaged, let level: UInt8 = try status().level, level < ResourceGroup.objectLevel {
+            let need: String = "ordered=false needs protocol level \(ResourceGroup.objectLevel)"
+            throw CommandFailure(.failed, "\(need), but the cluster is at level \(level); upgrade every node")
+        }
         try revise { present throws(CommandFailure) in
             var wanted: ClusterConfiguration = present
             if let index: Int = present.groups?.firstIndex(where: { $0.name == name }) {

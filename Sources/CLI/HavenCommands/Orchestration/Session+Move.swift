@@ -4,14 +4,18 @@ import Primitives
 import ReplicatedState
 
 extension Session {
-    /// Moves a resource. The starts of a group can outlast the agent's timeout, so the status then decides.
+    /// Moves a resource.
+    ///
+    /// The starts of a group can outlast the agent's timeout, so the status then decides.
     func move(
         _ name: ResourceName,
         to node: NodeName?,
         for end: OrderEnd? = nil,
+        skippingDrain: Bool = false,
         within wait: WaitTime
     ) throws(CommandFailure) {
         let before: [ResourceView] = isStaged ? [] : (try? started(name)) ?? []
+        if skippingDrain { skipDrain(of: .resources([name])) }
         let response: AdminResponse = try answer(to: .move(resource: name, to: node, for: end))
         guard case .failed(let failure) = response, failure.kind == .timeout,
             let target: NodeName = try? started(name).first?.node, target == node ?? target,

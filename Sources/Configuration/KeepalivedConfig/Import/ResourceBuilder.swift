@@ -5,7 +5,9 @@ import Primitives
 
 /// Turns address groups into virtual IPs, groups and location constraints.
 struct ResourceBuilder {
-    /// Each member has the stickiness, so that any can be deleted. A group has their sum, which must stay below one
+    /// Each member has the stickiness, so that any can be deleted.
+    ///
+    /// A group has their sum, which must stay below one
     /// step of priority, and with `nopreempt` below INFINITY.
     private static let mostStickyMembers: Int = 32
 

@@ -145,11 +145,15 @@ struct ChangePlanner {
 }
 
 extension ClusterState {
-    /// The configuration after an edit; constraints stay on members while older nodes would drop the group's name.
+    /// The configuration after an edit, without what older nodes would drop: a group's name in constraints, and `ordered`.
     func configuration(after edit: ConfigurationEdit) throws(EditError) -> ClusterConfiguration {
-        let changed: ClusterConfiguration = try configuration.applying(edit)
-        return protocolLevel >= ResourceGroup.objectLevel
-            ? changed : changed.pinningConstraints(changed.groupConstraintIDs)
+        var changed: ClusterConfiguration = try configuration.applying(edit)
+        guard protocolLevel < ResourceGroup.objectLevel, let groups: [ResourceGroup] = changed.groups else {
+            return changed
+        }
+        for index in groups.indices { changed.groups?[index].ordered = nil }
+        changed.resolveMembers()
+        return changed.pinningConstraints(changed.groupConstraintIDs)
     }
 }
 

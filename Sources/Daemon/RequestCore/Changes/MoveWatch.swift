@@ -9,12 +9,17 @@ import ReplicatedState
 struct MoveWatch {
     private let name: ResourceName
     private let target: NodeID
-    /// The members of a group that ran before; the others may have their own reasons to stay stopped.
-    private let running: Set<ResourceName>
+    /// The members of a group that ran before or have failed on the destination; the others are meant to be stopped.
+    private let expected: Set<ResourceName>
 
     init(of name: ResourceName, to target: NodeID, _ state: ClusterState) {
         (self.name, self.target) = (name, target)
-        running = Set(state.configuration.members(of: name).filter { state.assignments[$0] != nil })
+        expected = Set(
+            state.configuration.members(of: name).filter { member in
+                let isEnabled: Bool = state.configuration.resource(named: member)?.enabled == true
+                return isEnabled && (state.assignments[member] != nil || state.failures[member]?[target] != nil)
+            }
+        )
     }
 
     /// The notes of a move that has happened, or why it has not; nil while it continues.
@@ -23,7 +28,7 @@ struct MoveWatch {
         let first: ResourceName = state.configuration.movable(name)
         guard state.moves[first] == nil, plan?.input.moves[first] == nil else { return nil }
         let members: [ResourceName] = state.configuration.group(named: name)?.resources ?? []
-        let units: [ResourceName] = [first] + members.filter(running.contains)
+        let units: [ResourceName] = [first] + members.filter(expected.contains)
         let isAstray: Bool = units.contains { unit in
             (plan.map { $0.node(of: unit) } ?? state.assignments[unit]?.node) != target
                 || state.failures[unit]?[target]?.response == .blocked

@@ -1,6 +1,8 @@
+import AdminAPI
 import ClusterConfig
 import ClusterModel
 import Primitives
+import ReplicatedState
 import Testing
 
 /// Constraints that name a group follow its members.
@@ -87,6 +89,26 @@ struct GroupConstraintTests {
         #expect(throws: EditError.constraintExists(id: "colocation-y-c--100")) {
             try old.applying(.addColocation(resource: "y", with: "g", score: Score(-100), id: nil))
         }
+    }
+
+    @Test
+    func `Deleting the constraint of a move keeps the bans`() {
+        var status = exampleStatus()
+        status.resources[0].group = "g"
+        status.resources[0].orders = [
+            .init(node: "ctl2", kind: .prefer, left: nil), .init(node: "ctl3", kind: .ban, left: nil),
+        ]
+        cluster.answer = { $0 == .status ? .status(status) : nil }
+        cluster.script("constraint delete cli-prefer-g")
+        #expect(cluster.requests.last == .clearOnNode(resource: "g", node: "ctl2"))
+    }
+
+    @Test
+    func `A group cannot be made unordered while older nodes remain`() {
+        var status = exampleStatus()
+        status.level = 5
+        cluster.answer = { $0 == .status ? .status(status) : nil }
+        cluster.refuses("resource meta g ordered=false", advising: "upgrade every node")
     }
 
     @Test

@@ -23,21 +23,21 @@ struct PcsConstraintTests {
     }
 
     @Test(arguments: [
-        ("colocation add nfs with DataClone INFINITY with-rsc-role=Master", "fs with Promoted data (score:INFINITY)"),
-        ("colocation add vip nfs", "vip with server (score:INFINITY)"),
-        ("colocation add vip nfs -100", "vip with server (score:-100)"),
-        ("colocation add started vip with started nfs 50 --force", "vip with server (score:50)"),
+        ("colocation add nfs with DataClone INFINITY with-rsc-role=Master", "nfs with Promoted data (score:INFINITY)"),
+        ("colocation add vip nfs", "vip with nfs (score:INFINITY)"),
+        ("colocation add vip nfs -100", "vip with nfs (score:-100)"),
+        ("colocation add started vip with started nfs 50 --force", "vip with nfs (score:50)"),
         ("colocation add DataClone with vip rsc-role=Master", "Promoted data with vip (score:INFINITY)"),
-        ("colocation set vip nfs role=Started setoptions kind=Mandatory", "set vip fs server (score:INFINITY)"),
-        ("order promote DataClone then start nfs", "promote data then start fs (kind:Mandatory)"),
-        ("order vip then nfs INFINITY setoptions kind=Serialize", "start vip then start fs (kind:Serialize)"),
-        ("order vip then nfs score=0", "start vip then start fs (kind:Optional)"),
+        ("colocation set vip nfs role=Started setoptions kind=Mandatory", "set vip nfs (score:INFINITY)"),
+        ("order promote DataClone then start nfs", "promote data then start nfs (kind:Mandatory)"),
+        ("order vip then nfs INFINITY setoptions kind=Serialize", "start vip then start nfs (kind:Serialize)"),
+        ("order vip then nfs score=0", "start vip then start nfs (kind:Optional)"),
         ("order set vip haproxy-clone setoptions score=INFINITY", "set vip haproxy (kind:Mandatory)"),
         (
             "location DataClone rule resource-discovery=never score=-INFINITY #uname eq ctl3",
             "data avoids ctl3 (score:-INFINITY) (resource-discovery:never)"
         ),
-        ("location nfs rule role=Started score=50 rack eq 1", "fs rule rack eq 1 (score:50)"),
+        ("location nfs rule role=Started score=50 rack eq 1", "nfs rule rack eq 1 (score:50)"),
     ])
     func `Older spellings give the same constraints`(line: String, expected: String) {
         cluster.script("constraint \(line)")
