@@ -92,7 +92,9 @@ struct ConversionTests {
             files: [KeepalivedFile(name: "f1", text: text, node: "n1")],
             replacesHAProxy: true
         )
-        #expect(result.groups == [ResourceGroup(name: "haproxy", resources: ["external", "internal"])])
+        var group = ResourceGroup(name: "haproxy", resources: ["external", "internal"])
+        group.ordered = false
+        #expect(result.groups == [group])
         #expect(result.listed(.missing) == ["6 notify"] && result.checks.map(\.name) == ["pingable"])
         #expect(result.report.contains("f1:14: note: vrrp_script unused (to line 16): no instance tracks it"))
     }

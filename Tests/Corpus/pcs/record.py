@@ -59,7 +59,8 @@ def constraint_facts(constraint: Element, resources: Element) -> Iterator[str]:
         yield from (f"rule {member(given['rsc'])} {rule.get('score')}" for rule in constraint)
     elif constraint.tag == "rsc_colocation":
         role: str = given.get("with-rsc-role", "Started")
-        yield f"colocation {member(given['rsc'])} with {role} {member(given['with-rsc'], -1)} {given['score']}"
+        primary: str = member(given["with-rsc"], -1 if given["score"] == "INFINITY" else 0)
+        yield f"colocation {member(given['rsc'])} with {role} {primary} {given['score']}"
     else:
         first: str = f"{given['first-action']} {member(given['first'], -1)}"
         options: str = f"{given.get('kind', 'Mandatory')} symmetrical={given.get('symmetrical', 'true')}"

@@ -41,7 +41,7 @@ struct AttributeEditingTests {
         configuration = try configuration.applying(.addLocationRule(Self.rule("defined ssd", id: "mine")))
         #expect(configuration.locationRules?.map(\.id) == ["location-App-rule", "location-App-rule-2", "mine"])
         #expect(configuration.locationRules?.map(\.resource) == ["App", "App", "VIP"])
-        #expect(configuration.level == 2)
+        #expect(configuration.level == 6 && configuration.pinningConstraints(["location-App-rule"]).level == 2)
         for wrong in [try Self.rule("a eq b", id: "mine"), try Self.rule("a eq b", resource: "x")] {
             #expect(throws: EditError.self) { try configuration.applying(.addLocationRule(wrong)) }
         }

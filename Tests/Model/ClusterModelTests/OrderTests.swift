@@ -28,9 +28,11 @@ struct OrderTests {
         var configuration = try Self.configuration().applying(Self.order("shop", "web"))
         configuration = try configuration.applying(Self.order("App", "shop", .optional))
         #expect(configuration.orders?.map(\.id) == ["order-db-web-mandatory", "order-App-fs-optional"])
-        #expect(configuration.level == 2)
         #expect(
-            refusalText(configuration, Self.order("db", "web", .optional))
+            configuration.level == 6 && configuration.pinningConstraints(configuration.groupConstraintIDs).level == 2
+        )
+        #expect(
+            refusalText(configuration, Self.order("shop", "web", .optional))
                 == "the constraint \"order-db-web-mandatory\" already exists for these two; delete it first: "
                 + "haven constraint delete order-db-web-mandatory"
         )

@@ -121,10 +121,9 @@ struct SetTests {
         #expect(configuration.colocationSets?.map(\.id) == ["colocation-set-a-c"])
         configuration = try configuration.applying(.deleteResource("b"))
         #expect(configuration.orderSets?[0].sets.map(\.resources) == [["a", "d", "e"]])
+        #expect(try configuration.applying(.deleteConstraint(id: "order-set-a-b")).orderSets == nil)
         configuration = try configuration.applying(.deleteResource("a"))
-        #expect(configuration.orderSets?.count == 1 && configuration.colocationSets == nil)
-        configuration = try configuration.applying(.deleteConstraint(id: "order-set-a-b"))
-        #expect(configuration.orderSets == nil)
+        #expect(configuration.orderSets == nil && configuration.colocationSets == nil)
     }
 
     @Test

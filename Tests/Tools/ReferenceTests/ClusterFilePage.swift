@@ -217,7 +217,11 @@ enum ClusterFilePage {
             title: "Groups",
             text: "The members of a group run on one node, start in order and stop in reverse.",
             example: "groups:\n  - name: Shop\n    resources: [Storage, Database, VirtualIP]",
-            keys: ["name": "Required.", "resources": "Required. The members; a resource can be in one group."],
+            keys: [
+                "name": "Required.", "resources": "Required. The members; a resource can be in one group.",
+                "ordered": "`false` lets a member restart or be disabled [without the later ones](cluster.md#groups). "
+                    + "It is not stored below protocol level 6.",
+            ],
             forms: ["groups: [{?}]"]
         ),
         ClusterFileSection(

@@ -42,6 +42,7 @@ struct RandomConfiguration {
             { $0.addRuleData() }, { $0.addListeners() }, { $0.changeNodes() }, { $0.setProperties() },
             { $0.addFencing() }, { $0.addAlerts() }, { $0.addResources() }, { $0.linkServer() },
             { for _ in 0..<16 { $0.addConstraint() } }, { $0.addAttachments() }, { $0.addCheckedPool() },
+            { $0.addGroupConstraints() },
         ]
         for (index, step) in steps.enumerated() {
             // A new option in one table must not change what the other steps draw.
