@@ -230,9 +230,16 @@ bench-placement: compare-schedulers
 # Compares Haven's scheduler with Pacemaker's crm_simulate (package pacemaker-cli-utils) on random clusters and events;
 # fails if a placement differs. SEEDS=A..+N selects the chains of four decisions. SAVE=1 stores the results of
 # crm_simulate for `make test`. TRANSITIONS=A..+N selects the seeds whose actions and notifications are compared too.
-oracle: compare-schedulers
+oracle: compare-schedulers oracle-sequences
 	$(PACKAGE_BUILD)/release/oracle compare $(or $(SEEDS),1..+2500) $(if $(SAVE),--save Tests/Configuration/PacemakerCIBTests/Oracle/outcomes.txt)
 	$(PACKAGE_BUILD)/release/oracle transitions $(or $(TRANSITIONS),1..+450)
+
+# Sends seeded command sequences to pcs and to a lab cluster; fails on a difference that the reference does not name.
+# Needs root. SEQUENCES=A..+N selects them, and HAVEN_BIN=directory tests those programs without a build.
+.PHONY: oracle-sequences
+oracle-sequences: ground $(if $(HAVEN_BIN),,build)
+	@.ci/system-packages takeover
+	HAVEN_BIN="$(or $(HAVEN_BIN),$(BUILT))" Tests/Sequences/run $(or $(SEQUENCES),1001..+100)
 
 .PHONY: compare-schedulers
 compare-schedulers: ground

@@ -1,0 +1,118 @@
+"""The differences that docs/reference/pcs-differences.md names, each with a test for its situation."""
+
+from collections.abc import Callable
+
+from .comparison import Step
+from .state import INFINITY, Fact, State
+
+ATTRIBUTES: set[str] = {"meta", "disabled"}
+CONSTRAINTS: set[str] = {"location", "colocation", "order", "ban"}
+
+
+def _subjects(fact: Fact, state: State) -> list[str]:
+    return [word for word in fact[1:] if word in state.primitives]
+
+
+def _are_bans(facts: set[Fact]) -> bool:
+    return all(fact[0] == "ban" for fact in facts)
+
+
+def _haven_refuses(text: str) -> Callable[[Step], bool]:
+    return lambda step: text in (step.haven_refusal or "")
+
+
+def _pcs_refuses(text: str) -> Callable[[Step], bool]:
+    return lambda step: text in (step.pcs_refusal or "")
+
+
+def _keeps(step: Step, containers: set[str]) -> bool:
+    """Whether Haven has only kept what pcs dropped with these groups or clones."""
+    members: set[str] = {member for name in containers for member in step.before.members(name)}
+    return (
+        not step.command.startswith("resource delete")
+        and not step.only_pcs
+        and all(
+            fact[0] in ATTRIBUTES | CONSTRAINTS and not members.isdisjoint(_subjects(fact, step.before))
+            for fact in step.only_haven
+        )
+    )
+
+
+def _inherits(step: Step) -> bool:
+    """Whether only attributes differ, of resources that are or were in a group or clone."""
+    return all(
+        fact[0] in ATTRIBUTES
+        and any(state.group_of(fact[1]) or state.clone_of(fact[1]) for state in (step.before, step.after))
+        for fact in step.only_pcs | step.only_haven
+    )
+
+
+def _is_within_group(fact: Fact, state: State) -> bool:
+    groups: list[str | None] = [state.group_of(name) for name in _subjects(fact, state)]
+    return fact[0] in ("colocation", "order") and groups[0] is not None and groups[0] == groups[1]
+
+
+def _drops_optional_order(step: Step) -> bool:
+    return (
+        not step.only_haven
+        and all(fact[0] == "order" and fact[-1] == "Optional" for fact in step.only_pcs)
+        and step.command.startswith(("constraint order start", "constraint order promote", "constraint colocation add"))
+        and any(fact[0] == "colocation" and fact[-1] == str(INFINITY) for fact in step.after.constraints.values())
+    )
+
+
+def _keeps_ban(step: Step) -> bool:
+    return step.command.startswith("constraint location") and not step.only_pcs and _are_bans(step.only_haven)
+
+
+def _clears_group(step: Step) -> bool:
+    is_first_member: bool = any(step.command.split()[2] == members[0] for members in step.before.groups.values())
+    return (
+        step.command.startswith("resource clear")
+        and is_first_member
+        and not step.only_haven
+        and _are_bans(step.only_pcs)
+    )
+
+
+def _restarts_elsewhere(step: Step) -> bool:
+    """Whether Pacemaker has kept in place a resource that a mandatory order restarts, and Haven has not."""
+    kept: set[str] = {name for name, _, _ in (step.earlier_placement & step.pcs_placement) - step.haven_placement}
+    running: set[str] = {name for name, _, _ in step.haven_placement}
+    return any(
+        fact[0] == "order" and fact[-1] == "Mandatory" and fact[4] in kept & running
+        for fact in step.after.constraints.values()
+    )
+
+
+KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
+    "acceptance": {
+        "cycle": _haven_refuses("creates a cycle"),
+        "promoted role in use": lambda step: " unclone " in step.command and _haven_refuses("is not promotable")(step),
+        "empty cloned group": _haven_refuses("would be left empty"),
+        "clone of a member": _haven_refuses("clone the group instead"),
+        "second constraint for a pair": _haven_refuses("already exists for these two"),
+        "clone of a clone": _pcs_refuses("is already a clone resource"),
+        "cloned resource by name": _pcs_refuses("you should use the clone id"),
+        "member added again": _pcs_refuses("already present in group"),
+    },
+    "configuration": {
+        "dissolved group": lambda step: _keeps(step, step.before.groups.keys() - step.after.groups.keys()),
+        "unclone": lambda step: _keeps(step, step.before.clones.keys() - step.after.clones.keys()),
+        "inherited attributes": _inherits,
+        "optional order against a colocation": _drops_optional_order,
+        "location on a banned node": _keeps_ban,
+        "clear by the first member": _clears_group,
+    },
+    "placement": {
+        "equal scores": lambda step: step.is_tie,
+        "restart by an order": _restarts_elsewhere,
+        "constraint within a group": lambda step: any(
+            _is_within_group(fact, step.after) for fact in step.after.constraints.values()
+        ),
+    },
+}
+
+
+def known_difference(step: Step) -> str | None:
+    return next((name for name, applies in KNOWN[step.subject or ""].items() if applies(step)), None)
