@@ -291,7 +291,9 @@ struct ImportConstraintTests {
         let pairs = cluster.configuration.colocations.map { "\($0.id): \($0.resource) with \($0.with) \($0.score)" }
         #expect(pairs == ["s-1: b with a INFINITY", "s-2: a with y INFINITY", "t: x with c 8"])
         #expect(cluster.configuration.locations.map(\.resource) == ["x"])
-        #expect(cluster.configuration.orders == [OrderConstraint(id: "o", first: "y", then: "a")])
+        var order = OrderConstraint(id: "o", first: "y", then: "a")
+        order.firstGroup = "g"
+        #expect(cluster.configuration.orders == [order])
     }
 
     @Test
