@@ -183,9 +183,9 @@ struct TLSTests {
 
     /// What the openssl program says of a connection with a request, and what it is answered.
     private func connect(_ endpoint: Endpoint, name: String, _ words: String) throws -> String {
-        let request = "(printf 'GET / HTTP/1.0\\r\\nHost: a.test\\r\\n\\r\\n'; sleep 0.3)"
+        let request = "printf 'GET / HTTP/1.0\\r\\nHost: a.test\\r\\n\\r\\n'"
         let authorities = authority.path("ca.pem")
-        let tool = "openssl s_client -connect \(endpoint) -servername \(name) \(words) -CAfile \(authorities)"
+        let tool = "openssl s_client -ign_eof -connect \(endpoint) -servername \(name) \(words) -CAfile \(authorities)"
         return try TestAuthority.run("/bin/sh", ["-c", "\(request) | \(tool) 2>&1 || true"])
     }
 
