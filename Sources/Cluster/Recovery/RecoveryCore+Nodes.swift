@@ -128,7 +128,9 @@ extension RecoveryCore {
         if let plan { banRetries.review(plan, graph, &round) }
     }
 
-    /// Passes a node's health to the flap damper. A clean leave is no fault.
+    /// Passes a node's health to the flap damper.
+    ///
+    /// A clean leave is no fault.
     mutating func observeHealth(of node: NodeID, now: Instant) {
         guard let state, state.supportsGrace, let view: NodeView = nodes[node] else { return }
         if view.isLost {
