@@ -99,7 +99,7 @@ extension RecoveryCore {
         var input = PlacementInput(
             of: round.state,
             nodes: available,
-            current: currentPlaces(round),
+            current: currentPlaces(available, round),
             leader: leader,
             at: wallTime
         )
@@ -140,7 +140,8 @@ extension RecoveryCore {
         }
     }
 
-    private func currentPlaces(_ round: Round) -> [ResourceName: CurrentPlace] {
+    private func currentPlaces(_ available: [NodeID: NodeAvailability], _ round: Round) -> [ResourceName: CurrentPlace]
+    {
         let state = round.state
         var places = [ResourceName: CurrentPlace](minimumCapacity: state.assignments.count)
         for (resource, assignment) in state.assignments {
@@ -158,6 +159,13 @@ extension RecoveryCore {
                 case .stopped, .stopping, .failed, .unknown: false
                 }
             places[resource] = CurrentPlace(node: assignment.node, active: active)
+        }
+        // A restart that waits for an order has no assignment, but keeps its stickiness while every plan keeps it there.
+        for (unit, place) in plan?.input.current ?? [:] where state.assignments[unit] == nil {
+            guard plan?.node(of: unit) == place.node, available[place.node] == .available,
+                !isHandsOff(unit, place.node, state)
+            else { continue }
+            places[unit] = CurrentPlace(node: place.node, active: false)
         }
         // What is about to be adopted draws its dependents and primaries as if it were.
         for (unit, found) in survey.found where places[unit]?.active != true && found.count == 1 {

@@ -25,7 +25,6 @@ class Step:
     only_pcs: set[Fact]
     only_haven: set[Fact]
     # The placements are compared only if all else is equal.
-    earlier_placement: Placement = frozenset()
     pcs_placement: Placement = frozenset()
     haven_placement: Placement = frozenset()
     is_tie: bool = False
@@ -80,7 +79,7 @@ def compare(
 def _compare_placement(step: Step, configuration: str, current: Placement, actual: Placement, directory: Path) -> None:
     """Pacemaker starts from where Haven ran things before the command, so an earlier difference does not carry on."""
     expected: list[Placement] = pacemaker.placements(configuration, current, directory)
-    step.earlier_placement, step.haven_placement = current, actual
+    step.haven_placement = actual
     step.pcs_placement = actual if actual in expected else expected[-1]
     step.is_tie = actual not in expected and any(
         actual in pacemaker.placements(configuration, current, directory, actual, bonus) for bonus in BONUSES

@@ -75,16 +75,6 @@ def _clears_group(step: Step) -> bool:
     )
 
 
-def _restarts_elsewhere(step: Step) -> bool:
-    """Whether Pacemaker has kept in place a resource that a mandatory order restarts, and Haven has not."""
-    kept: set[str] = {name for name, _, _ in (step.earlier_placement & step.pcs_placement) - step.haven_placement}
-    running: set[str] = {name for name, _, _ in step.haven_placement}
-    return any(
-        fact[0] == "order" and fact[-1] == "Mandatory" and fact[4] in kept & running
-        for fact in step.after.constraints.values()
-    )
-
-
 KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
     "acceptance": {
         "cycle": _haven_refuses("creates a cycle"),
@@ -106,7 +96,6 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
     },
     "placement": {
         "equal scores": lambda step: step.is_tie,
-        "restart by an order": _restarts_elsewhere,
         "constraint within a group": lambda step: any(
             _is_within_group(fact, step.after) for fact in step.after.constraints.values()
         ),
