@@ -130,14 +130,16 @@ struct GroupMoveTests {
 
     @Test
     func `Below protocol level 6, a file with group objects is stored as older nodes understand it`() throws {
-        var state = site.cluster.state
-        state.level = 5
-        var wanted = try state.configuration.applying(
-            .addLocation(resource: "shop", node: "n1", score: Score(1), id: "l")
-        )
+        var old = try Site { ($0.clusterLevel, $0.levels[NodeID(1)], $0.configuration.colocations) = (5, 5, []) }
+        var wanted = old.cluster.state.configuration
+        wanted.groups = [ResourceGroup(name: "shop", resources: ["vip", "app"])]
+        wanted = try wanted.applying(.addLocation(resource: "shop", node: "n1", score: Score(1), id: "l"))
         wanted.groups?[0].ordered = false
-        let stored = try state.configuration(after: .replaceAll(wanted))
+        try #require(try old.outcome(of: .edit(.replaceAll(wanted), expected: nil), on: NodeID(2)) == nil)
+        try old.run(1)
+        let stored = old.cluster.state.configuration
         #expect(stored.level <= 5 && stored.locations.last?.resource == "vip")
+        #expect(String(describing: old.cluster.observer.lastResponse).contains("resource meta shop ordered=false"))
     }
 
     @Test

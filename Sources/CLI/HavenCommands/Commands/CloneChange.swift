@@ -67,5 +67,9 @@ struct CloneChange {
         let changed: [Resource] = try members.map(parts.updating)
         try session.edit(changed.isEmpty ? .cloneResource(clone) : .replaceResources(changed, clone), force: force)
         session.note(parts.notes)
+        if clone.promoted == nil, configuration.clone(of: clone.resource)?.promoted != nil {
+            let remedy: String = "to undo that, run: haven resource promotable \(clone.name)"
+            session.printError("Warning: \(clone.name) is no longer promotable, so no instance is promoted; \(remedy)")
+        }
     }
 }

@@ -1,9 +1,9 @@
 import ClusterModel
 import Primitives
 
-/// Finds the constraints that do not follow a group when its members change.
+/// Finds what does not follow a group when its members change.
 ///
-/// They name a member, as all do that were stored before protocol level 6, or their group is dissolved.
+/// Such a constraint names a member, as all do that were stored before protocol level 6, or its group is dissolved.
 enum PcsGroupConstraints {
     /// The notes for edits of a configuration; none if the edits fail.
     static func notes(on edits: [ConfigurationEdit], of before: ClusterConfiguration) -> [String] {
@@ -30,7 +30,21 @@ enum PcsGroupConstraints {
                         + "\(ids.joined(separator: ", ")); add them for the group if they were meant for it"
                 )
             }
-            return notes
+            return notes + startNotes(for: group, before, after)
+        }
+    }
+
+    /// In pcs a new member inherits the group's `disable`; here only a disabled member before it keeps it stopped.
+    private static func startNotes(
+        for group: ResourceGroup,
+        _ before: ClusterConfiguration,
+        _ after: ClusterConfiguration
+    ) -> [String] {
+        guard !group.resources.contains(where: { before.resource(named: $0)?.enabled == true }),
+            let grown: ResourceGroup = after.group(named: group.name)
+        else { return [] }
+        return after.chain(of: grown).prefix { after.resource(named: $0)?.enabled == true }.map {
+            "\($0) runs although the rest of the group \(group.name) is disabled; haven resource disable \($0) stops it"
         }
     }
 

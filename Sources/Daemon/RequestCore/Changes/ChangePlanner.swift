@@ -79,7 +79,16 @@ struct ChangePlanner {
         try checkDeletions(in: changed)
         var changes: [Change] = liftingStandbyLimits(for: edit)
         if changed != state.configuration { changes.insert(.configure(expected: state.version, changed), at: 0) }
-        return Plan(changes, note: changes.isEmpty ? "nothing to change" : nil)
+        return Plan(changes, notes: (changes.isEmpty ? ["nothing to change"] : []) + levelNotes(on: edit))
+    }
+
+    /// What a cluster file asks for, and older nodes cannot store.
+    private func levelNotes(on edit: ConfigurationEdit) -> [String] {
+        guard case .replaceAll(let wanted) = edit, state.protocolLevel < ResourceGroup.objectLevel else { return [] }
+        return (wanted.groups ?? []).filter { $0.ordered == false }.map {
+            "the group \($0.name) is ordered until every node is upgraded; "
+                + "then run: haven resource meta \($0.name) ordered=false"
+        }
     }
 
     /// The configuration after an edit; new virtual IPs are still to be checked.

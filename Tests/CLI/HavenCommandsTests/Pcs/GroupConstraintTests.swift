@@ -103,6 +103,16 @@ struct GroupConstraintTests {
         #expect(cluster.requests.last == .clearOnNode(resource: "g", node: "ctl2"))
     }
 
+    @Test(arguments: [
+        ("resource group add g z --before a", true), ("resource create d Dummy --group g --before a", true),
+        ("resource group add g z", false), ("resource meta g ordered=false\nresource group add g z", true),
+        ("resource disable z\nresource group add g z --before a", false),
+    ])
+    func `A new member that runs in a disabled group is pointed out`(commands: String, runs: Bool) {
+        cluster.script("resource disable g")
+        #expect(cluster.script(commands).contains("runs although the rest of the group g is disabled") == runs)
+    }
+
     @Test
     func `A group cannot be made unordered while older nodes remain`() {
         var status = exampleStatus()

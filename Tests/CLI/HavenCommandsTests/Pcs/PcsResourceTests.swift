@@ -89,6 +89,16 @@ struct PcsResourceTests {
     }
 
     @Test
+    func `Cloning a promotable clone again warns that it loses the role, and says how to get it back`() {
+        cluster.script("resource create a Stateful clone ha")
+        #expect(cluster.script("resource clone ha clone-max=2").isEmpty)
+        cluster.script("resource promotable ha")
+        #expect(cluster.script("resource clone ha").hasSuffix("run: haven resource promotable ha"))
+        cluster.script("resource promotable ha")
+        #expect(cluster.configuration.clones?.map(\.promoted) == [1])
+    }
+
+    @Test
     func `The name of a clone stands for its resource`() {
         cluster.script(
             """
