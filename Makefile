@@ -82,6 +82,12 @@ agent-environment: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages takeover
 	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Takeover/environment/run
 
+# Compares which state of a node outlasts a restart and a power cut. Needs root; takes HAVEN_BIN too.
+.PHONY: state-lifetimes
+state-lifetimes: ground $(if $(HAVEN_BIN),,build)
+	@.ci/system-packages takeover
+	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Takeover/lifetimes
+
 # Syncs a haproxy.cfg of our own (edge), OpenStack-Ansible's and kolla-ansible's to a lab cluster, changes it, renews a
 # certificate and drains servers with Ansible, under load. Needs root. SITES=kolla selects one, HAVEN_BIN=directory
 # tests those programs without a build.
