@@ -75,9 +75,34 @@ def _clears_group(step: Step) -> bool:
     )
 
 
+def _pins_order(step: Step) -> bool:
+    """Whether a resource has joined a group with which it has a constraint, which pcs lets name it on both sides."""
+    return (
+        step.command.startswith("resource group add")
+        and len(step.only_pcs) == len(step.only_haven)
+        and all(_is_within_group(fact, step.after) for fact in step.only_pcs | step.only_haven)
+    )
+
+
+def _has_colocation_cycle(step: Step) -> bool:
+    """Whether a resource, with its group, is the primary of one of its own primaries."""
+
+    def whole(name: str) -> str:
+        return step.after.group_of(name) or name
+
+    pairs: list[list[str]] = [
+        _subjects(fact, step.after) for fact in step.after.constraints.values() if fact[0] == "colocation"
+    ]
+    edges: set[tuple[str, str]] = {(whole(one), whole(other)) for one, other in pairs if whole(one) != whole(other)}
+    while further := {(one, last) for one, middle in edges for other, last in edges if middle == other} - edges:
+        edges |= further
+    return any(one == other for one, other in edges)
+
+
 KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
     "acceptance": {
         "cycle": _haven_refuses("creates a cycle"),
+        "contradiction": _haven_refuses("but this one keeps them apart"),
         "promoted role in use": lambda step: " unclone " in step.command and _haven_refuses("is not promotable")(step),
         "empty cloned group": _haven_refuses("would be left empty"),
         "clone of a member": _haven_refuses("clone the group instead"),
@@ -93,9 +118,11 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "optional order against a colocation": _drops_optional_order,
         "location on a banned node": _keeps_ban,
         "clear by the first member": _clears_group,
+        "constraint with its own group": _pins_order,
     },
     "placement": {
         "equal scores": lambda step: step.is_tie,
+        "colocation cycle": _has_colocation_cycle,
         "constraint within a group": lambda step: any(
             _is_within_group(fact, step.after) for fact in step.after.constraints.values()
         ),
