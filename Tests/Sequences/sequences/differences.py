@@ -84,19 +84,40 @@ def _pins_order(step: Step) -> bool:
     )
 
 
-def _has_colocation_cycle(step: Step) -> bool:
-    """Whether a resource, with its group, is the primary of one of its own primaries."""
-
-    def whole(name: str) -> str:
-        return step.after.group_of(name) or name
-
+def _colocated_pairs(state: State) -> set[tuple[str, str]]:
+    """Each dependent with its primary; a group stands for its members."""
     pairs: list[list[str]] = [
-        _subjects(fact, step.after) for fact in step.after.constraints.values() if fact[0] == "colocation"
+        [state.group_of(name) or name for name in _subjects(fact, state)]
+        for fact in state.constraints.values()
+        if fact[0] == "colocation"
     ]
-    edges: set[tuple[str, str]] = {(whole(one), whole(other)) for one, other in pairs if whole(one) != whole(other)}
+    return {(dependent, primary) for dependent, primary in pairs if dependent != primary}
+
+
+def _has_colocation_cycle(step: Step) -> bool:
+    edges: set[tuple[str, str]] = _colocated_pairs(step.after)
     while further := {(one, last) for one, middle in edges for other, last in edges if middle == other} - edges:
         edges |= further
     return any(one == other for one, other in edges)
+
+
+def _leaves_clone(step: Step) -> bool:
+    """Whether only resources differ that were clone instances before the command, and no longer are."""
+    return all(
+        step.before.clone_of(name) and not step.after.clone_of(name)
+        for name, _, _ in step.pcs_placement ^ step.haven_placement
+    )
+
+
+def _has_other_primary(step: Step) -> bool:
+    """Whether a resource differs whose dependent has another primary too."""
+    differing: set[str] = {step.after.group_of(name) or name for name, _, _ in step.pcs_placement ^ step.haven_placement}
+    pairs: set[tuple[str, str]] = _colocated_pairs(step.after)
+    return any(
+        primary in differing and other == dependent and second != primary
+        for dependent, primary in pairs
+        for other, second in pairs
+    )
 
 
 KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
@@ -122,6 +143,8 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
     },
     "placement": {
         "equal scores": lambda step: step.is_tie,
+        "leaving a clone": _leaves_clone,
+        "several primaries": _has_other_primary,
         "colocation cycle": _has_colocation_cycle,
         "constraint within a group": lambda step: any(
             _is_within_group(fact, step.after) for fact in step.after.constraints.values()

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Simulation
 
-/// `client` must stop while `solo` is down. Only its stickiness keeps it from the node that it prefers.
+/// `client` must stop while `solo` is down, and only its stickiness keeps it from the node that it prefers.
 @Suite
 struct OrderedRestartTests {
     private var site: Site
