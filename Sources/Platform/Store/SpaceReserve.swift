@@ -42,10 +42,17 @@ public struct SpaceReserve: Sendable {
         let wanted: Int = min(Self.largest, total / 8)
         let missing: Int = wanted - size
         if missing > 0, free >= missing + wanted, let file = try? Descriptor.open(path, O_RDWR | O_CREAT, mode: 0o600) {
-            // After a failure, the next call tries again.
-            _ = posix_fallocate(file.number, 0, off_t(wanted))
+            // btrfs frees an extent only as a whole, so each slice gets its own. After a failure, the next call goes on.
+            for offset in stride(from: size, to: wanted, by: Self.slice) {
+                if posix_fallocate(file.number, off_t(offset), off_t(min(Self.slice, wanted - offset))) != 0 { break }
+            }
         }
         return free < Self.slice ? .exhausted : free < min(Self.lowSpace, total / 10) ? .low : .ample
+    }
+
+    /// Allocates the reserve again if there is ample space, because earlier releases made it one extent.
+    public func renew() {
+        if replenish() == .ample, release(size) { _ = replenish() }
     }
 
     /// Whether the disk completes a write and a sync of this file.

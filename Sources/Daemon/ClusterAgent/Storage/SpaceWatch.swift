@@ -17,6 +17,7 @@ final class SpaceWatch: Sendable {
     /// Checks from now on; `loop` must be that of the store's writer, which releases the reserve.
     func run(on loop: EventLoop, at time: Instant = .zero) {
         _ = loop.schedule(at: time) { [self, unowned loop] in
+            if time == .zero { reserve.renew() }
             if let found: SpaceReserve.Space = reserve.replenish() { space.withLock { $0 = found } }
             run(on: loop, at: Clock.monotonic() + Self.interval)
         }
