@@ -59,6 +59,15 @@ public struct ReadinessRanking {
         gain(of: unit, from: other, to: node) > 0
     }
 
+    /// What a node lacks, if a unit leaves it for one that is known to do better; nil for a move with another cause.
+    public func fault(thatMoves unit: ResourceName, from node: NodeID, to target: NodeID) -> String? {
+        let checks: [NodeCheck] = input.configuration.nodeChecks(of: UnitName.configured(unit))
+        let failed: Set<String> = nodes[node]?.checks.only(checks).failed ?? []
+        let isOutweighed: Bool = nodes[target].map { !failed.isSubset(of: $0.checks.all) } ?? false
+        guard input.moves[unit] == nil, isOutweighed || prefers(target, to: node, for: unit) else { return nil }
+        return shortfall(of: node, for: unit)
+    }
+
     /// What counts against a node, for `haven why`; nil for nothing.
     public func shortfall(of node: NodeID, for unit: ResourceName) -> String? {
         guard let readiness: NodeReadiness = nodes[node] else { return nil }

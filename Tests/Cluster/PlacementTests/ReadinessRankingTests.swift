@@ -59,6 +59,8 @@ struct ReadinessRankingTests {
         report(faults, for: "a")
         #expect(node() == expected && node("b") == 1)
         #expect(PlacementPlan(for: input).leavingUnready == (expected == 1 ? [] : ["a"]))
+        let fault = ReadinessRanking(input)?.fault(thatMoves: "a", from: ids[0], to: ids[max(1, expected - 1)])
+        #expect((fault?.hasPrefix("cannot serve x") == true) == (expected != 1))
     }
 
     @Test(arguments: [

@@ -151,12 +151,18 @@ final class TimelineRecorder {
 
     /// Only the leader knows whether a node's fault is shared, or is the reason for a failover.
     private func observePlan(of core: NodeCore) {
-        guard let plan: PlacementPlan = core.plan, !plan.leavingUnready.isEmpty,
-            let ranking: ReadinessRanking = ReadinessRanking(plan.input)
-        else { return }
-        for unit in plan.leavingUnready.sorted() {
-            guard let given: Assignment = core.state.assignments[unit],
-                let reason: String = ranking.shortfall(of: given.node, for: unit)
+        guard let plan: PlacementPlan = core.plan, plan.input.readiness != nil else { return }
+        let leaving: [ResourceName: Assignment] = core.state.assignments.filter {
+            plan.node(of: $0) ?? $1.node != $1.node
+        }
+        if leaving.isEmpty { return }
+        // One input can yield several plans, and the last no longer knows where a withdrawn unit was.
+        var input: PlacementInput = plan.input
+        for (unit, given) in leaving { input.current[unit] = CurrentPlace(node: given.node, active: true) }
+        let ranking: ReadinessRanking? = ReadinessRanking(input)
+        for (unit, given) in leaving.sorted(by: { $0.key < $1.key }) {
+            guard let target: NodeID = plan.node(of: unit),
+                let reason: String = ranking?.fault(thatMoves: unit, from: given.node, to: target)
             else { continue }
             record(.unready(unit, given, reason: reason), core: core)
         }
