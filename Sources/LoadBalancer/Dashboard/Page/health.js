@@ -104,7 +104,7 @@ function survivalView({ cluster }) {
     scenario,
     level: scenario.continues ? 'ok' : reported.includes(scenario.title) ? 'warning' : 'idle',
     terms: [scenario.title, ...scenario.gaps.map((gap) => gap.services)],
-  })));
+  }))).sort((a, b) => a.scenario.continues - b.scenario.continues);
   const survived = cluster.survival.filter((scenario) => scenario.continues).length;
   return [
     heading('Failover check', `service continues in ${survived} of ${plural(cluster.survival.length, 'scenario')}`),
