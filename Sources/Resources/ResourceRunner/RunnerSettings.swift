@@ -51,6 +51,10 @@ public enum RunnerLimits {
     public static let metadata = 1 << 20
     /// How long an agent may take to describe itself.
     public static let metadataTime = Duration.seconds(10)
+    /// How long the recovery of a failed unit waits for its last error from the journal.
+    public static let journalTime: Duration = .milliseconds(300)
+    /// How long each call of a start check may take.
+    public static let startCheckTime: Duration = .seconds(20)
     /// How long the log of a process becomes before it is turned over; one older log is kept.
     public static let log = 10 << 20
     /// How often the length of logs is looked at.

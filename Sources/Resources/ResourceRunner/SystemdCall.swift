@@ -116,9 +116,36 @@ final class SystemdCall {
             let condition: SystemdUnitState.Condition =
                 isObserved && properties.contains("ActiveState=active") ? .active : state.condition
             if condition == .active { whenActive(properties) }
+            if case .failed = condition, case .failed(let reason)? = judge(condition),
+                operation.kind == .start || operation.kind == .monitor
+            {
+                return fail(reason, otherwise: startFailure)
+            }
             if let startFailure, condition != .active, condition != .changing { return end(.failed(startFailure)) }
             guard let outcome = judge(condition) else { return retry(look) }
             end(outcome)
+        }
+    }
+
+    /// Ends with the unit's last error from the journal, or else with what systemctl has said.
+    private func fail(_ reason: String, otherwise said: String?) {
+        // The result is known, so a slow journal must not turn it into a timeout.
+        loop.remove(deadlineTimer.take())
+        let before: Duration =
+            operation.kind == .monitor ? operation.resource.operations.monitorInterval.duration : .zero
+        let seconds: Int64 = (Clock.monotonic() - began + before).milliseconds / 1000 + 2
+        let journal: String = program.dropLast(program.reversed().prefix { $0 != "/" }.count) + "journalctl"
+        var invocation: Invocation = Self.invocation(journal, [])
+        invocation.arguments = [
+            "--quiet", "--no-pager", "--output=cat", "--lines=\(UnitLog.mostLines)", "--since=-\(seconds)s",
+            "_SYSTEMD_UNIT=\(unit.name)",
+        ]
+        run = ProgramRun.start(invocation, on: loop, deadline: Clock.monotonic() + RunnerLimits.journalTime) { [self] in
+            if case .notStarted = $0 { return end(.failed(said ?? reason)) }
+            guard case .ended(_, let output, _) = $0, let error: String = UnitLog.lastError(in: output.text) else {
+                return end(.failed("\(said ?? reason) (see journalctl -u \(unit.name))"))
+            }
+            end(.failed("\(reason): \(error)"))
         }
     }
 
