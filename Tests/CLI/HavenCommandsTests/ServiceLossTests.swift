@@ -84,6 +84,24 @@ struct ServiceLossTests {
         #expect(goesOn(refuses: true, answer: "y") && !goesOn(refuses: false, answer: ""))
     }
 
+    @Test(arguments: [nil, "n2"] as [NodeName?])
+    func `A stop is refused if the leader's forecast has no node for a resource`(target: NodeName?) {
+        let harness = CommandLineHarness(nodes: ["n1", "n2"])
+        var view = status("oo")
+        (view.refusesUnsafeStop, view.level, view.resources[0].managed) = (true, 6, true)
+        let move = FailoverView.Move(resource: view.resources[0].name, to: target, address: nil)
+        harness.answer = { [view] request in
+            switch request {
+            case .status: .status(view)
+            case .failoverCheck("n1"): .failover(FailoverView(node: "n1", moves: [move], objections: []))
+            case .fence: .failed(AdminFailure(.refused, "enough"))
+            default: nil
+            }
+        }
+        #expect(harness.run("stonith fence n1").errors.contains("no other node can take over") == (target == nil))
+        #expect(harness.requests.contains(.fence(node: "n1")) == (target != nil))
+    }
+
     @Test
     func `The property is shown as it applies, or not at all`() {
         let harness = CommandLineHarness()

@@ -22,7 +22,7 @@ struct ServiceLoss {
 
     /// Asks on a terminal; a script gets a warning, or with `refuse-unsafe-stop` an error.
     func confirm(_ session: Session) throws(CommandFailure) {
-        guard let reason else { return }
+        guard let reason: String = reason ?? Self.wouldStop(unplaced(session)) else { return }
         let text: String = "\(action.rawValue) \(nodes.joined(separator: ", ")) \(reason)"
         if let prompt: Prompt = session.prompt(false) {
             if prompt.confirm("warning: \(text). Continue?") { return }
@@ -62,8 +62,7 @@ struct ServiceLoss {
     }
 
     private var strandedResources: String? {
-        // Stopping the last node after all the others is a shutdown of the cluster.
-        if status.nodes.allSatisfy({ nodes.contains($0.name) || hasLeftCleanly($0.name) }) { return nil }
+        if isShutdown { return nil }
         let hasSuccessor: Bool = remaining.contains { $0.role != .witness && !$0.standby }
         let servesAlone: Bool = status.quorum.holdsLease == true || status.quorum.claimed != nil
         guard status.quorum.isQuorate ? !hasSuccessor : servesAlone else { return nil }
@@ -74,8 +73,35 @@ struct ServiceLoss {
             // The instances of a clone on other nodes go on serving.
             $0.state == .started && running.contains($0.node) && ($0.copy?.home == nil || !hasSuccessor)
         }
-        guard let first: ResourceView = stranded.first else { return nil }
-        let more: String = stranded.count > 1 ? " and \(stranded.count - 1) more" : ""
-        return "would stop \(first.name)\(more), which no other node can take over now"
+        return Self.wouldStop(stranded.map(\.name))
+    }
+
+    /// Stopping the last node after all the others is a shutdown of the cluster.
+    private var isShutdown: Bool { status.nodes.allSatisfy { nodes.contains($0.name) || hasLeftCleanly($0.name) } }
+
+    /// The resources for which the leader's forecast has no node, although the configuration gives them one.
+    private func unplaced(_ session: Session) -> [ResourceName] {
+        let serving: [ResourceView] = status.resources.filter {
+            $0.state == .started && $0.managed && $0.node.map(nodes.contains) == true
+        }
+        guard status.quorum.isQuorate, !isShutdown else { return [] }
+        var moves: [FailoverView.Move] = Set(serving.compactMap(\.node)).sorted().flatMap {
+            (try? session.query(.failoverCheck(node: $0)))?.moves ?? []
+        }
+        // Each answer is about one node, and may rely on another one that goes too.
+        if moves.contains(where: { $0.to.map(nodes.contains) == true }),
+            let joint: Forecast = try? session.query(.forecast(Supposition(standby: nodes)))
+        {
+            moves.removeAll { move in !joint.moves.contains { $0.resource == move.resource && $0.to == nil } }
+        } else {
+            moves.removeAll { $0.to != nil }
+        }
+        return moves.map(\.resource).filter(Set(serving.map(\.name)).contains)
+    }
+
+    private static func wouldStop(_ resources: [ResourceName]) -> String? {
+        guard let first: ResourceName = resources.first else { return nil }
+        let more: String = resources.count > 1 ? " and \(resources.count - 1) more" : ""
+        return "would stop \(first)\(more), which no other node can take over now"
     }
 }
