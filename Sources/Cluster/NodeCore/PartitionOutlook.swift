@@ -39,7 +39,7 @@ public struct PartitionOutlook {
     /// The voter that half of the voters needs fenced, and could not fence.
     public private(set) var unfencedVoter: NodeID?
 
-    private var core: NodeCore
+    private let core: NodeCore
     private let loss: SupposedLoss
     private let members: [NodeID]
     private let graph: ColocationGraph
@@ -49,8 +49,7 @@ public struct PartitionOutlook {
 
     /// `core` is the leader's; `state` may have a supposed configuration.
     public init(_ leader: NodeCore, state: ClusterState, loss: SupposedLoss) {
-        (core, self.loss, graph) = (leader, loss, ColocationGraph(state.configuration))
-        core.state = state
+        (core, self.loss, graph) = (leader.supposing(state), loss, ColocationGraph(state.configuration))
         members = state.configuration.nodes.map(\.id).filter { leader.isHeard($0) && !loss.nodes.contains($0) }
         let settings: QuorumSettings = QuorumSettings(core)
         let quorum: PartitionQuorum = PartitionQuorum(of: NodeSet(members), core.consensus, settings: settings)
@@ -163,5 +162,14 @@ public struct PartitionOutlook {
             here: running
         )
         return policy.candidates.filter { isClaimable($0.name) }
+    }
+}
+
+extension NodeCore {
+    /// A copy with another replicated state; it is only for queries, and must take no input.
+    public func supposing(_ other: ClusterState) -> NodeCore {
+        var copy: NodeCore = self
+        copy.state = other
+        return copy
     }
 }

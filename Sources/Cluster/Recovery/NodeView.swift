@@ -133,7 +133,7 @@ struct NodeView {
 
     /// The report of a resource that the node has neither started nor found, and can neither probe nor stop.
     func failedProbe(of resource: ResourceName) -> ResourceReport? {
-        reported[resource].flatMap { $0.state == .unknown && $0.epoch == 0 && $0.found != true ? $0 : nil }
+        reported[resource].flatMap { $0.hasFailedProbe ? $0 : nil }
     }
 
     /// When the wait for its probes ends: a node with neither a lease nor reports cannot hear the leader.

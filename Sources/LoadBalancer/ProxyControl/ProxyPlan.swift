@@ -70,6 +70,8 @@ public struct PlannedListener: Hashable, Codable, Sendable {
     public var userLists: [UserList]?
     /// The other listeners and pools that it can route to; nil: none.
     public var pools: [String]?
+    /// Whether no client suffers when its servers are down; nil: no.
+    public var isOptional: Bool?
     /// In a message only: the paths of the `ruleFiles` whose content an earlier listener carries.
     var repeatedFiles: Set<String>?
     /// The same for the names of `userLists`.

@@ -58,6 +58,8 @@ public struct Listener: Hashable, Codable, Sendable {
     public var roleStatus: [StatusRange]?
     /// `error-threshold`, in percent.
     public var errorThreshold: Int?
+    /// `critical`; nil derives it from the routes, see `PoolRouting.isOptional`.
+    public var isCritical: Bool?
     /// How its clients' connections are encrypted; nil for not at all.
     public var tls: ListenerTLS?
     /// Whether each connection begins with a header of the PROXY protocol, which says who the client is; nil: no.

@@ -8,6 +8,8 @@ public struct PoolRouting: Equatable, Sendable {
     private var targets: [String: [String]] = [:]
     /// By listener or pool: the positions of the other listeners that can route to it.
     private var sources: [String: [Int]] = [:]
+    /// The pools with a route for ordinary requests: all but ACME challenges, and fallbacks for a dead pool.
+    private var regular: Set<String> = []
 
     /// Follows `use_backend` and `default_backend`.
     ///
@@ -15,7 +17,7 @@ public struct PoolRouting: Equatable, Sendable {
     public init(_ listeners: [Listener], files: [RuleFile]) {
         var names: ComputedNames = ComputedNames(files: files)
         for (index, listener) in listeners.enumerated() where !listener.isPool {
-            let reached: [String] = Self.targets(of: listener, among: listeners, &names)
+            let reached: [String] = follow(listener, among: listeners, &names)
             if reached.isEmpty { continue }
             targets[listener.name] = reached
             for name in reached { sources[name, default: []].append(index) }
@@ -32,25 +34,50 @@ public struct PoolRouting: Equatable, Sendable {
         (target.isPool ? [] : [target]) + (sources[target.name] ?? []).map { listeners[$0] }
     }
 
-    private static func targets(
-        of listener: Listener,
+    /// Whether no client suffers when the servers of `target` are down; see the option `critical`.
+    ///
+    /// `listeners` must be those that the routing was made from.
+    public func isOptional(_ target: Listener, among listeners: [Listener]) -> Bool {
+        if let isCritical: Bool = target.isCritical { return !isCritical }
+        let frontends: [Listener] = entrances(to: target, among: listeners)
+        guard target.isPool, !frontends.isEmpty else { return false }
+        let purpose: PoolPurpose? = PoolPurpose(name: target.name)
+        if !regular.contains(target.name) || purpose == .challenges { return true }
+        if target.servers.isEmpty, target.hasOwnErrorPage(among: listeners) { return true }
+        // All clients of a listener end up in its only pool, whatever that is called.
+        guard frontends.allSatisfy({ pools(of: $0.name).count > 1 || !$0.servers.isEmpty }) else { return false }
+        return purpose == .maintenance
+            || target.servers.isEmpty
+                && (purpose == .refusal || frontends.allSatisfy { $0.rules?.defaultBackend == target.name })
+    }
+
+    private mutating func follow(
+        _ listener: Listener,
         among listeners: [Listener],
         _ names: inout ComputedNames
-    ) -> [String] {
+    )
+        -> [String]
+    {
         guard let rules: ListenerRules = listener.rules else { return [] }
         var reached: [String] = []
         for rule in rules.useBackend == nil ? [] : listener.parsedRules?.routing ?? [] {
             guard case .usePool(let format) = rule.action else { continue }
+            let found: [String]
             if let name: String = format.fixedText {
-                reached.append(name)
+                found = [name]
             } else {
                 let candidates: [String] = listeners.filter { $0.mode == listener.mode && $0.takesRoutedRequests }.map(
                     \.name
                 )
-                reached += names.results(of: format, among: candidates)
+                found = names.results(of: format, among: candidates)
             }
+            reached += found
+            if rule.condition?.isExceptional != true { regular.formUnion(names.ordinary(of: format, among: found)) }
         }
-        if let name: String = rules.defaultBackend { reached.append(name) }
+        if let name: String = rules.defaultBackend {
+            reached.append(name)
+            regular.insert(name)
+        }
         var seen: Set<String> = [listener.name]
         return reached.filter { seen.insert($0).inserted }
     }
@@ -71,6 +98,8 @@ extension Listener {
 private struct ComputedNames {
     let files: [RuleFile]
     private var valuesByPath: [String: Set<String>] = [:]
+    /// The values that a map has only for ACME challenges.
+    private var challengesByPath: [String: Set<String>] = [:]
 
     init(files: [RuleFile]) { self.files = files }
 
@@ -94,11 +123,21 @@ private struct ComputedNames {
         }
     }
 
+    /// The results without those that a map yields only for ACME challenges.
+    func ordinary(of format: Format, among results: [String]) -> [String] {
+        guard format.pieces.count == 1, case .value(let expression, _, _) = format.pieces[0],
+            case .map(_, let path, let fallback) = expression.converters.last
+        else { return results }
+        return results.filter { $0 == fallback || challengesByPath[path]?.contains($0) != true }
+    }
+
     private mutating func values(ofMap path: String, _ method: MatchMethod) -> Set<String> {
         if let known: Set<String> = valuesByPath[path] { return known }
         let content: String = files.first { $0.path == path }?.content ?? ""
-        let values: Set<String> = Set(((try? MapFile.entries(content, method: method)) ?? []).map(\.value))
+        let entries: [MapEntry] = (try? MapFile.entries(content, method: method)) ?? []
+        let values: Set<String> = Set(entries.map(\.value))
         valuesByPath[path] = values
+        challengesByPath[path] = values.subtracting(entries.lazy.filter { !$0.pattern.isChallenge }.map(\.value))
         return values
     }
 }

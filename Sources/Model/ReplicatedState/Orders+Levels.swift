@@ -4,6 +4,7 @@ extension NodeReport {
         guard level < 6 else { return self }
         var report: NodeReport = self
         report.silentAddresses = nil
+        report.health?.takeover = nil
         guard level < 5 else { return report }
         report.devices?.systemUUID = nil
         guard level < 4 else { return report }

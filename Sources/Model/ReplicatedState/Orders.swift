@@ -171,6 +171,9 @@ public struct ResourceReport: Hashable, Codable, Sendable {
     /// Whether it is a suspended virtual IP that another node may have claimed; nil for no, and below level 5.
     public var isSilent: Bool?
 
+    /// Whether the node has neither started nor found it, and can neither probe nor stop it.
+    public var hasFailedProbe: Bool { state == .unknown && epoch == 0 && found != true }
+
     /// Whether it runs and answers clients.
     public var isServing: Bool { state == .running && isSilent != true }
 

@@ -32,15 +32,10 @@ final class OCFAgents {
         environmentFile = settings.environmentFile
         self.warn = warn
         output = AgentOutput(log: settings.agentLog)
-        var environment = OCFEnvironment(
-            node: settings.node,
-            nodeNumber: settings.nodeNumber,
-            logFacility: settings.logFacility
+        environment = OCFEnvironment(
+            settings,
+            tools: settings.tools.flatMap { (try? $0.install()) == nil ? nil : $0.directory }
         )
-        environment.root = settings.ocfRoot
-        environment.socket = settings.agentSocket
-        if let tools = settings.tools, (try? tools.install()) != nil { environment.tools = tools.directory }
-        self.environment = environment
         calls = ProcessRecords(directory: settings.stateDirectory, kind: "operation")
         evidence = EvidenceStore(directory: settings.stateDirectory)
         // As resource-agents' own tmpfiles entry makes it. Without it agents fail, and say so.
@@ -285,17 +280,22 @@ final class OCFAgents {
         deadline: Instant,
         completion: @escaping (ProgramOutcome) -> Void
     ) -> ProgramRun {
+        var invocation: Invocation = Self.invocation(program, action, variables)
+        invocation.cgroup = cgroup
+        invocation.output = .capture(limit: outputLimit)
+        return ProgramRun.start(invocation, on: loop, deadline: deadline, completion: completion)
+    }
+
+    static func invocation(_ program: String, _ action: OCFAction, _ variables: [String: String]) -> Invocation {
         var invocation = Invocation(program, [action.rawValue])
         invocation.environment = variables
         invocation.directory = "/"
-        invocation.cgroup = cgroup
         invocation.umask = OCFEnvironment.umask
-        invocation.output = .capture(limit: outputLimit)
         // The exit reason is the last thing that an agent says.
         invocation.errors = .captureEnd(limit: RunnerLimits.agentOutput)
         // What a start leaves behind is the service.
         invocation.leftovers = .keep
-        return ProgramRun.start(invocation, on: loop, deadline: deadline, completion: completion)
+        return invocation
     }
 
     private func judge(
@@ -348,5 +348,13 @@ final class OCFAgents {
     private static func missing(_ environment: OCFEnvironment, _ specification: OCFSpecification) -> String {
         let path = environment.program(provider: specification.provider, type: specification.type)
         return "the agent ocf:\(specification.provider):\(specification.type) is not installed (\(path))"
+    }
+}
+
+extension OCFEnvironment {
+    /// `tools` is the directory of the replacements for Pacemaker's tools.
+    init(_ settings: RunnerSettings, tools: String?) {
+        self.init(node: settings.node, nodeNumber: settings.nodeNumber, logFacility: settings.logFacility)
+        (root, socket, self.tools) = (settings.ocfRoot, settings.agentSocket, tools)
     }
 }

@@ -113,7 +113,7 @@ final class CommandLineHarness {
         case .nodeProgress: return .nodeProgress(NodeProgress(version: version))
         case .peerSessions: return .serverSessions([:])
         case .certificates: return .certificates([])
-        case .storeCertificate, .removeCertificate: return .done(version: version, notes: [])
+        case .storeCertificate, .removeCertificate, .checkStarts: return .done(version: version, notes: [])
         case .facts: return .facts(facts)
         case .reportPiece: return .reportPiece(.pending)
         case .history: return .history(HistoryView([exampleDecision().entry]))

@@ -304,6 +304,27 @@ struct ClusterHealthTests {
         #expect(text.hasPrefix(isLong || cause == .constraint ? "1 VIP would not survive" : "0 "))
     }
 
+    @Test(arguments: [true, nil])
+    func `Only the servers of a critical pool count`(isOptional: Bool?) throws {
+        let text = try verdict {
+            for index in 0..<2 { $0.listeners[0].servers[index].health = .down }
+            $0.listeners[0].isOptional = isOptional
+        }
+        #expect(text.hasPrefix(isOptional == true ? "0 " : "2 listener web has no server up"))
+    }
+
+    @Test
+    func `A node that stays off on purpose, and an unprepared one, are named with their cause`() throws {
+        var view = try healthy()
+        view.nodes[2].state = .fenced
+        view.nodes[2].isKeptOff = true
+        view.survival = SurvivalView(scenarios: [])
+        view.survival?.unprepared = [.init(node: "b", subject: "App", reason: "there is no unit")]
+        let problems = ClusterHealth(view).problems
+        #expect(problems.first { $0.code == .nodeOffline }?.cause?.contains("stonith-loop-limit") == true)
+        #expect(problems.first { $0.code == .standbyUnprepared }?.cause == "there is no unit")
+    }
+
     @Test(arguments: [UInt8(5), 6])
     func `A standby does not excuse the servers of other nodes, once the leader names them`(level: UInt8) throws {
         var gap = SurvivalView.Gap(.servers, "")

@@ -92,6 +92,8 @@ struct SurvivalTests {
         #expect(try gap() == nil)
         cluster.change(.ban(resource: "solo", node: other, for: nil), on: try #require(cluster.leader))
         #expect(try gap() == "constraint: haven resource clear solo")
+        cluster.change(.clear(resource: "solo", node: nil), on: try #require(cluster.leader))
+        #expect(try gap() == nil)
         cluster.configure { $0.nodes[Int(other.rawValue) - 1].standby = true }
         #expect(try gap() == "standby: haven node unstandby n\(other.rawValue)")
         cluster.configure { $0.resources[3].isPinned = true }
@@ -128,5 +130,66 @@ struct SurvivalTests {
         try cluster.run(for: .seconds(4))
         let gap = try forecast(cluster)[holder].gaps.first { $0.services.contains("vip") }
         #expect(gap?.remedy == "repair what web checks")
+    }
+
+    @Test
+    func `A command is advised only if it would keep the service running`() throws {
+        var cluster = try cluster(nodes: 2)
+        let holder = try #require(cluster.places(of: "solo").first)
+        let other = NodeID(3 - holder.rawValue)
+        cluster.change(.ban(resource: "solo", node: other, for: nil), on: try #require(cluster.leader))
+        try cluster.run(for: .seconds(2))
+        cluster.configure {
+            $0.locations.append(.init(id: "not", resource: "solo", node: "n\(other.rawValue)", score: .minusInfinity))
+        }
+        try cluster.run(for: .seconds(2))
+        let gaps = try forecast(cluster)[Int(holder.rawValue) - 1].gaps
+        #expect(gaps.first { $0.services.contains("solo") }?.remedy == "see haven why solo")
+    }
+
+    @Test(arguments: [false, true])
+    func `Claims are advised only for an address that could be claimed`(hasDependent: Bool) throws {
+        var cluster = try cluster(nodes: 3)
+        cluster.configure {
+            $0.resources.removeAll { $0.name == "front" }
+            $0.colocations = hasDependent ? [.init(id: "with", resource: "app", with: "vip", score: .infinity)] : []
+        }
+        try cluster.run(for: .seconds(6))
+        let idle = try #require(cluster.members.first { !cluster.places(of: "vip").contains($0) })
+        let row = try #require(try forecast(cluster).first { $0.title == "all nodes but n\(idle.rawValue)" })
+        let remedy = try #require(row.gaps.first { $0.services.contains("vip") }?.remedy)
+        #expect(remedy.contains("last-node-serves") == !hasDependent)
+    }
+
+    @Test(arguments: [2, 3], [false, true])
+    func `What a standby lacks is named, and ends the service if no other node is left`(
+        nodes: Int,
+        isCertain: Bool
+    )
+        throws
+    {
+        var cluster = try cluster(nodes: nodes)
+        let holder = try #require(cluster.places(of: "solo").first)
+        let standby = try #require(cluster.members.first { $0 != holder })
+        var (health, checks) = (HealthReport(), TakeoverChecks())
+        let found = ["solo": "there is no unit"]
+        (checks.missing, checks.unverified) = isCertain ? (found, [:]) : ([:], found)
+        (health.takeover, health.readiness.version) = (checks, 0)
+        cluster.feed(Int(standby.rawValue) - 1, .health(health))
+        try cluster.run(for: .seconds(1))
+        let view = SurvivalCheck(core: try #require(cluster.leadingHost?.agent?.core)).view
+        let listed = [SurvivalView.Check(node: "n\(standby.rawValue)", subject: "solo", reason: "there is no unit")]
+        #expect(view.unprepared == (isCertain ? listed : nil) && view.notVerified == (isCertain ? nil : listed))
+        let reasons = view.scenarios[Int(holder.rawValue) - 1].gaps.map(\.reason)
+        #expect(
+            reasons == (isCertain && nodes == 2 ? ["solo cannot run on n\(standby.rawValue): there is no unit"] : [])
+        )
+        cluster.configure { $0.resources[3].isPinned = true }
+        try cluster.run(for: .seconds(1))
+        #expect(SurvivalCheck(core: try #require(cluster.leadingHost?.agent?.core)).view.unprepared == nil)
+        // The check forbids no start.
+        cluster.change(.move(resource: "solo", to: standby), on: try #require(cluster.leader))
+        try cluster.run(for: .seconds(4))
+        #expect(cluster.places(of: "solo") == [standby])
     }
 }

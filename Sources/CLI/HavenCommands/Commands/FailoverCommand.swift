@@ -24,6 +24,8 @@ struct FailoverCommand: ParsableCommand {
         var json: Bool = false
 
         func run(_ session: Session) throws(CommandFailure) {
+            // An older agent has no start checks; any other failure shows in the next request.
+            _ = try? session.perform(.checkStarts)
             let view: SurvivalView = try session.survival()
             if json { try session.printJSON(view) } else { session.print(SurvivalText.text(view)) }
         }

@@ -58,6 +58,7 @@ enum LoadBalancerText {
         } else if listener.pools == nil {
             head += "no servers, "
         }
+        if listener.isOptional == true { head += "not critical, " }
         let connections: Int = isPool ? listener.servers.reduce(0) { $0 + $1.connections } : listener.connections
         head += StatusText.count(connections, "connection")
         if let count = listener.unannounced { head += ", \(count) closed for a missing PROXY header" }

@@ -22,6 +22,10 @@ enum SurvivalText {
         if !view.notRunning.isEmpty {
             lines.append("Not running now, even without a loss: \(view.notRunning.joined(separator: ", "))")
         }
+        for (title, checks) in [("Could not start:", view.unprepared), ("Not verified:", view.notVerified)] {
+            guard let checks else { continue }
+            lines += [title] + checks.map { "  \($0.subject) on \($0.node): \($0.reason)" }
+        }
         return TerminalText.joined(lines)
     }
 }

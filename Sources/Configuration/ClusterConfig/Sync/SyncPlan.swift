@@ -147,7 +147,7 @@ extension Listener {
     /// The listener with the options of the running one that haproxy.cfg cannot express.
     fileprivate func keepingClusterOptions(of old: Listener) -> Listener {
         var result: Listener = self
-        result.passiveCheckFactor = old.passiveCheckFactor
+        (result.passiveCheckFactor, result.isCritical) = (old.passiveCheckFactor, old.isCritical)
         (result.roleStatus, result.errorThreshold) = (old.roleStatus, old.errorThreshold)
         for (index, server) in servers.enumerated() {
             guard let before: Server = old.servers.first(where: { $0.name == server.name }),

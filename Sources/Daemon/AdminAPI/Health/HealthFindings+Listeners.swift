@@ -18,6 +18,7 @@ extension HealthFindings {
         if let failure: String = listener.failure {
             return add(.notListening, .critical, listener.name, "\(title) is not listening", cause: failure)
         }
+        if listener.isOptional == true { return }
         let servers: [ServerView] = listener.servers
         if servers.isEmpty {
             if listener.pools != nil || listener.respondsItself == true { return }

@@ -49,7 +49,10 @@ extension HealthFindings {
             finding.remedy = "see haven stonith history \(node.name)"
             return finding
         }
-        if let fault: PeerFault = status.quorum.peerFaults?[node.name] {
+        if node.isKeptOff == true {
+            finding.cause = "it was fenced repeatedly, and stays off because of stonith-loop-limit"
+            finding.remedy = "find the cause with haven stonith history \(node.name), then power it on"
+        } else if let fault: PeerFault = status.quorum.peerFaults?[node.name] {
             finding.cause = fault.cause(on: status.answeredBy, peer: node.name)
             finding.remedy = fault.remedy(on: status.answeredBy, peer: node.name)
         } else if status.quorum.isPeerServing == true {

@@ -4,6 +4,10 @@ import ReplicatedState
 extension HealthFindings {
     /// Warns of each node whose loss would end a service, unless another problem is the reason; call it last.
     mutating func addSurvival(_ survival: SurvivalView, nodes: [NodeView], level: UInt8?) {
+        problems += (survival.unprepared ?? []).map {
+            let text: String = "\($0.node) could not start \($0.subject) after a failover"
+            return Finding(.standbyUnprepared, subject: $0.subject, node: $0.node, text, cause: $0.reason)
+        }
         let known: [Finding] = problems
         let hasPlannedWork: Bool =
             nodes.contains { $0.standby || $0.maintenance } && !nodes.contains { $0.isLongInactive == true }
@@ -46,7 +50,7 @@ extension SurvivalView.Gap {
 
     /// Of more services than are listed, any may be the subject.
     private func isAboutOwnResource(_ problem: Finding) -> Bool {
-        [.resourceFailed, .resourceChanging, .resourceDown].contains(problem.code)
+        [.resourceFailed, .resourceChanging, .resourceDown, .standbyUnprepared].contains(problem.code)
             && (count > services.count || services.contains { UnitName.configured($0) == problem.subject })
     }
 }

@@ -34,6 +34,7 @@ struct HealthFindings {
             switch finding.code {
             case .linkDown, .nodeWithoutLease: finding.subject.map(online.contains) == true
             case .notListening, .noServerUp, .clientsFailing: !outages.contains(finding.subject)
+            case .portUnreachable: !problems.contains { $0.code == .notListening && $0.subject == finding.subject }
             case .requestsFailing, .serverFailing:
                 !outages.contains(finding.subject)
                     && !reported.contains { $0.code == .clientsFailing && $0.subject == finding.subject }

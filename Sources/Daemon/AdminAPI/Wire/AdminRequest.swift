@@ -109,6 +109,8 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     case nodeProgress
     /// The current sessions on the other reachable nodes: answered by `AdminResponse.serverSessions`.
     case peerSessions
+    /// Has every reachable node repeat its start checks: answered by `done` once they have reported, or have taken too long.
+    case checkStarts
     /// What resource agents ask about the cluster: answered by `AdminResponse.facts`.
     case facts
     /// Takes over what a resource agent says of nodes: answered by `done` at once, with or without a leader. It gets into the

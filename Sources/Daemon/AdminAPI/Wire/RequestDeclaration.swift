@@ -87,6 +87,7 @@ extension AdminRequest {
 
         case .loadBalancerStatus: RequestDeclaration(.allNodes, isChange: false, timeout: .seconds(2))
         case .peerSessions: RequestDeclaration(.allNodes, isChange: false, protocolLevel: 4, timeout: .seconds(1))
+        case .checkStarts: RequestDeclaration(.allNodes, isChange: false, protocolLevel: 6, timeout: .seconds(6))
         case .onNode:
             RequestDeclaration(.allNodes, isChange: false, protocolLevel: NodeQuery.protocolLevel, timeout: .seconds(3))
         case .history, .decision: RequestDeclaration(.allNodes, isChange: false, timeout: .seconds(5))

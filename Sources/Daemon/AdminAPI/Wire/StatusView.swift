@@ -188,6 +188,8 @@ public struct NodeView: Hashable, Codable, Sendable {
     public var maintenance = false
     /// Whether its standby or maintenance has lasted for a day; nil for no.
     public var isLongInactive: Bool?
+    /// Whether it has reached `stonith-loop-limit`, so that the cluster leaves it off; nil for no.
+    public var isKeptOff: Bool?
     /// Whether it votes, runs resources, or both; nil from an older agent.
     public var role: NodeRole?
     /// Its newest incarnation; nil where unknown.

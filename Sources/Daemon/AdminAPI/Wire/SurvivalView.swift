@@ -84,10 +84,29 @@ public struct SurvivalView: Hashable, Codable, Sendable {
         }
     }
 
+    /// What a node's checks have found about a resource or listener that it does not serve.
+    public struct Check: Hashable, Codable, Sendable {
+        /// The node that has checked.
+        public let node: String
+        /// The resource or listener.
+        public let subject: String
+        /// What is missing, or cannot be told.
+        public let reason: String
+
+        /// Describes a result.
+        public init(node: String, subject: String, reason: String) {
+            (self.node, self.subject, self.reason) = (node, subject, reason)
+        }
+    }
+
     /// Single nodes first.
     public let scenarios: [Scenario]
     /// The first enabled resources that run nowhere now, and pools without a server.
     public let notRunning: [String]
+    /// The resources that a node would be given and could not start; nil for none.
+    public var unprepared: [Check]?
+    /// What no check could confirm; nil for nothing.
+    public var notVerified: [Check]?
 
     /// Bundles the results.
     public init(scenarios: [Scenario], notRunning: [String] = []) {

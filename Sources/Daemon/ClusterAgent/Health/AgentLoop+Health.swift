@@ -20,6 +20,8 @@ struct HealthSampler {
     fileprivate var localPools: LocalPoolWatch = LocalPoolWatch()
     fileprivate var conditions: LocalConditions = LocalConditions()
     fileprivate var proxy: ProxyCondition = .unknown
+    /// `proxy` without the faults from which no client suffers.
+    fileprivate var served: ProxyCondition = .unknown
     fileprivate var checks: [String: NodeCheckState] = [:]
     fileprivate var isIsolated: Bool = false
     fileprivate var report: HealthReport?
@@ -53,6 +55,7 @@ extension AgentLoop {
         // The first report after a return must already show it.
         if exchange(&health.isIsolated, with: isIsolated) != isIsolated { health.nextReport = now }
         if addresses.reachability.advance(core, now: now) { health.nextReport = now }
+        if standby.advance(core, now: now) { health.nextReport = now }
         guard now >= health.nextReport || condition != health.proxy || checks != health.checks else { return }
         (health.proxy, health.checks, health.nextReport) = (condition, checks, now + HealthSampler.interval)
         hostWatch.refresh(
@@ -60,8 +63,18 @@ extension AgentLoop {
             node: core.nodeName(core.id),
             state: core.isKeepingUp(now: now) ? core.state : nil
         )
+        // An older holder still reports the optional pools, and would lose its address to a node that does not.
+        let isUpgraded: Bool = core.state.protocolLevel >= TakeoverChecks.protocolLevel
+        health.served = isUpgraded ? standby.excuse(condition.withoutOptionalPools(proxy.planned), now: now) : condition
+        reportHealth(health.served, checks: checks, now: now)
+        standby.reported(now: now)
+        storage.handover.observe(core.servingFaults, now: now)
+    }
+
+    private func reportHealth(_ condition: ProxyCondition, checks: [String: NodeCheckState], now: Instant) {
         var report: HealthReport = HealthReport()
         report.findings = localFindings
+        report.takeover = core.state.protocolLevel >= TakeoverChecks.protocolLevel ? standby.report : nil
         report.boundAddresses = addresses.present(among: core.state.unlistedBindAddresses)
         let (state, node): (ClusterState, NodeID) = (core.state, core.id)
         health.tracker.noteChecks(checks, in: state.configuration) { state.assignments[$0]?.node == node }
@@ -78,7 +91,6 @@ extension AgentLoop {
         report.readiness.localPools =
             health.localPools.report(condition, planned: proxy.planned, state: core.state, on: core.id, now: now)
         if exchange(&health.report, with: report) != report { feed(.health(report)) }
-        storage.handover.observe(core.servingFaults, now: now)
     }
 
     /// The current faults that only this node can see, the worst first.
@@ -91,7 +103,8 @@ extension AgentLoop {
             own.append(Finding(.nodeCheckFailing, subject: check, "node check \(check) fails", cause: reason))
         }
         // A witness need not have the certificates, or reach the servers.
-        if !isWitness { own += addresses.reachability.findings + proxy.findings }
+        if !isWitness { own += addresses.reachability.findings + proxy.findings.filter { !standby.files.explains($0) } }
+        own += standby.ports.reach.findings
         own += links.views(configuration).compactMap { $0.explainedFinding(on: name) }
         own += storage.findings + hostWatch.findings
         own += addresses.ports.findings(in: core.state, on: core.id, now: Clock.monotonic())
@@ -111,7 +124,7 @@ extension AgentLoop {
     /// The outages that no failover ends: on this node's own addresses, or unseen by health checks.
     private var directOutages: [Finding] {
         let planned: [PlannedListener] = proxy.planned
-        let faults: [String: ListenerFault] = health.proxy.faults(of: planned)
+        let faults: [String: ListenerFault] = health.served.faults(of: planned)
         guard !faults.isEmpty else { return [] }
         let virtual: Set<IPAddress> = core.state.configuration.virtualAddresses
         let direct: [PlannedListener] = planned.filter { entry in

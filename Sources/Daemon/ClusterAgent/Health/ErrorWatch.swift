@@ -21,7 +21,8 @@ struct ErrorWatch {
 
     mutating func judge(_ planned: [PlannedListener], _ status: [ListenerStatus], now: Instant) -> [Finding] {
         let active: Set<String> = Set(planned.filter(\.getsClients).flatMap(\.reach))
-        let listeners: [String: Listener] = Dictionary(planned.map { ($0.listener.name, $0.listener) }) { $1 }
+        let listeners: [String: Listener] =
+            Dictionary(planned.filter { $0.isOptional != true }.map { ($0.listener.name, $0.listener) }) { $1 }
         let former: [String: Pool] = exchange(&pools, with: [:])
         var findings: [Finding] = []
         for report in status where active.contains(report.name) {

@@ -160,6 +160,16 @@ struct ReadinessTracker {
 }
 
 extension ProxyCondition {
+    /// The same without the faults of servers that no client needs.
+    func withoutOptionalPools(_ planned: [PlannedListener]) -> ProxyCondition {
+        guard case .running(var faults, let version) = self else { return self }
+        for entry in planned where entry.isOptional == true {
+            if case .notListening? = faults[entry.listener.name] { continue }
+            faults[entry.listener.name] = nil
+        }
+        return .running(faults, version: version)
+    }
+
     func faults(of planned: [PlannedListener]) -> [String: ListenerFault] {
         switch self {
         case .unknown: [:]

@@ -84,9 +84,10 @@ final class SurvivalWatch {
         let failingDevices: Int = core.reports.values.reduce(0) {
             $0 + ($1.devices?.checks.count { $0.failure != nil } ?? 0)
         }
+        let doubts: Int = core.reports.values.reduce(0) { $0 + ($1.health?.takeover?.missing.count ?? 0) }
         let current: [UInt64] = [
             core.appliedIndex, core.plansMade, UInt64(core.consensus.hears.count), UInt64(failingDevices),
-            UInt64(bitPattern: servers),
+            UInt64(bitPattern: servers), UInt64(doubts),
         ]
         let cost: Duration = latest.result.withLock { $0?.cost } ?? .zero
         guard

@@ -55,6 +55,7 @@ final class AgentLoop {
     let safeMode: SafeMode
     let nodeChecks: NodeCheckService
     let hostWatch: HostWatch
+    let standby: StandbyProof
     var pendingEffects: EffectQueue<NodeEffect> = EffectQueue()
     var leaderRequests: RequestDesk
     /// The callers of the requests that `leaderRequests` has taken on this node, which bounds their number.
@@ -109,6 +110,7 @@ final class AgentLoop {
         nodeChecks = try NodeCheckService(node: node, paths: parts.paths, log: log)
         timelineFeed.subscribe { [nodeChecks] in nodeChecks.observe($0.map(\.event)) }
         hostWatch = try HostWatch(paths: parts.paths)
+        standby = StandbyProof(parts.operations.startChecker)
         leaderRequests = RequestDesk(id: node, newSecret: Secret.random)
         reports = try ReportCollector(program: parts.toolProgram, socket: parts.paths.socket)
         let counts: AlertStatistics = alerts.statistics

@@ -80,6 +80,9 @@ final class CertificateLoader: Sendable {
         }
     }
 
+    /// Reads the files now instead of at the next interval.
+    func readAgain() { state.withLock { $0.reader }?.wake() }
+
     func shutDown() { state.withLock { $0.reader.take() }?.wake() }
 
     private func startReader(_ state: inout State) {

@@ -292,7 +292,7 @@ final class ProxySupervisor: Sendable {
             let withdrawn: Set<ServerKey> = drains.withdrawn
             if certificates.poll(now: Clock.monotonic()) { nextLook = .zero }
             let isDue: Bool = Clock.monotonic() >= nextLook || names.version != seenNames || withdrawn != seenWithdrawn
-            if let view, view != seen || isDue, let complete: [PlannedListener] = withFiles(view, secret) {
+            if let view, view != seen || isDue, let complete: [PlannedListener] = withFiles(view, secret, seen) {
                 (seenNames, seenWithdrawn) = (names.version, withdrawn)
                 let listeners = names.complete(complete).withdrawing(withdrawn)
                 nextLook = Clock.monotonic() + CertificateFiles.lookInterval
@@ -335,7 +335,9 @@ final class ProxySupervisor: Sendable {
         return (client, applied)
     }
 
-    private func withFiles(_ view: ProxyView, _ secret: SecretBytes?) -> [PlannedListener]? {
+    private func withFiles(_ view: ProxyView, _ secret: SecretBytes?, _ former: ProxyView?) -> [PlannedListener]? {
+        // A missing certificate may have come with a disk, just before a virtual IP.
+        if shared.withLock({ !$0.faults.isEmpty }), view != former { certificates.readAgain() }
         let keys: [Secret] = secret.map(TicketKeys.planned) ?? []
         return certificates.complete(view, ticketKeys: keys, now: Clock.monotonic())
     }
@@ -433,7 +435,7 @@ final class ProxySupervisor: Sendable {
         let now = Clock.wallMilliseconds()
         let places = Dictionary((status?.listeners ?? []).enumerated().map { ($1.name, $0) }) { first, _ in first }
 
-        let pools: [String: [String]?] = Dictionary(planned.map { ($0.listener.name, $0.pools) }) { $1 }
+        let plans: [String: PlannedListener] = Dictionary(planned.map { ($0.listener.name, $0) }) { $1 }
         return configuration.listeners.map { listener in
             let known = places[listener.name].flatMap { status?.listeners[$0] }
             var view: ListenerView = ListenerView(
@@ -444,7 +446,7 @@ final class ProxySupervisor: Sendable {
                 address: names.address,
                 isSpare: names.isSpare
             )
-            view.pools = pools[listener.name] ?? nil
+            (view.pools, view.isOptional) = (plans[listener.name]?.pools, plans[listener.name]?.isOptional)
             return view
         }
     }

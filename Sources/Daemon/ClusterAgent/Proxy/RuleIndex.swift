@@ -69,10 +69,14 @@ struct RuleIndex: Sendable {
     func complete(_ planned: inout PlannedListener) {
         let pools: [String] = routing.pools(of: planned.listener.name)
         if !pools.isEmpty { planned.pools = pools }
+        if isOptional(planned.listener) { planned.isOptional = true }
         guard let needed: Needs = needs[planned.listener.name] else { return }
         if !needed.files.isEmpty { planned.ruleFiles = needed.files.compactMap { files[$0] } }
         if !needed.userLists.isEmpty { planned.userLists = needed.userLists.compactMap { userLists[$0] } }
     }
+
+    /// Whether no client suffers when the servers of a listener or pool are down.
+    func isOptional(_ target: Listener) -> Bool { routing.isOptional(target, among: listeners) }
 
     /// The listeners whose clients can reach the servers of a listener or pool.
     func entrances(to target: Listener) -> [Listener] { routing.entrances(to: target, among: listeners) }

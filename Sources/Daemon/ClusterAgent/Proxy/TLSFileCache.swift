@@ -4,11 +4,17 @@ import Certificates
 import Foundation
 import LinuxIO
 import ProxyControl
+import ResourceRunner
 
 /// The contents of certificate files, read again when a file's identity, size or modification time changes.
 ///
 /// Symbolic links are followed, so a renewal that only swaps links is noticed too.
 struct TLSFileCache {
+    /// The fault of a file that does not exist.
+    static let absence: String = "there is no such file"
+    /// The same for a system path whose link may lead to a disk that is not mounted.
+    static let absenceBehindLink: String = "\(absence) behind its link"
+
     /// The largest file that is read.
     static let fileBytes: Int = 1 << 20
 
@@ -45,7 +51,12 @@ struct TLSFileCache {
         if let entry: Entry = current[key] { return entry.file }
         let path: String = key.path
         var facts: stat = stat()
-        guard stat(path, &facts) == 0 else { return PlannedFile(path: path, fault: "there is no such file") }
+        guard stat(path, &facts) == 0 else {
+            return PlannedFile(
+                path: path,
+                fault: StartChecker.isBehindLink(path) ? Self.absenceBehindLink : Self.absence
+            )
+        }
         // Reading a FIFO would block.
         guard facts.st_mode & S_IFMT == S_IFREG else {
             return PlannedFile(path: path, fault: "it is not a regular file")

@@ -62,6 +62,8 @@ extension AdminRequest {
             )
         case .peerSessions:
             .allNodes(own: { $0.gatherSessions(uid: $1.uid, reply: $1.reply) }, peer: { $0.countSessions(for: $1) })
+        case .checkStarts:
+            .allNodes(own: { $0.checkStarts(uid: $1.uid, reply: $1.reply) }, peer: { $0.checkStarts(for: $1) })
         case .onNode(let name, let query):
             .allNodes(
                 own: { $0.ask(name, query, uid: $1.uid, reply: $1.reply) },

@@ -10,6 +10,7 @@ import Supervision
 /// The core thread's way to the runner: operations go to its thread, addresses are dropped without it.
 final class OperationDesk {
     let runner: ResourceRunner
+    let startChecker: StartChecker
     private var dropper: AddressDropper
     private let log: Logger
     /// Nil where the kernel cannot hold the lease of virtual IPs.
@@ -54,6 +55,7 @@ final class OperationDesk {
             }
         }
         dropper = try AddressDropper(for: runner)
+        startChecker = try StartChecker(settings: settings)
     }
 
     /// Without nf_tables virtual IPs work all the same; what they lose is named in every status.

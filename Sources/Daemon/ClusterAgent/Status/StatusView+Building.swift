@@ -142,6 +142,7 @@ struct StatusBuilder {
         if let since: Int64 = state.inactiveSince?[node.id], wallClock - since >= Self.plannedWorkTime {
             view.isLongInactive = true
         }
+        view.isKeptOff = isKeptOff(node) ? true : nil
         view.role = node.role
         view.isUnclean = standing.isUnclean
         view.isStopped = standing.isStopped ? true : nil
@@ -271,15 +272,15 @@ struct StatusBuilder {
             .sorted { ($0.record.orderedAt, $0.node) > ($1.record.orderedAt, $1.node) }
     }
 
-    /// Nodes that are powered off again and again, and are left off for that.
+    /// Whether a node was fenced again and again, and is left off for that.
+    private func isKeptOff(_ node: Node) -> Bool {
+        guard let fence = state.fences[node.id], fence.outcome == .verified, fence.request == nil else { return false }
+        return !core.isHeard(node.id) && state.isInFencingLoop(node.id, at: fence.orderedAt)
+    }
+
     private var loopWarnings: [String] {
-        configuration.nodes.filter { node in
-            guard let fence = state.fences[node.id], fence.outcome == .verified, fence.request == nil else {
-                return false
-            }
-            return !core.isHeard(node.id) && state.isInFencingLoop(node.id, at: fence.orderedAt)
-        }.map { node in
-            "\(node.name) was fenced repeatedly and stays off: find the cause, then power it on"
+        configuration.nodes.filter(isKeptOff).map {
+            "\($0.name) was fenced repeatedly and stays off: find the cause, then power it on"
         }
     }
 

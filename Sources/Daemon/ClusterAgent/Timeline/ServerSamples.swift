@@ -24,6 +24,8 @@ struct ServerSamples {
     private var version: ConfigurationVersion?
     /// Each listener that has servers, with the virtual IP through which its clients come.
     private var listeners: [String: (listener: Listener, servers: [String: Server], virtualIP: ResourceName?)] = [:]
+    /// The pools whose servers come and go by design.
+    private var optional: Set<String> = []
 
     mutating func events(
         _ status: [ListenerStatus],
@@ -55,7 +57,8 @@ struct ServerSamples {
                     since: report.since
                 )
                 let isExplained: Bool = context.state.protocolLevel >= TimelineEvent.causeLevel
-                sample.isPlanned = report.hasOtherRole(as: server, in: known.listener)
+                sample.isPlanned =
+                    optional.contains(listener.name) || report.hasOtherRole(as: server, in: known.listener)
                 if sample.isPlanned || !isExplained || explain(&sample, server, report.node, context, causes) {
                     if !sample.isPlanned { sample.cause = sample.cause ?? outage }
                     samples.append(sample)
@@ -138,6 +141,7 @@ struct ServerSamples {
             if case .virtualIP(let virtual) = resource.kind { owners[virtual.address] = resource.name }
         }
         listeners = [:]
+        optional = Set(state.configuration.listeners.filter(index.isOptional).map(\.name))
         for listener in state.configuration.listeners where !listener.servers.isEmpty {
             let binds: [Endpoint] = index.entrances(to: listener).flatMap(\.binds)
             let servers: [String: Server] = Dictionary(listener.servers.map { ($0.name, $0) }) { first, _ in first }

@@ -23,9 +23,8 @@ public struct FailoverCheck {
             let text = "no resource is running, so there is nothing to fail over"
             return .failed(AdminFailure(.refused, text, remedy: "create one first: haven resource create"))
         }
-        let plan = ForecastAnswer(core: core).plan(configuration, without: [node.id])
         let outlook: FailoverOutlook = FailoverOutlook(
-            plan.input,
+            ForecastAnswer(core: core).failoverInput(without: [node.id]),
             node: node.id,
             recorded: core.state.recorded ?? RecordedAttributes()
         )

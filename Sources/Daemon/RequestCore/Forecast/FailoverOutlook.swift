@@ -12,13 +12,10 @@ struct FailoverOutlook {
     /// The resources that have to move, with their new node; nil for one that is stranded.
     private(set) var moves: [(resource: ResourceName, to: NodeID?)] = []
 
-    /// An instance is promoted once it runs, and its dependents are placed after that.
-    private static let mostRounds: Int = 4
-
     /// `input` describes the cluster with `node` unavailable.
     init(_ input: PlacementInput, node: NodeID, recorded: RecordedAttributes) {
-        let actual: [ResourceName: NodeID] = Self.settle(input)
-        let ideal: [ResourceName: NodeID] = Self.settle(Self.idealized(input, like: node, recorded))
+        let actual: [ResourceName: NodeID] = input.finalPlaces
+        let ideal: [ResourceName: NodeID] = Self.idealized(input, like: node, recorded).finalPlaces
         let configuration: ClusterConfiguration = input.configuration
         for name in input.current.filter({ $0.value.node == node }).keys.sorted() {
             let copy: ResourceCopy? = configuration.resource(named: name)?.copy
@@ -36,19 +33,6 @@ struct FailoverOutlook {
                 moves.append((name, target))
             }
         }
-    }
-
-    private static func settle(_ start: PlacementInput) -> [ResourceName: NodeID] {
-        var input: PlacementInput = start
-        var result: [ResourceName: NodeID] = [:]
-        for _ in 0..<(input.promotionScores.isEmpty ? 1 : mostRounds) {
-            let previous: [ResourceName: NodeID] = result
-            result = [:]
-            for decision in PlacementPlan(for: input).decisions { result[decision.resource] = decision.node }
-            if result == previous { break }
-            input.current = result.mapValues { CurrentPlace(node: $0, active: true) }
-        }
-        return result
     }
 
     /// The same configuration without failures, bans or standby, and with the attributes that agents set on `node`.

@@ -9,11 +9,6 @@ import ReplicatedState
 
 /// A dry run of a configuration change or a node failure.
 public struct ForecastAnswer {
-    private typealias Obstacles = [ResourceName: [NodeName: String]]
-
-    /// An instance is promoted once it runs, and its dependents are placed after that.
-    private static let mostRounds: Int = 4
-
     private let core: NodeCore
     private let down: [String: Set<String>]
     /// Whether a clone without any promotion score counts as promotable.
@@ -50,7 +45,10 @@ public struct ForecastAnswer {
         }
         // Not a refusal, because the rollback that ends safe mode asks for a forecast first.
         if core.isInSafeMode { return Forecast(moves: [], notes: [AdminFailure.safeMode.message]) }
-        let rounds: [PlacementPlan] = settle(supposed, without: lost, obstacles: supposition.obstacles ?? [:])
+        var situation: PlacementInput = input(for: supposed, without: lost, obstacles: supposition.obstacles ?? [:])
+        // A new configuration may be the repair.
+        if supposition.configuration == nil { StandbyEvidence(core, without: lost).addObstacles(to: &situation) }
+        let rounds: [PlacementPlan] = situation.rounds
         let reloadable: Set<ResourceName> = Set(supposition.reloadable ?? [])
         let transition: Transition = Transition(
             from: state,
@@ -91,9 +89,16 @@ public struct ForecastAnswer {
     func resources(without lost: Set<NodeID>) -> ResourceForecast {
         var strict: ForecastAnswer = self
         strict.assumesScores = false
-        let rounds: [PlacementPlan] = strict.settle(state, without: lost, obstacles: [:])
+        let rounds: [PlacementPlan] = strict.failoverInput(without: lost).rounds
         let transition: Transition = Transition(from: state, to: rounds[rounds.count - 1], lost: lost, reloadable: [])
         return ResourceForecast(state, transition, rounds: rounds)
+    }
+
+    /// The situation without some nodes, with what the others have found out about their own starts.
+    func failoverInput(without lost: Set<NodeID>) -> PlacementInput {
+        var situation: PlacementInput = input(for: state, without: lost)
+        StandbyEvidence(core, without: lost).addObstacles(to: &situation)
+        return situation
     }
 
     /// Takes a configuration through the steps of `apply`, on a copy of the state.
@@ -133,22 +138,6 @@ public struct ForecastAnswer {
         return node.id
     }
 
-    /// Schedules repeatedly until nothing moves any more; never empty.
-    private func settle(_ supposed: ClusterState, without gone: Set<NodeID>, obstacles: Obstacles) -> [PlacementPlan] {
-        var rounds: [PlacementPlan] = [plan(for: supposed, without: gone, obstacles: obstacles)]
-        guard supposed.configuration.clones?.contains(where: { $0.promoted != nil }) == true else { return rounds }
-        while rounds.count < Self.mostRounds, let last: PlacementPlan = rounds.last {
-            var running: [ResourceName: CurrentPlace] = [:]
-            for decision in last.decisions {
-                running[decision.resource] = decision.node.map { CurrentPlace(node: $0, active: true) }
-            }
-            let next: PlacementPlan = plan(for: supposed, without: gone, obstacles: obstacles, running: running)
-            if next.decisions.map(\.node) == last.decisions.map(\.node) { break }
-            rounds.append(next)
-        }
-        return rounds
-    }
-
     /// Where everything would run with another configuration, without some nodes, or with other bans and moves.
     func plan(
         _ wanted: ClusterConfiguration,
@@ -158,7 +147,8 @@ public struct ForecastAnswer {
         var supposed: ClusterState = state
         supposed.configuration = wanted
         if let orders { supposed.standingOrders = orders }
-        return plan(for: supposed, without: gone)
+        let situation: PlacementInput = input(for: supposed, without: gone)
+        return PlacementPlan(waivingObstaclesFor: situation, ColocationGraph(wanted), StartSequence(wanted))
     }
 
     /// Where the scheduler would put a resource that is banned from its present node; nil for nowhere.
@@ -184,15 +174,12 @@ public struct ForecastAnswer {
         }
     }
 
-    /// `running` replaces the current assignments.
-    ///
-    /// Nodes that are not heard count as gone, too.
-    private func plan(
+    /// What the scheduler would see; nodes that are not heard count as gone, too.
+    func input(
         for supposed: ClusterState,
         without gone: Set<NodeID>,
-        obstacles: Obstacles = [:],
-        running: [ResourceName: CurrentPlace]? = nil
-    ) -> PlacementPlan {
+        obstacles: [ResourceName: [NodeName: String]] = [:]
+    ) -> PlacementInput {
         let wanted: ClusterConfiguration = supposed.configuration
         var nodes: [NodeID: NodeAvailability] = [:]
         for node in wanted.nodes {
@@ -207,8 +194,7 @@ public struct ForecastAnswer {
         var input: PlacementInput = PlacementInput(
             of: supposed,
             nodes: nodes,
-            current: running
-                ?? state.assignments.mapValues { CurrentPlace(node: $0.node, active: !gone.contains($0.node)) },
+            current: state.assignments.mapValues { CurrentPlace(node: $0.node, active: !gone.contains($0.node)) },
             leader: core.consensus.leader,
             at: core.wallTime
         )
@@ -231,7 +217,7 @@ public struct ForecastAnswer {
                 scores.isEmpty && assumesScores
                 ? nodes.filter { $0.value == .available }.mapValues { _ in Score(1) } : scores
         }
-        return PlacementPlan(waivingObstaclesFor: input, ColocationGraph(wanted), StartSequence(wanted))
+        return input
     }
 }
 

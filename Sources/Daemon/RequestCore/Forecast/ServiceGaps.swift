@@ -16,15 +16,24 @@ struct ServiceGaps {
 
     let outlook: PartitionOutlook
     private(set) var all: [Gap] = []
-    private var ended: Set<String> = []
+    private(set) var ended: Set<String> = []
     private let core: NodeCore
     private let loss: SupposedLoss
     private var resources: ResourceForecast
+    private let optional: Set<String>
+    private let helps: RemedyTrials.Judge
 
     private var configuration: ClusterConfiguration { core.state.configuration }
 
-    init(_ core: NodeCore, loss: SupposedLoss, placement: ResourceForecast) {
-        (self.core, self.loss, resources) = (core, loss, placement)
+    /// `optional` names the pools that no client needs.
+    init(
+        _ core: NodeCore,
+        loss: SupposedLoss,
+        placement: ResourceForecast,
+        optional: Set<String>,
+        helps: @escaping RemedyTrials.Judge
+    ) {
+        (self.core, self.loss, resources, self.optional, self.helps) = (core, loss, placement, optional, helps)
         outlook = PartitionOutlook(core, state: core.state, loss: loss)
         resources.restrict(to: outlook)
     }
@@ -83,7 +92,7 @@ struct ServiceGaps {
             resources: resources,
             lost: loss.nodes
         )
-        for pool in forecast.entries(down: down) where pool.outcome == .emptied {
+        for pool in forecast.entries(down: down) where pool.outcome == .emptied && !optional.contains(pool.listener) {
             let servers: [Server] = configuration.listener(named: pool.listener)?.servers ?? []
             if servers.contains(where: { $0.resource.map(ended.contains) == true }) { continue }
             add(pool.listener, serverGap(of: pool.listener, servers: servers))
@@ -98,7 +107,7 @@ struct ServiceGaps {
         )
         for resource in configuration.resources
         where resource.enabled && resource.heldAddress.map(network.contains) == true { add(resource.name, gap) }
-        for listener in configuration.listeners where !listener.servers.isEmpty {
+        for listener in configuration.listeners where !listener.servers.isEmpty && !optional.contains(listener.name) {
             // A proxy still reaches the servers on its own node.
             let isCutOff: Bool = listener.servers.allSatisfy {
                 network.contains($0.endpoint.address) && $0.clusterNode(in: core.state) == nil
@@ -152,26 +161,36 @@ struct ServiceGaps {
         if resources.plan.node(of: unit) == nil, loss.isPowerLoss,
             outlook.decides || configuration.resource(named: unit)?.copy?.node == nil
         {
-            return PlacementGap(core: core, plan: resources.plan).gap(of: unit)
+            return placementGap(of: unit)
         }
         if !outlook.decides, let (check, node): (String, NodeID) = outlook.veto(of: unit) {
             let reason: String = "node check \(check) does not pass on \(core.nodeName(node))"
             return Gap(.unready, reason, remedy: "repair what \(check) checks")
         }
         let claims: String =
-            outlook.groups.isIndependentAddress(unit) && configuration.properties.lastNodeServes != true
-            ? "haven property set last-node-serves=true, or " : ""
+            outlook.decides || !isSaved(unit, by: "last-node-serves")
+            ? "" : "haven property set last-node-serves=true, or "
         if !loss.isPowerLoss, !outlook.decides {
             let remedy: String =
-                configuration.properties.heartbeatFallback == true
-                ? "give each node a second heartbeat address" : "haven property set heartbeat-fallback=true"
+                isSaved(unit, by: "heartbeat-fallback")
+                ? "haven property set heartbeat-fallback=true" : "give each node a second heartbeat address"
             return Gap(.quorum, "the nodes would have no heartbeat link, and so no quorum", remedy: claims + remedy)
         }
         if let node: NodeID = outlook.decides ? resources.blocked[unit] : outlook.unfencedVoter {
-            return fencingGap(of: node, alternative: outlook.decides ? "" : claims)
+            return fencingGap(of: node, alternative: claims)
         }
-        if outlook.decides { return PlacementGap(core: core, plan: resources.plan).gap(of: unit) }
+        if outlook.decides { return placementGap(of: unit) }
         return Gap(.quorum, "there would be no quorum", remedy: claims + "afterwards: haven quorum unblock")
+    }
+
+    /// Whether a unit would continue once a Boolean property is set.
+    private func isSaved(_ unit: ResourceName, by property: String) -> Bool {
+        helps(.edit(.setProperty(.named(property, value: "true")), expected: nil), Self.service(unit))
+    }
+
+    private func placementGap(of unit: ResourceName) -> Gap? {
+        StandbyEvidence(core, without: loss.nodes).probeGap(of: unit)
+            ?? PlacementGap(core: core, plan: resources.plan) { helps($0, Self.service(unit)) }.gap(of: unit)
     }
 
     private func serverGap(of pool: String, servers: [Server]) -> Gap {

@@ -31,18 +31,29 @@ public struct ClusterNetwork: Hashable, Sendable {
 public struct SurvivalCheck {
     private typealias Scenario = SurvivalView.Scenario
 
+    private enum Loss {
+        case nodes(SupposedLoss)
+        /// By its index in `networks`.
+        case network(Int)
+    }
+
     /// Parts of the names of fence agents whose device loses power with its node.
     private static let bmcAgents: [String] = ["ipmi", "redfish", "_ilo", "drac", "_imm", "irmc", "_amt"]
 
-    private let core: NodeCore
+    private var core: NodeCore
     private let down: [String: Set<String>]
-    private let networks: [ClusterNetwork]
+    private var networks: [ClusterNetwork]
+    /// The pools that no client needs.
+    private let optional: Set<String>
     private let online: Set<NodeID>
 
     /// `down` names the servers of each listener that could not take clients.
     public init(core: NodeCore, down: [String: Set<String>] = [:], networks: [ClusterNetwork] = []) {
         (self.core, self.down, self.networks) = (core, down, networks)
         online = Set(core.state.configuration.nodes.map(\.id).filter(core.isHeard))
+        let listeners: [Listener] = core.state.configuration.listeners
+        let routing: PoolRouting = PoolRouting(listeners, files: core.state.configuration.ruleFiles ?? [])
+        optional = Set(listeners.filter { routing.isOptional($0, among: listeners) }.map(\.name))
     }
 
     /// The response to `Supposition.checksSurvival`.
@@ -54,44 +65,62 @@ public struct SurvivalCheck {
         return .forecast(forecast)
     }
 
-    /// Runs the scheduler about twice for each node.
+    /// Runs the scheduler about twice for each node, and again for each command that it would advise.
     public var view: SurvivalView {
-        let configuration: ClusterConfiguration = core.state.configuration
-        let nodes: [Node] = configuration.nodes.filter { online.contains($0.id) }
+        let nodes: [Node] = core.state.configuration.nodes.filter { online.contains($0.id) }
+        let trials: RemedyTrials = RemedyTrials(core)
+        func scenario(_ kind: Scenario.Kind, _ subject: String, _ loss: Loss, _ known: ResourceForecast?) -> Scenario {
+            let judge: RemedyTrials.Judge = trials.judge { after($0).gaps(of: loss, nil) { _, _ in true }.ended }
+            let found: ServiceGaps = gaps(of: loss, known, helps: judge)
+            return Scenario(kind, subject, gaps: found.all, note: found.note)
+        }
         var (single, withBMC): ([Scenario], [Scenario]) = ([], [])
         for node in nodes {
             let placement: ResourceForecast = ForecastAnswer(core: core).resources(without: [node.id])
-            single.append(scenario(.node, node.name, SupposedLoss(of: [node.id]), placement))
+            single.append(scenario(.node, node.name, .nodes(SupposedLoss(of: [node.id])), placement))
             let bmcs: [String] = core.state.fencingPlan(for: node.id, at: 0).devices.filter { device in
                 Self.bmcAgents.contains { device.agent.contains($0) }
             }.map(\.name)
             if bmcs.isEmpty { continue }
-            withBMC.append(
-                scenario(.nodeWithBMC, node.name, SupposedLoss(of: [node.id], devices: Set(bmcs)), placement)
-            )
+            let loss: SupposedLoss = SupposedLoss(of: [node.id], devices: Set(bmcs))
+            withBMC.append(scenario(.nodeWithBMC, node.name, .nodes(loss), placement))
         }
+        let cut: [Scenario] = networks.indices.map { scenario(.network, networks[$0].name, .network($0), nil) }
         // Of two nodes, these would repeat the single ones.
         let alone: [Scenario] = nodes.filter { nodes.count > 2 && $0.role.runsResources }.map { node in
-            let lost: Set<NodeID> = online.subtracting([node.id])
-            return scenario(
-                .allButOne,
-                node.name,
-                SupposedLoss(of: lost),
-                ForecastAnswer(core: core).resources(without: lost)
-            )
+            scenario(.allButOne, node.name, .nodes(SupposedLoss(of: online.subtracting([node.id]))), nil)
         }
+        var view: SurvivalView = SurvivalView(scenarios: single + withBMC + cut + alone, notRunning: notRunning)
+        StandbyEvidence(core, without: []).addChecks(to: &view)
+        return view
+    }
+
+    private var notRunning: [String] {
+        let configuration: ClusterConfiguration = core.state.configuration
         let running: Set<ResourceName> = Set(
             core.state.assignments.filter { online.contains($1.node) && !keepsFailing($0, on: $1.node) }.keys
                 .map(UnitName.configured)
         )
-        let stopped: [ResourceName] = configuration.resources.filter { $0.enabled && !running.contains($0.name) }.map(
-            \.name
-        )
-        let unserved: [String] = configuration.listeners.filter { down[$0.name]?.count == $0.servers.count }.map(\.name)
-        return SurvivalView(
-            scenarios: single + withBMC + networks.map(scenario) + alone,
-            notRunning: Array((stopped + unserved).prefix(SurvivalView.Gap.mostServices))
-        )
+        let stopped: [Resource] = configuration.resources.filter { $0.enabled && !running.contains($0.name) }
+        let unserved: [Listener] = configuration.listeners.filter {
+            down[$0.name]?.count == $0.servers.count && !optional.contains($0.name)
+        }
+        return Array((stopped.map(\.name) + unserved.map(\.name)).prefix(SurvivalView.Gap.mostServices))
+    }
+
+    /// The same check after an operator's command.
+    private func after(_ changed: NodeCore) -> SurvivalCheck {
+        var check: SurvivalCheck = self
+        check.core = changed
+        let configuration: ClusterConfiguration = changed.state.configuration
+        guard configuration.properties.heartbeatFallback != core.state.configuration.properties.heartbeatFallback else {
+            return check
+        }
+        // Fallback links appear in the networks of the virtual IPs.
+        for index in networks.indices where configuration.virtualAddresses.contains(where: networks[index].contains) {
+            check.networks[index].peers = online.subtracting([core.id])
+        }
+        return check
     }
 
     private func keepsFailing(_ unit: ResourceName, on node: NodeID) -> Bool {
@@ -101,20 +130,27 @@ public struct SurvivalCheck {
         return core.reports[node]?.resources.first { $0.resource == unit }?.state != .running
     }
 
-    private func scenario(
-        _ kind: Scenario.Kind,
-        _ subject: String,
-        _ loss: SupposedLoss,
-        _ placement: ResourceForecast
-    ) -> Scenario {
-        var gaps: ServiceGaps = ServiceGaps(core, loss: loss, placement: placement)
-        gaps.addResources()
-        gaps.addPools(down: down)
-        return Scenario(kind, subject, gaps: gaps.all, note: gaps.note)
+    /// `known` is the placement without the lost nodes, if it has been computed.
+    private func gaps(of loss: Loss, _ known: ResourceForecast?, helps: @escaping RemedyTrials.Judge) -> ServiceGaps {
+        switch loss {
+        case .network(let index): return gaps(losing: networks[index], helps: helps)
+        case .nodes(let loss):
+            let placement: ResourceForecast = known ?? ForecastAnswer(core: core).resources(without: loss.nodes)
+            var gaps: ServiceGaps = ServiceGaps(
+                core,
+                loss: loss,
+                placement: placement,
+                optional: optional,
+                helps: helps
+            )
+            gaps.addResources()
+            gaps.addPools(down: down)
+            return gaps
+        }
     }
 
     /// A node without another link to the leader is taken to be alone.
-    private func scenario(losing network: ClusterNetwork) -> Scenario {
+    private func gaps(losing network: ClusterNetwork, helps: @escaping RemedyTrials.Judge) -> ServiceGaps {
         let cutOff: Set<NodeID> = network.peers.subtracting(networks.filter { $0 != network }.flatMap(\.peers))
         let devices: [String] = core.state.configuration.fenceDevices.filter {
             ($0.parameters["ip"] ?? $0.parameters["ipaddr"]).flatMap { IPAddress($0) }.map(network.contains) == true
@@ -125,7 +161,9 @@ public struct SurvivalCheck {
         var gaps: ServiceGaps = ServiceGaps(
             core,
             loss: loss(cutOff),
-            placement: ForecastAnswer(core: core).resources(without: cutOff)
+            placement: ForecastAnswer(core: core).resources(without: cutOff),
+            optional: optional,
+            helps: helps
         )
         gaps.addUnreachable(in: network)
         if gaps.outlook.decides {
@@ -137,6 +175,6 @@ public struct SurvivalCheck {
             gaps.addResources(keptElsewhere: others.flatMap(\.leaderlessPlaces.keys))
         }
         if gaps.outlook.decides, core.state.configuration.properties.stonithEnabled { gaps.addPools(down: down) }
-        return Scenario(.network, network.name, gaps: gaps.all, note: gaps.note)
+        return gaps
     }
 }

@@ -169,6 +169,18 @@ enum ListenerCheckOptions {
                 the listener or pool that has the servers. 0 turns this off, and the comparison of its servers too.
                 """
         ),
+        .optional(
+            "critical",
+            \.isCritical,
+            .boolean,
+            default: .text("false for a pool that is idle by design"),
+            level: 6,
+            help: """
+                Whether clients suffer when its servers are down.
+                With `false`, its servers raise no finding and move no virtual IP. By default that applies to pools for
+                ACME challenges, to maintenance pages and to empty pools that only refuse. `haven lb sync` keeps it.
+                """
+        ),
     ]
 
     /// One of the options that share `Listener.serviceCheck`, and so exclude each other.

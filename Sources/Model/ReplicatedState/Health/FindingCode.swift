@@ -60,6 +60,10 @@ extension Finding.Code {
     public static let portUnserved: Self = Self(rawValue: "port-unserved")
     /// The loss of one node would end a service that is meant to fail over.
     public static let noFailover: Self = Self(rawValue: "no-failover")
+    /// A node lacks something that the start of a resource needs.
+    public static let standbyUnprepared: Self = Self(rawValue: "standby-unprepared")
+    /// A node could reach a listener's port, and no longer can.
+    public static let portUnreachable: Self = Self(rawValue: "port-unreachable")
     /// Every server that gets clients has failed its latest check, but is not down yet.
     public static let checksFailing: Self = Self(rawValue: "checks-failing")
     /// Some servers on online nodes, or outside the cluster, are down.
@@ -155,6 +159,8 @@ extension Finding.Code {
         .serverFailing: (.listener, "see haven lb why NAME"),
         .portUnserved: (.node, "check the service behind NAME"),
         .noFailover: (.node, "see haven failover check"),
+        .standbyUnprepared: (.node, "provide what is missing, then run haven failover check"),
+        .portUnreachable: (.listener, "check the firewall of the node that serves NAME"),
         .checksFailing: (.listener, "see haven lb status NAME"),
         .serversDown: (.listener, "see haven lb status NAME"),
         .nodeNotReady: (.node, "see haven lb status --node NAME"),

@@ -11,6 +11,8 @@ public struct HealthReport: Hashable, Codable, Sendable {
     public var boundAddresses: [IPAddress] = []
     /// What it could serve.
     public var readiness: NodeReadiness = NodeReadiness()
+    /// Nil if nothing is in doubt, and below protocol level 6.
+    public var takeover: TakeoverChecks?
 
     /// Nothing is known yet.
     public init() {}

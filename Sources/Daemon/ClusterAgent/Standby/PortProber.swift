@@ -1,0 +1,80 @@
+import ClusterModel
+import Consensus
+import LinuxIO
+import LoadBalancerModel
+import Netlink
+import NodeCore
+import Primitives
+import ReplicatedState
+import RequestCore
+import Supervision
+import Synchronization
+
+/// Probes the listeners' ports on the virtual IPs of other nodes, one port in each interval.
+final class PortProber {
+    private final class Results: Sendable {
+        let newest: Mutex<(target: PortReach.Target, isAnswered: Bool)?> = Mutex(nil)
+    }
+
+    private static let interval: Duration = .seconds(2)
+    private static let timeout: Duration = .seconds(1)
+    /// How many nodes probe each address, so that the load does not grow with the cluster.
+    private static let probers: Int = 2
+
+    private(set) var reach: PortReach = PortReach()
+    private let results: Results = Results()
+    private lazy var worker: JobWorker? = try? JobWorker(name: "port-probes", isBackground: true)
+    private var nextProbe: Instant = .zero
+
+    func advance(_ core: NodeCore, now: Instant) {
+        if let (target, isAnswered) = results.newest.withLock({ $0.take() }) {
+            reach.take(isAnswered: isAnswered, by: target)
+        }
+        guard now >= nextProbe, core.state.protocolLevel >= TakeoverChecks.protocolLevel else { return }
+        nextProbe = now + Self.interval
+        guard let target: PortReach.Target = reach.next(of: Self.targets(core)) else { return }
+        _ = worker?.offer { [results] in
+            // A probe that this node cannot send says nothing about the port.
+            guard let isAnswered = try? HandshakeProbe.isAnswered(by: target.endpoint, within: Self.timeout) else {
+                return
+            }
+            results.newest.withLock { $0 = (target, isAnswered) }
+        }
+    }
+
+    private static func targets(_ core: NodeCore) -> [(PortReach.Target, PortReach.Holder?)] {
+        let configuration: ClusterConfiguration = core.state.configuration
+        let addresses: [(name: ResourceName, address: IPAddress, holder: PortReach.Holder?)] =
+            configuration.resources.compactMap { resource in
+                resource.heldAddress.map { (resource.name, $0, holder(of: resource, core)) }
+            }
+        return configuration.listeners.flatMap { listener in
+            listener.binds.compactMap { bind in
+                guard let entry = addresses.first(where: { bind.accepts($0.address) }) else { return nil }
+                let target: PortReach.Target = PortReach.Target(
+                    listener: listener.name,
+                    endpoint: Endpoint(address: entry.address, port: bind.port),
+                    address: entry.name,
+                    refresh: core.state.probes?.request(for: entry.name) ?? 0
+                )
+                return (target, entry.holder)
+            }
+        }
+    }
+
+    /// Nil unless this node is to probe the address, and has no known fault of its own network.
+    private static func holder(of address: Resource, _ core: NodeCore) -> PortReach.Holder? {
+        let (configuration, own): (ClusterConfiguration, NodeReport?) = (
+            core.state.configuration, core.reports[core.id]
+        )
+        guard address.enabled, core.consensus.isQuorate, let given: Assignment = core.state.assignments[address.name],
+            core.isHeard(given.node), configuration.isManaged(address.name, on: given.node),
+            own?.obstacles?[address.name] == nil, own?.health?.readiness.networks?.failed.contains(address.name) != true
+        else { return nil }
+        let others: [Node] = configuration.nodes.filter {
+            $0.id != given.node && $0.role.runsResources && core.isHeard($0.id)
+        }
+        guard others.prefix(probers).contains(where: { $0.id == core.id }) else { return nil }
+        return PortReach.Holder(name: core.nodeName(given.node), epoch: given.epoch)
+    }
+}

@@ -1,0 +1,55 @@
+import OCF
+import Testing
+
+@Suite
+struct StartLackTests {
+    private static let validations: [(Int32, String?, StartLack.Source?)] = [
+        (0, "a warning", nil), (3, nil, nil), (1, nil, .unknown), (6, "cannot bind", .anyResource),
+        (5, "We are not serving [192.0.2.1], hence can not make it a preferred source address", .anyResource),
+        (5, "Config /srv/my.cnf doesn't exist", .storage),
+        (5, "Setup problem: couldn't find command: docker", StartLack.Source.none),
+        (5, "Setup problem: couldn't find command: /srv/bin/app", .storage),
+    ]
+
+    @Test(arguments: validations)
+    func `The code and the reason of a validation say what could still help`(
+        code: Int32,
+        reason: String?,
+        source: StartLack.Source?
+    ) {
+        #expect(StartLack(validation: OCFExitCode(rawValue: code), reason: reason) { _ in .storage }?.source == source)
+    }
+
+    @Test
+    func `A unit needs its programs and its user, unless it brings them along`() {
+        let output = """
+            ExecStart={ path=/opt/my app ; argv[]=/opt/my app -x ; ignore_errors=no ; pid=0 }
+            ExecStart={ path=/bin/optional ; argv[]=/bin/optional ; ignore_errors=yes ; pid=0 }
+            ExecStart={ path=sleep ; argv[]=sleep 1 ; ignore_errors=no ; pid=0 }
+            User=app
+            RootDirectory=
+            LoadState=loaded
+
+            """
+        let needs = UnitNeeds(parsing: output)
+        #expect(needs.programs == ["/opt/my app"] && needs.user == "app" && needs.loadState == "loaded")
+        #expect(UnitNeeds(parsing: output + "DynamicUser=yes").user == nil)
+        #expect(UnitNeeds(parsing: output + "RootImage=/image").programs.isEmpty)
+    }
+
+    @Test(
+        arguments: [
+            (
+                "nginx: [emerg] unknown directive\nnginx: configuration test failed\n",
+                "nginx: [emerg] unknown directive"
+            ),
+            ("ERROR: old\nERROR:\u{1B}\tnew\nbye\n", "ERROR: new"), ("listening\n", nil),
+            ("FATAL: pg://app:hunter2@db/x?token=abc refused", "FATAL: pg://***@db/x?token=*** refused"),
+            ("error: bad password: hunter2 DB_PASS=x", "error: bad password: *** DB_PASS=***"),
+            ("error " + String(repeating: "x", count: 200), "error " + String(repeating: "x", count: 141) + "..."),
+        ] as [(String, String?)]
+    )
+    func `A unit's log is quoted by its last telling line`(log: String, quote: String?) {
+        #expect(UnitLog.lastError(in: log) == quote)
+    }
+}
