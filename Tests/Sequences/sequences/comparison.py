@@ -28,6 +28,8 @@ class Step:
     pcs_placement: Placement = frozenset()
     haven_placement: Placement = frozenset()
     is_tie: bool = False
+    # Whether it is a tie only once the resources that move have stopped.
+    is_tie_after_stops: bool = False
 
     @property
     def subject(self) -> str | None:
@@ -81,6 +83,13 @@ def _compare_placement(step: Step, configuration: str, current: Placement, actua
     expected: list[Placement] = pacemaker.placements(configuration, current, directory)
     step.haven_placement = actual
     step.pcs_placement = actual if actual in expected else expected[-1]
-    step.is_tie = actual not in expected and any(
-        actual in pacemaker.placements(configuration, current, directory, actual, bonus) for bonus in BONUSES
-    )
+    if actual in expected:
+        return
+
+    def is_tie(start: Placement) -> bool:
+        return any(actual in pacemaker.placements(configuration, start, directory, actual, bonus) for bonus in BONUSES)
+
+    step.is_tie = is_tie(current)
+    # Only resources that both sides move may have lost their stickiness.
+    moved: Placement = current - actual - step.pcs_placement
+    step.is_tie_after_stops = not step.is_tie and bool(moved) and is_tie(current - moved)

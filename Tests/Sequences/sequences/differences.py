@@ -111,12 +111,55 @@ def _leaves_clone(step: Step) -> bool:
 
 def _has_other_primary(step: Step) -> bool:
     """Whether a resource differs whose dependent has another primary too."""
-    differing: set[str] = {step.after.group_of(name) or name for name, _, _ in step.pcs_placement ^ step.haven_placement}
     pairs: set[tuple[str, str]] = _colocated_pairs(step.after)
     return any(
-        primary in differing and other == dependent and second != primary
+        primary in _differing(step) and other == dependent and second != primary
         for dependent, primary in pairs
         for other, second in pairs
+    )
+
+
+def _clears_clone(step: Step) -> bool:
+    words: list[str] = step.command.split()
+    return (
+        words[:2] == ["resource", "clear"]
+        and step.before.clone_of(words[2]) is not None
+        and not step.only_haven
+        and _are_bans(step.only_pcs)
+    )
+
+
+def _differing(step: Step) -> set[str]:
+    """The resources whose placement differs; a group stands for its members."""
+    return {step.after.group_of(name) or name for name, _, _ in step.pcs_placement ^ step.haven_placement}
+
+
+def _has_disabled_dependent(step: Step) -> bool:
+    return any(
+        primary in _differing(step) and ("disabled", step.after.members(dependent)[0]) in step.after.settings
+        for dependent, primary in _colocated_pairs(step.after)
+    )
+
+
+def _avoids_clone(step: Step) -> bool:
+    pairs: list[list[str]] = [
+        _subjects(fact, step.after)
+        for fact in step.after.constraints.values()
+        if fact[0] == "colocation" and -INFINITY < int(fact[-1]) < 0
+    ]
+    return any(
+        (step.after.group_of(dependent) or dependent) in _differing(step) and step.after.clone_of(primary)
+        for dependent, primary in pairs
+    )
+
+
+def _follows_stopped_clone(step: Step) -> bool:
+    running: set[str] = {name for name, _, _ in step.haven_placement}
+    orders: list[list[str]] = [
+        _subjects(fact, step.after) for fact in step.after.constraints.values() if fact[0] == "order"
+    ]
+    return step.haven_placement < step.pcs_placement and any(
+        step.after.clone_of(first) and running.isdisjoint({first, then}) for first, then in orders
     )
 
 
@@ -130,6 +173,9 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "second constraint for a pair": _haven_refuses("already exists for these two"),
         "clone of a clone": _pcs_refuses("is already a clone resource"),
         "cloned resource by name": _pcs_refuses("you should use the clone id"),
+        "order within a group": _pcs_refuses("for resources in the same group"),
+        "last member moved": _pcs_refuses("as it would leave group"),
+        "order removed by a member": _pcs_refuses("No matching resources found in ordering list"),
         "member added again": _pcs_refuses("already present in group"),
     },
     "configuration": {
@@ -139,10 +185,15 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "optional order against a colocation": _drops_optional_order,
         "location on a banned node": _keeps_ban,
         "clear by the first member": _clears_group,
+        "clear of a clone": _clears_clone,
         "constraint with its own group": _pins_order,
     },
     "placement": {
         "equal scores": lambda step: step.is_tie,
+        "equal scores after stops": lambda step: step.is_tie_after_stops,
+        "disabled dependent": _has_disabled_dependent,
+        "anti-colocation with a clone": _avoids_clone,
+        "order after a stopped clone": _follows_stopped_clone,
         "leaving a clone": _leaves_clone,
         "several primaries": _has_other_primary,
         "colocation cycle": _has_colocation_cycle,
