@@ -248,12 +248,20 @@ targets += group(
                 "ReplicatedState", "Timing",
             ]
         ),
+        // What a node could serve, from its checks, probes and proxy.
+        pure(
+            "Readiness",
+            [
+                "Balancing", "ClusterModel", "FaultInjection", "LoadBalancerModel", "Placement", "Primitives",
+                "ReplicatedState",
+            ]
+        ),
         // One node's cores wired together: the value that both the agent and the simulator run.
         pure(
             "NodeCore",
             [
                 "ClusterModel", "ConfigurationSchema", "Consensus", "FaultInjection", "LoadBalancerModel", "Placement",
-                "Primitives", "Recovery", "ReplicatedState", "Timing",
+                "Primitives", "Recovery", "ReplicatedState", "Timing", "Readiness",
             ]
         ),
         // The cluster-wide event timeline: merging, bounds, exchange and failover summaries.
@@ -290,6 +298,13 @@ targets += group(
             ],
             exclude: ["Golden"]
         ),
+        tests(
+            "ReadinessTests",
+            [
+                "Balancing", "ClusterModel", "LoadBalancerModel", "Placement", "Primitives", "Readiness",
+                "ReplicatedState",
+            ]
+        ),
         tests("TimelineTests", ["Primitives", "Timeline"]),
         tests("ArbiterTests", ["Arbiter", "Bytes", "Primitives"]),
         tests("AlertingTests", ["Alerting", "ClusterModel", "LoadBalancerModel", "Primitives", "Timeline"]),
@@ -313,7 +328,7 @@ targets += group(
             "ResourceRunner",
             [
                 "CLinux", "ClusterModel", "ConfigurationSchema", "LinuxIO", "Netlink", "OCF", "OCFOperations",
-                "Primitives", "ProbeEvidence", "Processes", "Recovery", "Supervision", "Timing",
+                "Primitives", "ProbeEvidence", "Processes", "Recovery", "Supervision", "Timing", "Readiness",
             ]
         ),
         // Releases what a lease covered when the agent cannot.
@@ -329,7 +344,7 @@ targets += group(
             "ResourceRunnerTests",
             [
                 "CLinux", "ClusterModel", "ConfigurationSchema", "LinuxIO", "Netlink", "OCF", "Primitives", "Processes",
-                "Recovery", "ReplicatedState", "ResourceRunner", "Supervision", "TestSupport",
+                "Recovery", "ReplicatedState", "ResourceRunner", "Supervision", "TestSupport", "Readiness",
             ]
         ),
         tests(
@@ -478,7 +493,7 @@ targets += group(
                 "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
                 "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
                 "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", "RequestCore", "OCFOperations",
-                "ProbeEvidence", "ProgramLog", logging,
+                "ProbeEvidence", "ProgramLog", logging, "Readiness",
             ]
         ),
         tests("RequestCoreTests", ["Primitives", "RequestCore"]),
@@ -498,7 +513,7 @@ targets += group(
                 "OCF", "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState",
                 "ResourceRunner", "RuleLanguage", "RuntimeAPI", "Statistics", "Store", "TestSupport", "Timeline",
                 "TransportCore", "Alerting", "Supervision", "NodeChecks", "RequestCore", "ClusterConfig",
-                "ConfigurationSchema", logging,
+                "ConfigurationSchema", logging, "Readiness",
             ]
         ),
     ]
@@ -584,7 +599,7 @@ targets += group(
             [
                 "AdminAPI", "Bytes", "ClusterModel", "Consensus", "LoadBalancerModel", "NodeCore", "OCF",
                 "OCFOperations", "Primitives", "ProbeEvidence", "Recovery", "ReplicatedState", "RequestCore",
-                "TransportCore", "Timing",
+                "TransportCore", "Timing", "Balancing", "NodeChecks", "Placement", "Readiness",
             ]
         ),
         program("simulate", ["FaultInjection", "Simulation", argumentParser]),

@@ -42,7 +42,7 @@ public struct CheckTracker: Sendable {
             case (.passed, false), (.failed, true): .passing
             case (.passed, true): .failed("succeeded, with reverse set")
             case (.failed(let reason), false), (.notRun(let reason), _): .failed(reason)
-            case (.resigned, _): .resigned
+            case (.resigned, _): .failed("the script tried to stop keepalived", hasResigned: true)
             }
         let hasFailed: Bool = if case .failed = settled { true } else { false }
         guard (seen == .passing) == hasFailed, result != .resigned else {

@@ -58,16 +58,16 @@ extension Condition.Term {
 extension Criterion {
     fileprivate var matchesExceptionally: Bool {
         switch expression.fetch {
-        case .boolean(false): true
+        case .boolean(false): expression.converters.isEmpty
         case .usableServers:
             patterns.allSatisfy { if case .range(let range) = $0 { range.upperBound < 1 } else { false } }
-                && !patterns.isEmpty
+                && !patterns.isEmpty && expression.converters.isEmpty
         default: files.isEmpty && !patterns.isEmpty && patterns.allSatisfy(\.isChallenge)
         }
     }
 
     fileprivate var failsExceptionally: Bool {
-        guard case .usableServers = expression.fetch else { return false }
+        guard case .usableServers = expression.fetch, expression.converters.isEmpty else { return false }
         return patterns.contains {
             if case .range(let range) = $0 { range.contains(1) && range.upperBound == .max } else { false }
         }
@@ -76,5 +76,8 @@ extension Criterion {
 
 extension MatchPattern {
     /// Whether it names the path of ACME's HTTP challenge (RFC 8555, section 8.3).
-    var isChallenge: Bool { if case .text(let text) = self { text.contains("acme-challenge") } else { false } }
+    var isChallenge: Bool {
+        guard case .text(let text) = self, !text.contains("|") else { return false }
+        return text == "acme-challenge" || text.contains("/acme-challenge") || text.hasPrefix("acme-challenge/")
+    }
 }

@@ -58,4 +58,23 @@ extension Resource {
     public var virtualAddress: IPAddress? {
         if case .virtualIP(let virtual) = kind { virtual.address } else { nil }
     }
+
+    /// The address of a virtual IP, also of one that the distribution's agent runs.
+    public var heldAddress: IPAddress? {
+        switch kind {
+        case .virtualIP(let specification): specification.address
+        case .ocf(let agent) where agent.provider == "heartbeat" && ["IPaddr", "IPaddr2"].contains(agent.type):
+            // In another network namespace the same address is a different one.
+            (agent.parameters["network_namespace"] ?? "").isEmpty
+                ? agent.parameters["ip"].flatMap { IPAddress($0) } : nil
+        case .ocf, .process, .systemd: nil
+        }
+    }
+}
+
+extension Endpoint {
+    /// Whether a bind to this endpoint gets the clients of an address.
+    public func accepts(_ other: IPAddress) -> Bool {
+        address == other || address.family == other.family && address.isUnspecified
+    }
 }

@@ -5,6 +5,7 @@ extension NodeReport {
         var report: NodeReport = self
         report.silentAddresses = nil
         report.health?.takeover = nil
+        report.health?.holds = nil
         guard level < 5 else { return report }
         report.devices?.systemUUID = nil
         guard level < 4 else { return report }

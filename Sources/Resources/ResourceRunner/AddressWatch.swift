@@ -2,6 +2,7 @@ internal import ClusterModel
 internal import LinuxIO
 internal import Netlink
 internal import Primitives
+internal import Readiness
 internal import Supervision
 
 /// Follows netlink events: reports obstacles and the node's own addresses, and keeps held addresses in order.

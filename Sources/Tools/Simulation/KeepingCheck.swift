@@ -86,11 +86,7 @@ struct KeepingCheck {
         guard others.count == 1, state.configuration.fenceDevices.allSatisfy({ $0.longestDelay == nil }) else { return }
         let start: TrueTime = simulator.now
         // Only safety allows for clocks that are 10% off, which would use up the margin of the slowest BMCs.
-        for (index, host) in simulator.hosts.enumerated() {
-            host.clock.setRate(0, at: start)
-            host.wakeAt = nil
-            simulator.armWake(index)
-        }
+        simulator.correctClocks()
         simulator.partition([[holder.id], others.map(\.id)])
         try simulator.run(for: Self.observation * 2)
         guard (others + [holder]).allSatisfy({ !$0.isPowered || $0.poweredOnAt > start }) else { return }

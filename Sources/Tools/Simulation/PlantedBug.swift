@@ -1,6 +1,7 @@
 import Consensus
 import NodeCore
 import OCF
+import Readiness
 
 /// A mistake that is built into the cores, with the number of runs within which the simulation must notice it.
 public struct PlantedBug: Sendable {
@@ -17,6 +18,7 @@ public struct PlantedBug: Sendable {
         case consensus(@Sendable (inout PlantedFaults) -> Void)
         case recovery(@Sendable (inout NodeFaults) -> Void)
         case agents(@Sendable (inout RunEvidence.Faults) -> Void)
+        case readiness(@Sendable (inout ReadinessCore.PlantedFaults) -> Void)
         case transport(TransportTrial.Mistake)
     }
 
@@ -30,6 +32,8 @@ public struct PlantedBug: Sendable {
         case transport
         /// Whole nodes.
         case cluster(nodes: [Int], TrialMode)
+        /// One fault of the service in a small cluster.
+        case readiness(ReadinessCheck)
         /// A story of consensus that chance tells too seldom.
         case story(@Sendable (SimulationOptions, UInt64) throws(SimulationFailure) -> Void)
         /// A story of whole nodes that chance tells too seldom.
@@ -80,6 +84,7 @@ public struct PlantedBug: Sendable {
                 let nodes = sizes[Int(seed) % sizes.count]
                 var simulator = Simulator<QuorumRecorder>(options: options(nodes, mistake), seed: seed)
                 _ = try QuorumFaultPlan().run(&simulator)
+            case .readiness(let check): try check.run(seed: seed, mistake: mistake)
             case .story(let tell): try tell(options(3, mistake), seed)
             case .clusterStory(let nodes, let fencing, let tell):
                 var options = ClusterOptions(ClusterOptions.example(nodes: nodes, fencing: fencing))
@@ -114,6 +119,7 @@ extension ClusterOptions {
         case .consensus(let plant): plant(&machines.faults)
         case .recovery(let plant): plant(&faults)
         case .agents(let plant): plant(&agentFaults)
+        case .readiness(let plant): plant(&readinessFaults)
         case .transport, nil: break
         }
     }

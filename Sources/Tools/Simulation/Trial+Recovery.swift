@@ -9,6 +9,8 @@ import ReplicatedState
 extension Trial {
     /// How long it may take: the longest pause between two attempts at a fence or a start, a few times over.
     private static let bound = Duration.seconds(240)
+    /// How long a node that has failed repeatedly counts as recovering.
+    private static let longestHold: Duration = .seconds(300)
     /// How long operators look at a cluster that nobody leads before they ask whether anybody ever can.
     private static let operatorPatience = Duration.seconds(30)
     /// How long the cluster is then watched for starts, stops and changes of leader that nothing asks for (L4).
@@ -30,6 +32,10 @@ extension Trial {
         try waitUntilAllRuns(without: [], "L3", &simulator)
         try simulator.expectIdleRates()
         try checkManualActions(&simulator)
+        if let check: ReadinessCheck = ReadinessCheck(simulator) {
+            try check.run(&simulator)
+            try waitUntilAllRuns(without: [], "L3", &simulator)
+        }
         guard let powerCut: PowerCutCheck = PowerCutCheck(simulator) else {
             try KeepingCheck(simulator)?.run(&simulator)
             return
@@ -86,6 +92,10 @@ extension Trial {
             }
             try simulator.run(for: .milliseconds(100))
         }
+        if !isRepeated, simulator.unfinished(without: away) != nil, simulator.hasHolds {
+            try simulator.run(for: Self.longestHold - Self.bound)
+            return try waitUntilAllRuns(without: away, rule, &simulator, isRepeated: true)
+        }
         if let unfinished = simulator.unfinished(without: away) {
             let names = simulator.members.filter { !away.contains($0) }.map(\.description).joined(separator: ", ")
             throw simulator.failure("\(rule): \(bound) after faults ended for \(names): \(unfinished)")
@@ -128,6 +138,10 @@ extension ClusterSimulator {
     /// ends is their own affair.
     fileprivate func moves(without away: Set<NodeID>) -> Int {
         hosts.lazy.filter { !away.contains($0.id) }.map(\.moves).reduce(0, +)
+    }
+
+    fileprivate var hasHolds: Bool {
+        hosts.contains { $0.agent?.core.reports[$0.id]?.health?.holds?.contains { $0.cause == .recentFailure } == true }
     }
 
     /// Guards act without an event: those of agents that are paused, or are gone for good, are asked for here.

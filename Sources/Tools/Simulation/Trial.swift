@@ -104,6 +104,8 @@ public struct Trial: Sendable {
         options.drawAgents(seed: seed, isMixed: isMixed)
         options.drawBMCOutage(seed: seed)
         options.drawKeeping(seed: seed, isMixed: isMixed)
+        options.reportsReadiness = true
+        if !options.configuration.listeners.isEmpty { options.drawChecks(of: KeepingCheck.address, seed: seed) }
         options.hardware = SimulatedHardware(seed: seed)
         self.options = options
         // A half that counts a lie as proof of death decides beside the other (docs/internals/safety.md,

@@ -13,6 +13,7 @@ import RequestCore
 import Testing
 
 @testable import ClusterAgent
+@testable import Readiness
 
 /// No accepted configuration, attribute or agent output may trap a core; a trap ends the test process.
 @Suite

@@ -1,5 +1,6 @@
 import Bytes
 import Primitives
+import Readiness
 import Testing
 
 @testable import ClusterAgent
@@ -36,7 +37,8 @@ struct ReachabilityTests {
         }
 
         private mutating func step(_ node: Int) {
-            var input = ReachabilityCore.Input(neighbours: node == 0 && hasClient ? [ip(99)] : [])
+            var input = ReachabilityCore.Input()
+            input.neighbours = node == 0 && hasClient ? [ip(99)] : []
             for address in virtual {
                 input.holders[address] = node != holder ? .peer(NodeID(.init(holder))) : isStarted ? .this : .absent
             }

@@ -1,5 +1,6 @@
 import Netlink
 import Primitives
+import Readiness
 import Testing
 
 @testable import ResourceRunner

@@ -6,18 +6,23 @@ import Testing
 
 @Suite
 struct ReadinessFailoverTests {
+    /// The seconds in which the probes find that a holder is cut off.
+    private static let probeTime = 3.0
+
     @Test(arguments: [false, true])
     func `An address goes once to the node that serves most, without waiting for a drain`(onLeader: Bool) throws {
         var site = try Site(onLeader: onLeader) {
             $0.reportsReadiness = true
             $0.addListener(serving: ["app"])
+            $0.addCheckedListener("a")
         }
         site.cluster.stallDrains(on: site.holder)
-        site.cluster.breakListeners(["a"], on: site.others[0], for: .seconds(5))
-        try site.run(1)
+        site.cluster.impair(site.others[0], by: .servers, for: .seconds(14))
+        try site.run(10)
         #expect(site.stopped.isEmpty)
-        site.cluster.breakListeners(["a", "b"], on: site.holder, for: .seconds(4))
-        #expect(try site.takeover(of: "vip") < 0.5)
+        site.cluster.impair(site.holder, by: .proxy, for: .seconds(4))
+        // The proxy gets 0.8 s to restart.
+        #expect(try site.takeover(of: "vip") < 0.8 + 0.5)
         try site.run(10)
         #expect(site.cluster.places(of: "vip") == [site.others[1]] && site.cluster.unfinished == nil)
     }
@@ -56,10 +61,10 @@ struct ReadinessFailoverTests {
     }
 
     @Test
-    func `An address leaves a node without an uplink at once`() throws {
+    func `An address leaves a node without an uplink once its probes show that`() throws {
         var site = try Site { $0.reportsReadiness = true }
-        site.cluster.cutUplink(of: site.holder, for: .seconds(20))
-        #expect(try site.takeover(of: "vip") < 1)
+        site.cluster.impair(site.holder, by: .uplink, for: .seconds(20))
+        #expect(try site.takeover(of: "vip") < Self.probeTime + 1)
     }
 
     /// Every instance has the same promotion score, which is one less than `preference`.
@@ -95,25 +100,23 @@ struct ReadinessFailoverTests {
         try #require(site.cluster.places(of: "db:promoted") == [site.holder])
         // Each fault gets the whole delay.
         for _ in 0..<2 {
-            site.cluster.cutUplink(of: site.holder, for: .seconds(50))
+            site.cluster.impair(site.holder, by: .uplink, for: .seconds(50))
             try site.run(55)
         }
         #expect(site.stopped.isEmpty && site.cluster.places(of: "db:promoted") == [site.holder])
-        site.cluster.cutUplink(of: site.holder, for: .seconds(100))
+        site.cluster.impair(site.holder, by: .uplink, for: .seconds(100))
         try site.run(55)
         let rest = try site.takeover(of: "vip")
-        #expect(rest > 4 && rest < 7)
+        #expect(rest > 4 && rest < Self.probeTime + 7)
         try site.run(2)
         #expect(site.cluster.places(of: "db:promoted") == site.cluster.places(of: "vip"))
     }
 
-    @Test
-    func `A fault of all nodes stops nothing`() throws {
-        var site = try Site { $0.reportsReadiness = true }
-        for node in site.others + [site.holder] {
-            site.cluster.breakListeners(["a"], on: node, for: .seconds(60))
-            try site.run(1)
-        }
-        #expect(site.stopped.isEmpty)
+    @Test(arguments: ServiceFault.allCases, [true, false])
+    func `A shared fault moves nothing, and a local one moves the address once`(
+        fault: ServiceFault,
+        isShared: Bool
+    ) throws {
+        for seed: UInt64 in 1...2 { try ReadinessCheck(fault, isShared: isShared).run(seed: seed) }
     }
 }

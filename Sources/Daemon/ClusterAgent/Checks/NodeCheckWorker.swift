@@ -187,7 +187,7 @@ private final class PeriodicCheck {
         }
         guard tracker.state != before else { return }
         switch tracker.state {
-        case .failed(let reason):
+        case .failed(let reason, _):
             if !exchange(&hasLoggedFailure, with: true) { log.warning("\(check.label) fails: \(reason)") }
         case .passing: if exchange(&hasLoggedFailure, with: false) { log.notice("\(check.label) passes again") }
         case .uncertain: break

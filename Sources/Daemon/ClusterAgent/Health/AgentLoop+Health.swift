@@ -1,29 +1,27 @@
 import AdminAPI
 import ClusterModel
-import Consensus
 import LinuxIO
 import LoadBalancerModel
+import Netlink
 import NodeCore
 import Primitives
 import ProxyControl
+import Readiness
 import ReplicatedState
 import RequestCore
 
 /// What this node last reported about its health, and from which inputs.
 struct HealthSampler {
-    /// How often findings are collected; a change of the proxy or of a check is reported sooner.
-    fileprivate static let interval: Duration = .seconds(1)
     fileprivate static let shortestInterval: Duration = .milliseconds(50)
+    /// How often the workers and the firewall are sampled.
+    fileprivate static let hostInterval: Duration = .milliseconds(250)
 
     let survival: SurvivalWatch = SurvivalWatch()
-    fileprivate var tracker: ReadinessTracker = ReadinessTracker()
-    fileprivate var localPools: LocalPoolWatch = LocalPoolWatch()
-    fileprivate var conditions: LocalConditions = LocalConditions()
-    fileprivate var proxy: ProxyCondition = .unknown
-    /// `proxy` without the faults from which no client suffers.
-    fileprivate var served: ProxyCondition = .unknown
-    fileprivate var checks: [String: NodeCheckState] = [:]
-    fileprivate var isIsolated: Bool = false
+    fileprivate let firewall: FirewallProbe = FirewallProbe()
+    fileprivate var workers: WorkerWatch = WorkerWatch()
+    fileprivate var readiness: ReadinessCore = ReadinessCore()
+    fileprivate var observed: ReadinessCore.Observations = ReadinessCore.Observations()
+    fileprivate var nextHostSample: Instant = .zero
     fileprivate var report: HealthReport?
     fileprivate var nextPoll: Instant = .zero
     fileprivate var nextReport: Instant = .zero
@@ -45,60 +43,55 @@ extension AgentLoop {
                 )
             }
         }
-        let (condition, checks): (ProxyCondition, [String: NodeCheckState]) =
-            health.conditions.read(proxy, nodeChecks, core: core, now: now)
-        let nodes: [Node] = core.state.configuration.nodes
-        let isIsolated: Bool =
-            !core.consensus.isQuorate && nodes.count(where: { core.isHeard($0.id) }) * 2 <= nodes.count
-        if isIsolated { health.tracker.noteIsolation(now: now) }
-        health.tracker.noteObstacles(of: (core.reports[core.id]?.obstacles ?? [:]).keys, now: now)
-        // The first report after a return must already show it.
-        if exchange(&health.isIsolated, with: isIsolated) != isIsolated { health.nextReport = now }
-        if addresses.reachability.advance(core, now: now) { health.nextReport = now }
-        if standby.advance(core, now: now) { health.nextReport = now }
-        guard now >= health.nextReport || condition != health.proxy || checks != health.checks else { return }
-        (health.proxy, health.checks, health.nextReport) = (condition, checks, now + HealthSampler.interval)
+        addresses.reachability.advance(core, now: now)
+        var seen: ReadinessCore.Observations = observe(now: now)
+        guard standby.advance(core, now: now) || now >= health.nextReport || seen != health.observed else { return }
+        (health.observed, health.nextReport) = (seen, now + ReadinessCore.interval)
         hostWatch.refresh(
             isWitness ? [] : core.state.configuration.listeners,
             node: core.nodeName(core.id),
             state: core.isKeepingUp(now: now) ? core.state : nil
         )
-        // An older holder still reports the optional pools, and would lose its address to a node that does not.
         let isUpgraded: Bool = core.state.protocolLevel >= TakeoverChecks.protocolLevel
-        health.served = isUpgraded ? standby.excuse(condition.withoutOptionalPools(proxy.planned), now: now) : condition
-        reportHealth(health.served, checks: checks, now: now)
+        if isUpgraded { seen.proxy = standby.excuse(seen.proxy, now: now) }
+        var report: HealthReport = health.readiness.report(
+            seen,
+            listeners: proxy.planned.map { ($0.listener, $0.reach, $0.isOptional == true) },
+            state: core.state,
+            on: core.id,
+            now: now,
+            wallClock: Clock.wallMilliseconds()
+        )
+        (report.findings, report.takeover) = (localFindings, isUpgraded ? standby.report : nil)
+        report.boundAddresses = addresses.present(among: core.state.unlistedBindAddresses)
+        if exchange(&health.report, with: report) != report { feed(.health(report)) }
         standby.reported(now: now)
         storage.handover.observe(core.servingFaults, now: now)
     }
 
-    private func reportHealth(_ condition: ProxyCondition, checks: [String: NodeCheckState], now: Instant) {
-        var report: HealthReport = HealthReport()
-        report.findings = localFindings
-        report.takeover = core.state.protocolLevel >= TakeoverChecks.protocolLevel ? standby.report : nil
-        report.boundAddresses = addresses.present(among: core.state.unlistedBindAddresses)
-        let (state, node): (ClusterState, NodeID) = (core.state, core.id)
-        health.tracker.noteChecks(checks, in: state.configuration) { state.assignments[$0]?.node == node }
-        report.readiness = health.tracker.readiness(
-            condition,
-            checks: checks,
-            planned: proxy.planned,
-            resources: core.state.configuration.resources,
-            now: now
-        )
-        report.readiness.networks =
-            addresses.reachability.faults(isFirewallReloading: health.conditions.reload.isInGrace(now: now), now: now)
-        report.readiness.isStalled = health.conditions.isStalled
-        report.readiness.localPools =
-            health.localPools.report(condition, planned: proxy.planned, state: core.state, on: core.id, now: now)
-        if exchange(&health.report, with: report) != report { feed(.health(report)) }
+    private func observe(now: Instant) -> ReadinessCore.Observations {
+        var seen: ReadinessCore.Observations = core.observations
+        (seen.isStalled, seen.isFirewallReloading) = (health.observed.isStalled, health.observed.isFirewallReloading)
+        if now >= health.nextHostSample {
+            health.nextHostSample = now + HealthSampler.hostInterval
+            health.workers.sample(now: now)
+            seen.isStalled = health.workers.isImpaired
+            // Without nf_tables, each query would wait for the kernel's attempt to load it.
+            seen.isFirewallReloading = core.retainsAddresses && health.firewall.isReloading()
+        }
+        seen.proxy =
+            health.workers.isStalled(proxy.activity)
+            ? .down("haven-proxy is not supervised") : proxy.condition(now: now)
+        (seen.checks, seen.networks) = (nodeChecks.states, addresses.reachability.verdicts)
+        return seen
     }
 
     /// The current faults that only this node can see, the worst first.
     var localFindings: [Finding] {
         let (configuration, name): (ClusterConfiguration, NodeName) = (core.state.configuration, core.nodeName(core.id))
         var own: [Finding] = safeMode.policy.findings(isLeading: core.isLeading, now: Clock.monotonic()) + directOutages
-        own += health.conditions.workers.findings + resources.warnings.map { Finding(.leaseUnenforced, $0) }
-        for case (let check, .failed(let reason)) in health.checks.sorted(by: { $0.key < $1.key })
+        own += health.workers.findings + resources.warnings.map { Finding(.leaseUnenforced, $0) }
+        for case (let check, .failed(let reason, _)) in health.readiness.seen.checks.sorted(by: { $0.key < $1.key })
         where configuration.node(core.id)?.standby != true && !isWitness {
             own.append(Finding(.nodeCheckFailing, subject: check, "node check \(check) fails", cause: reason))
         }
@@ -124,7 +117,7 @@ extension AgentLoop {
     /// The outages that no failover ends: on this node's own addresses, or unseen by health checks.
     private var directOutages: [Finding] {
         let planned: [PlannedListener] = proxy.planned
-        let faults: [String: ListenerFault] = health.served.faults(of: planned)
+        let faults: [String: ListenerFault] = health.readiness.seen.proxy.faults(of: planned.map(\.listener.name))
         guard !faults.isEmpty else { return [] }
         let virtual: Set<IPAddress> = core.state.configuration.virtualAddresses
         let direct: [PlannedListener] = planned.filter { entry in

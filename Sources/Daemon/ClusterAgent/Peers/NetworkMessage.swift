@@ -1,5 +1,6 @@
 import Bytes
 import Primitives
+import Readiness
 import ResourceRunner
 
 /// What nodes tell each other about virtual IPs.

@@ -8,6 +8,7 @@ import ClusterSetup
 import Consensus
 import NodeCore
 import Primitives
+import Readiness
 import ReplicatedState
 
 /// What travels between agents inside the sealed transport: one byte says which kind, the rest is the kind's own.

@@ -1,7 +1,9 @@
+import Balancing
 import Cryptography
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import Readiness
 import ReplicatedState
 
 /// What the proxy's supervisor shares with the other threads of the agent.
@@ -115,5 +117,26 @@ struct ProxyState {
             )
         }
         return result
+    }
+}
+
+extension Listener {
+    /// Why it does not accept all of its clients; nil if it does.
+    func failure(_ status: ListenerStatus?, _ failedBinds: [FailedBind]) -> String? {
+        failedBinds.first { places.contains($0.place) }.map { "\($0.place): \($0.reason)" } ?? status?.failure
+    }
+}
+
+extension PlannedListener {
+    /// Its own name, and those of the pools that it routes to.
+    var reach: [String] { [listener.name] + (pools ?? []) }
+
+    /// Whether it has a bind that is not a virtual IP on another node.
+    var getsClients: Bool { listener.places.count > awayBinds?.count ?? 0 }
+}
+
+extension ServerReport {
+    var reading: ListenerWatch.Reading {
+        (status, node, lastCheck?.result, requests, connectFailures &+ handshakeFailures)
     }
 }

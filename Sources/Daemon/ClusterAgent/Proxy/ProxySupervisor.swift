@@ -9,6 +9,7 @@ import Logging
 import Primitives
 import Processes
 import ProxyControl
+import Readiness
 import ReplicatedState
 import Supervision
 import Synchronization
@@ -275,7 +276,7 @@ final class ProxySupervisor: Sendable {
         var applied = known
         var (seen, sentFeed): (ProxyView?, ClusterFeed?) = (nil, nil)
         var seenWithdrawn: Set<ServerKey> = []
-        var watch: ListenerWatch = ListenerWatch()
+        var watch: Watches = (ListenerWatch(), SaturationWatch(), ErrorWatch())
         var (nextLook, nextStatus, nextHeartbeat): (Instant, Instant, Instant) = (.zero, .zero, .zero)
         var seenNames = names.version
         var reading = StatusReading(remembers: true)
@@ -356,19 +357,18 @@ final class ProxySupervisor: Sendable {
         }
     }
 
-    private func judge(_ applied: [PlannedListener], version: ConfigurationVersion, by watch: inout ListenerWatch) {
+    private typealias Watches = (listeners: ListenerWatch, saturation: SaturationWatch, errors: ErrorWatch)
+
+    private func judge(_ applied: [PlannedListener], version: ConfigurationVersion, by watch: inout Watches) {
         let state: ProxyState = shared.withLock { $0 }
-        var faults: [String: ListenerFault] = watch.judge(
-            applied.map(\.listener),
-            state.status?.listeners ?? [],
-            failedBinds: state.failedBinds,
-            now: Clock.monotonic()
-        )
-        if state.refusal != nil {
-            let missing: Set<String> = Set(faults.keys).subtracting(state.status?.listeners.map(\.name) ?? [])
-            for name in missing { faults[name] = .notListening("haven-proxy rejected the listeners") }
-        }
         let (reports, now): ([ListenerStatus], Instant) = (state.status?.listeners ?? [], Clock.monotonic())
+        let named: [String: ListenerStatus] = Dictionary(reports.map { ($0.name, $0) }) { $1 }
+        var faults: [String: ListenerFault] = watch.listeners.judge(applied.map(\.listener), now: now) { listener in
+            named[listener.name].map { (listener.failure($0, state.failedBinds), $0.servers.map(\.reading)) }
+        }
+        for name in faults.keys where state.refusal != nil && named[name] == nil {
+            faults[name] = .notListening("haven-proxy rejected the listeners")
+        }
         let errors: [Finding] =
             watch.saturation.judge(applied, reports, now: now) + watch.errors.judge(applied, reports, now: now)
         shared.withLock {

@@ -2,6 +2,7 @@ import ClusterModel
 import LinuxIO
 import Netlink
 import Primitives
+import Readiness
 import Supervision
 
 /// Runs rounds of probes on the networks of all virtual IPs, off the core thread.

@@ -2,6 +2,7 @@ import LinuxIO
 import Netlink
 import Primitives
 import ProbeEvidence
+import Readiness
 import Supervision
 
 /// Sends the probes of one interface and address family, and passes the answers to its `ReachabilityCore`.
@@ -41,7 +42,8 @@ final class ProbedNetwork {
         prober.follow(Array(holders.keys), peers: anchors, from: origin)
         let verdicts: [IPAddress: ProbeVerdict] = verdicts(from: origin)
         let answers: [IPAddress: Set<[UInt8]>] = verdicts.mapValues(\.hosts)
-        var input: ReachabilityCore.Input = ReachabilityCore.Input(holders: holders, reports: demand.reports)
+        var input: ReachabilityCore.Input = ReachabilityCore.Input()
+        (input.holders, input.reports) = (holders, demand.reports)
         input.undecided = Set(verdicts.filter { $1 == .unknown }.keys)
         input.peers = peers.compactMapValues { $0.first { $0.family == family } }
         let ofCluster: Set<IPAddress> = demand.virtual.union(demand.peers.values.joined())

@@ -4,21 +4,17 @@ import Logging
 import Netlink
 import NodeCore
 import Primitives
+import Readiness
 import ReplicatedState
 import RequestCore
 import Supervision
 import Synchronization
 
-/// The core thread's side of the probes of virtual IPs: it paces the rounds, and turns verdicts into readiness.
+/// The core thread's side of the probes of virtual IPs: it paces the rounds and exchanges their reports.
 final class ReachabilityService {
     private final class Results: Sendable {
         let newest: Mutex<(output: ReachabilityCore.Output, at: Instant)?> = Mutex(nil)
     }
-
-    /// The time for a probe's answer, from the end of one round to the start of the next.
-    private static let interval: Duration = .milliseconds(450)
-    /// Outlasts the loss of one report.
-    private static let reportLifetime: Duration = .milliseconds(1300)
 
     private let worker: Worker<ProbeWorker.Demand?>
     private let results: Results = Results()
@@ -28,8 +24,7 @@ final class ReachabilityService {
     private var nextRound: Instant? = .zero
     private var names: [IPAddress: ResourceName] = [:]
     private var reports: [IPAddress: [NodeID: (report: ProbeReport, end: Instant)]] = [:]
-    private var verdicts: [IPAddress: ReachabilityCore.Verdict] = [:]
-    private var recent: ReadinessTracker.RecentFailures = ReadinessTracker.RecentFailures()
+    private(set) var verdicts: [IPAddress: ReachabilityCore.Verdict] = [:]
 
     init(prober: AddressProber, links: PeerLinks, log: Logger) throws(SystemError) {
         (self.links, self.log) = (links, log)
@@ -47,41 +42,27 @@ final class ReachabilityService {
 
     func receive(_ report: ProbeReport, from peer: NodeID, now: Instant) {
         guard names[report.address] != nil else { return }
-        reports[report.address, default: [:]][peer] = (report, now + Self.reportLifetime)
+        reports[report.address, default: [:]][peer] = (report, now + ProbeReport.lifetime)
     }
 
-    /// Starts a round if one is due, or takes its result; returns whether a verdict has changed.
-    func advance(_ core: NodeCore, now: Instant) -> Bool {
+    /// Starts a round if one is due, or takes its result.
+    func advance(_ core: NodeCore, now: Instant) {
         if let due: Instant = nextRound {
-            guard now >= due, core.state.protocolLevel >= ProbeReport.protocolLevel else { return false }
+            guard now >= due, core.state.protocolLevel >= ProbeReport.protocolLevel else { return }
             let wasIdle: Bool = names.isEmpty
             let demand: ProbeWorker.Demand = demand(core, now: now)
-            nextRound = !(wasIdle && names.isEmpty) && worker.post(demand) ? nil : now + Self.interval
-            return false
+            nextRound = !(wasIdle && names.isEmpty) && worker.post(demand) ? nil : now + ReachabilityCore.interval
+            return
         }
-        guard let (output, end) = results.newest.withLock({ $0.take() }) else { return false }
-        nextRound = end + Self.interval
+        guard let (output, end) = results.newest.withLock({ $0.take() }) else { return }
+        nextRound = end + ReachabilityCore.interval
         for peer in core.reachablePeers(atLevel: ProbeReport.protocolLevel) {
             for report in output.reports { links.send(.network(.probe(report)), to: peer, now: now) }
         }
-        guard verdicts != output.verdicts else { return false }
+        guard verdicts != output.verdicts else { return }
         let known: [Finding] = findings
         verdicts = output.verdicts
         for finding in findings where !known.contains(finding) { log.warning("\(finding.message)") }
-        return true
-    }
-
-    /// The value of `NodeReadiness.networks`; a firewall reload drops NDP, but not ARP.
-    func faults(isFirewallReloading: Bool, now: Instant) -> NodeReadiness.Faults? {
-        var faults: NodeReadiness.Faults = NodeReadiness.Faults()
-        var verdicts: [IPAddress: ReachabilityCore.Verdict] = verdicts
-        for address in verdicts.keys where isFirewallReloading && address.family == .v6 {
-            verdicts[address] = .uncertain
-        }
-        faults.failed = Set(verdicts.filter { $1 == .cutOff || $1 == .unreachable }.keys.compactMap { names[$0] })
-        faults.uncertain = Set(verdicts.filter { $1 == .uncertain }.keys.compactMap { names[$0] })
-        recent.update(&faults, now: now)
-        return faults.all.isEmpty ? nil : faults
     }
 
     var findings: [Finding] {
@@ -104,7 +85,7 @@ final class ReachabilityService {
         names = [:]
         for resource in configuration.resources where resource.enabled {
             guard case .virtualIP(let virtual) = resource.kind else { continue }
-            let holder: ReachabilityCore.Holder = Self.holder(of: resource.name, core, now: now)
+            let holder: ReachabilityCore.Holder = core.probedHolder(of: resource.name, now: now)
             names[virtual.address] = resource.name
             demand.targets.append((virtual, holder))
             // Those are about another holder, or about the time before the start.
@@ -117,11 +98,5 @@ final class ReachabilityService {
         reports = reports.mapValues { $0.filter { now < $1.end } }.filter { !$1.isEmpty }
         demand.reports = reports.mapValues { $0.mapValues(\.report) }
         return demand
-    }
-
-    private static func holder(of name: ResourceName, _ core: NodeCore, now: Instant) -> ReachabilityCore.Holder {
-        guard let node: NodeID = core.state.assignments[name]?.node, core.isHeard(node) else { return .absent }
-        if node != core.id { return .peer(node) }
-        return core.notifyState(of: name, now: now) == .master ? .this : .absent
     }
 }

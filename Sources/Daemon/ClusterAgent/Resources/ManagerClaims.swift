@@ -1,5 +1,6 @@
 import ClusterModel
 import Primitives
+import ReplicatedState
 import RequestCore
 import XML
 

@@ -5,6 +5,7 @@ import LinuxIO
 import Logging
 import Primitives
 import Processes
+import ReplicatedState
 import RequestCore
 import Supervision
 import XML

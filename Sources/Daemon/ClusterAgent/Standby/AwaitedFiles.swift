@@ -1,4 +1,5 @@
 import Primitives
+import Readiness
 import ReplicatedState
 
 /// Excuses the certificate files that may appear only with the resources before a listener's virtual IP.

@@ -4,6 +4,7 @@ import NodeCore
 import OCF
 import Primitives
 import ProxyControl
+import Readiness
 import ReplicatedState
 import RequestCore
 import ResourceRunner

@@ -28,10 +28,3 @@ extension ListenerView {
         }
     }
 }
-
-extension Endpoint {
-    /// Whether a bind to this endpoint gets the clients of an address.
-    func accepts(_ other: IPAddress) -> Bool {
-        address == other || address.family == other.family && address.isUnspecified
-    }
-}

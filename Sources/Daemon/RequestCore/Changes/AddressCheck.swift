@@ -1,7 +1,7 @@
-public import ClusterModel
+import ClusterModel
 import ConfigurationSchema
 import NodeCore
-public import Primitives
+import Primitives
 import ReplicatedState
 
 /// The leader's check of new virtual IPs and heartbeat addresses against the addresses that the nodes really have.
@@ -148,19 +148,5 @@ extension AddressCheck {
         var own: [NodeID: [IPAddress]] = core.state.addresses ?? [:]
         for node in running { own[node] = core.reports[node]?.addresses ?? own[node] }
         self.init(present: core.state.configuration, level: core.state.protocolLevel, running: running, own: own)
-    }
-}
-
-extension Resource {
-    /// The address of a virtual IP, also of one that the distribution's agent runs.
-    public var heldAddress: IPAddress? {
-        switch kind {
-        case .virtualIP(let specification): specification.address
-        case .ocf(let agent) where agent.provider == "heartbeat" && ["IPaddr", "IPaddr2"].contains(agent.type):
-            // In another network namespace the same address is a different one.
-            (agent.parameters["network_namespace"] ?? "").isEmpty
-                ? agent.parameters["ip"].flatMap { IPAddress($0) } : nil
-        case .ocf, .process, .systemd: nil
-        }
     }
 }

@@ -76,8 +76,8 @@ public enum NodeCheckState: Hashable, Sendable {
     case passing
     /// There is no result yet, or the result is changing and `rise` or `fall` is not reached.
     case uncertain
-    /// The check fails; the reason contains neither output nor parameters.
-    case failed(String)
+    /// The check fails; the reason contains neither output nor parameters. A script resigns by stopping keepalived.
+    case failed(String, hasResigned: Bool = false)
 }
 
 extension ClusterConfiguration {

@@ -13,6 +13,8 @@ public struct HealthReport: Hashable, Codable, Sendable {
     public var readiness: NodeReadiness = NodeReadiness()
     /// Nil if nothing is in doubt, and below protocol level 6.
     public var takeover: TakeoverChecks?
+    /// Why parts of `readiness` are uncertain or recovering; nil for none, and below protocol level 6.
+    public var holds: [Hold]?
 
     /// Nothing is known yet.
     public init() {}
@@ -34,16 +36,18 @@ public struct NodeReadiness: Hashable, Codable, Sendable {
         /// All three sets together.
         public var all: Set<String> { failed.union(recovering).union(uncertain) }
 
-        /// Everything works.
-        public init() {}
+        /// By default everything works.
+        public init(failed: Set<String> = [], recovering: Set<String> = [], uncertain: Set<String> = []) {
+            (self.failed, self.recovering, self.uncertain) = (failed, recovering, uncertain)
+        }
 
         /// The part that is about some names, without a reason.
         public func limited(to names: [String]) -> Faults {
-            var result: Faults = Faults()
-            result.failed = failed.intersection(names)
-            result.recovering = recovering.intersection(names)
-            result.uncertain = uncertain.intersection(names)
-            return result
+            Faults(
+                failed: failed.intersection(names),
+                recovering: recovering.intersection(names),
+                uncertain: uncertain.intersection(names)
+            )
         }
     }
 

@@ -3,6 +3,7 @@ import Consensus
 package import NodeCore
 import OCF
 public import Primitives
+import Readiness
 import Recovery
 
 /// What the simulation of a whole cluster is made of.
@@ -33,16 +34,17 @@ public struct ClusterOptions: Sendable {
     public var syncTimes: [NodeID: Duration] = [:]
     /// Whether a node may stay away by a full disk when the other faults end.
     var keepsDisksFull: Bool = false
-    /// Whether nodes report their readiness, and half of the carrier faults break a listener instead.
+    /// Whether nodes run their checks and probes, as in every trial; a scenario may supply its own reports.
     public var reportsReadiness: Bool = false
-    /// Whether a quarter of the carrier faults fail the network probes instead.
-    var losesUplinks: Bool = false
+    /// Whether a check fails by its timeout, and not at once.
+    var failedChecksHang: Bool = false
     /// Whether operators send their commands to any node, as requests.
     var sendsRequests: Bool = false
     /// How slow and lossy the hardware is.
     public var hardware: SimulatedHardware = SimulatedHardware()
     /// Mistakes to be found.
     package var faults: NodeFaults = NodeFaults()
+    var readinessFaults: ReadinessCore.PlantedFaults = ReadinessCore.PlantedFaults()
     var agentFaults: RunEvidence.Faults = RunEvidence.Faults()
     /// The protocol level of the older version in a run that mixes two.
     var olderLevel: UInt8 = 3

@@ -69,7 +69,7 @@ extension ClusterSimulator {
         note(index, "starts as incarnation \(disk.incarnation)")
         carryOut(effects, index)
         armWake(index)
-        if host.noCarrierUntil > now || options.reportsReadiness { reportCarrier(index) }
+        monitor(index)
         if hasArbiter { queue.insert(.asksArbiter(index, disk.incarnation), at: now) }
         if options.configuration.fenceDevices.contains(where: \.isAskedForHosts) {
             queue.insert(.asksForHosts(index, disk.incarnation), at: now)
@@ -235,6 +235,14 @@ extension ClusterSimulator {
         coverage.see(&agent.core, holdsLease: hosts[index].holdsLease(at: now))
         guard story.isWanted, let text = ClusterText.describe(event, leads: agent.core.isLeading) else { return }
         note(index, text)
+    }
+
+    mutating func correctClocks() {
+        for (index, host) in hosts.enumerated() {
+            host.clock.setRate(0, at: now)
+            host.wakeAt = nil
+            armWake(index)
+        }
     }
 
     mutating func armWake(_ index: Int) {

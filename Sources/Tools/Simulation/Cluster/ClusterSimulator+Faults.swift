@@ -1,6 +1,7 @@
 public import ClusterModel
 import Consensus
 import NodeCore
+import Placement
 public import Primitives
 import Recovery
 public import ReplicatedState
@@ -159,6 +160,11 @@ extension ClusterSimulator {
                 return "\(host.id) is not known to hold a lease"
             }
             if agent.core.reports[host.id]?.leaving == true { return "\(host.id) is leaving" }
+            if let own: NodeReadiness = agent.core.plan?.input.readiness?[host.id],
+                own.isImpaired || own.version == nil && !state.configuration.listeners.isEmpty
+            {
+                return "\(host.id) is not known to be ready"
+            }
         }
         let shallVote = state.configuration.voters.map(\.id)
         if !shallVote.contains(leader), shallVote.contains(where: core.contains) {

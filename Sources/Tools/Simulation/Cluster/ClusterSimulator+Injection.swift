@@ -40,14 +40,9 @@ extension ClusterSimulator {
         case .agentHangs, .failsToStart, .failsToStop, .monitorLies, .processDies:
             return spoilRunner(fault, index, until: until)
         case .carrierLoss:
+            let kinds: [ServiceFault] = [.carrier, .uplink, .carrier, .servers, .proxy, .nodeCheck, .firewall]
             for machine in machines where machine == node || fault.amount.isMultiple(of: 3) {
-                if options.reportsReadiness, fault.amount.isMultiple(of: 2) {
-                    breakListeners(["api\(fault.length % 3)"], on: machine, for: .milliseconds(fault.length))
-                } else if options.losesUplinks, fault.amount % 4 == 1 {
-                    cutUplink(of: machine, for: .milliseconds(fault.length))
-                } else {
-                    cutCarrier(of: machine, for: .milliseconds(fault.length))
-                }
+                impair(machine, by: kinds[Int(fault.length) % kinds.count], for: .milliseconds(fault.length))
             }
         case .configure, .standby, .move, .disable, .maintenance, .cleanup, .leave, .restartResource:
             return operate(fault, node, until: until)
@@ -242,7 +237,7 @@ extension ClusterSimulator {
             host.runner = .init()
             host.diskFullUntil = min(host.diskFullUntil, now)
         }
-        for index in hosts.indices where hosts[index].repairNetwork(at: now) { reportCarrier(index) }
+        for index in hosts.indices where !exchange(&hosts[index].impairedUntil, with: [:]).isEmpty { monitor(index) }
         for index in hosts.indices where hosts[index].knowsDiskFull {
             // All that waited for room is written at once.
             for _ in hosts[index].disk.waiting {

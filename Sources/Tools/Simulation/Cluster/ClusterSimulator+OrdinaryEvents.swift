@@ -6,40 +6,12 @@ public import Primitives
 import Recovery
 public import ReplicatedState
 
-/// Ordinary events on a host: a lost carrier, a disk that stays full, a proxy that drains.
+/// Ordinary events on a host: a service that hangs, a disk that stays full, a proxy that drains.
 extension ClusterSimulator {
     /// The longest time that a simulated proxy needs for a drain, in nanoseconds.
     private static let longestDrain: TrueTime = 400_000_000
     /// Later than the end of any run.
     static let never: TrueTime = .max / 4
-
-    /// Takes the carrier from a node's service interface for a while.
-    ///
-    /// Heartbeats go on.
-    public mutating func cutCarrier(of node: NodeID, for duration: Duration) {
-        guard let index = index(of: node) else { return }
-        hosts[index].noCarrierUntil = now + duration.nanoseconds
-        hosts[index].port.carrierReturns(at: hosts[index].noCarrierUntil, options.hardware)
-        note(index, "has no carrier for \(duration.milliseconds) ms")
-        queue.insert(.carrierChanges(index), at: now)
-        queue.insert(.carrierChanges(index), at: hosts[index].noCarrierUntil)
-    }
-
-    /// Keeps a node's proxy from serving some listeners of every virtual IP for a while.
-    public mutating func breakListeners(_ names: [String], on node: NodeID, for duration: Duration) {
-        guard let index: Int = index(of: node) else { return }
-        for name in names { hosts[index].unservedUntil[name] = now + duration.nanoseconds }
-        note(index, "cannot serve \(names) for \(duration.milliseconds) ms")
-        for time in [now, now + duration.nanoseconds] { queue.insert(.carrierChanges(index), at: time) }
-    }
-
-    /// Makes the probes of every virtual IP's network fail on a node for a while.
-    public mutating func cutUplink(of node: NodeID, for duration: Duration) {
-        guard let index: Int = index(of: node) else { return }
-        hosts[index].noUplinkUntil = now + duration.nanoseconds
-        note(index, "has no uplink for \(duration.milliseconds) ms")
-        for time in [now, now + duration.nanoseconds] { queue.insert(.carrierChanges(index), at: time) }
-    }
 
     /// Makes a resource's service hang on a node: its operations end when it resumes, or time out.
     public mutating func freeze(_ resource: ResourceName, on node: NodeID, for duration: Duration) {
@@ -86,14 +58,6 @@ extension ClusterSimulator {
         hosts.filter { $0.answers(for: address, at: now) }.map(\.id)
     }
 
-    /// Tells an agent which addresses its host cannot serve, as its runner does.
-    mutating func reportCarrier(_ index: Int) {
-        if let pause = hosts[index].pause { return queue.insert(.carrierChanges(index), at: pause.until) }
-        let addresses: [ResourceName] = options.configuration.resources.map(\.name).filter(observer.isAddress)
-        feed(index, .obstacles(hosts[index].obstacles(to: addresses, at: now)))
-        if options.reportsReadiness { feed(index, .health(hosts[index].health(of: addresses, at: now))) }
-    }
-
     /// Lets a host's proxy finish the drains that its agent has just learned of.
     mutating func followDrains(_ agent: SimulatedHost.Agent, _ index: Int) {
         guard let newest = agent.core.newestDrain(), newest > agent.drained, !hosts[index].stallsDrains else { return }
@@ -110,37 +74,12 @@ extension ClusterSimulator {
     }
 }
 
-extension SimulatedHost {
-    fileprivate func obstacles(to addresses: [ResourceName], at now: TrueTime) -> [ResourceName: String] {
-        noCarrierUntil > now ? addresses.reduce(into: [:]) { $0[$1] = "no carrier" } : [:]
-    }
-
-    fileprivate func health(of addresses: [ResourceName], at now: TrueTime) -> HealthReport {
-        var (health, faults): (HealthReport, NodeReadiness.Faults) = (HealthReport(), NodeReadiness.Faults())
-        health.readiness.version = 0
-        faults.failed = Set(unservedUntil.filter { $0.value > now }.keys)
-        for address in addresses where !faults.failed.isEmpty { health.readiness.listeners[address] = faults }
-        faults.failed = Set(addresses)
-        if noUplinkUntil > now { health.readiness.networks = faults }
-        return health
-    }
-
-    /// Ends the faults of the service network; returns whether there may have been one.
-    func repairNetwork(at now: TrueTime) -> Bool {
-        guard noCarrierUntil > now || noUplinkUntil > now || !unservedUntil.isEmpty else { return false }
-        (noCarrierUntil, noUplinkUntil, unservedUntil) = (now, now, [:])
-        return true
-    }
-}
-
 extension ClusterOptions {
     /// Adds a listener whose servers are drained, an order among the instances of clones, and disks that stay full.
     mutating func addOrdinaryEvents(seed: UInt64) {
         var random: SeededGenerator = SeededGenerator(seed: seed ^ 0xD2A1_0027)
         if Int.random(in: 0..<3, using: &random) > 0 { addListener(serving: ["app", Self.copied]) }
         keepsDisksFull = true
-        reportsReadiness = true
-        losesUplinks = true
         ordersClones = Bool.random(using: &random)
         if ordersClones { configuration.orderClones() }
     }

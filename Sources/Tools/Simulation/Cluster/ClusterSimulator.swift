@@ -31,7 +31,8 @@ public struct ClusterSimulator {
         indirect case operate(Errand, Int, attempts: Int)
         case asksArbiter(Int, Incarnation)
         case asksForHosts(Int, Incarnation)
-        case carrierChanges(Int)
+        case serviceChanges(Int)
+        case monitorsWake(Int)
         indirect case request(Int, Incarnation, SimulatedRequests.Event)
     }
 
@@ -209,7 +210,8 @@ public struct ClusterSimulator {
         case .boot(let index): powerOn(hosts[index].id)
         case .starves(let index, let number): starve(index, number)
         case .joinsBriefly(let index, let time): joinBriefly(index, for: time)
-        case .carrierChanges(let index): reportCarrier(index)
+        case .serviceChanges(let index): monitor(index)
+        case .monitorsWake(let index): wakeMonitors(index)
         case .request(let index, let incarnation, let event): SimulatedRequests.handle(event, index, incarnation, &self)
         case .qualityChanges: updateQuality()
         case .asksArbiter(let index, let incarnation): askArbiter(index, incarnation)

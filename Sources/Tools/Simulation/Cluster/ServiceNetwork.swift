@@ -54,7 +54,7 @@ extension ClusterSimulator {
         host.load.probes += 1
         var answers: [ResourceName: Bool] = [:]
         var lost: Set<ResourceName> = []
-        for name in resources.map(\.name) where host.noCarrierUntil <= now {
+        for name in resources.map(\.name) where !host.has(.carrier, at: now) {
             let isLost: Bool = lostProbes > 0 && random.hits(perMille: lostProbes)
             if isLost {
                 observer.owners.probeLost(of: name, on: host.id)
@@ -77,7 +77,9 @@ extension SimulatedHost {
             && hosts.contains { $0 !== self && $0.isOnNetwork(at: time) && $0.answers(for: address, at: time) }
     }
 
-    func isOnNetwork(at time: TrueTime) -> Bool { noCarrierUntil <= time && port.serviceFrom <= time }
+    func isOnNetwork(at time: TrueTime) -> Bool {
+        !has(.carrier, at: time) && !has(.uplink, at: time) && port.serviceFrom <= time
+    }
 
     func rule(of activity: Activity) -> AddressRule { activity.address.flatMap { rules[$0] } ?? .lease }
 

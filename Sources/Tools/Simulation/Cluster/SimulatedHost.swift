@@ -15,6 +15,7 @@ final class SimulatedHost {
     /// One start of the agent.
     final class Agent {
         var core: NodeCore
+        let monitors: SimulatedMonitors = SimulatedMonitors()
         var requests: RequestDesk
         /// The requests of operators on this node that have no response yet, with their deadlines.
         var unanswered: [Random128: (request: AdminRequest, deadline: Instant)] = [:]
@@ -186,12 +187,8 @@ final class SimulatedHost {
     /// Until when the disk takes no writes, and whether the agent was told.
     var diskFullUntil: TrueTime = 0
     var knowsDiskFull = false
-    /// Until when the service interface has no carrier.
-    var noCarrierUntil: TrueTime = 0
-    /// Until when the service network does not reach it, although it has a carrier.
-    var noUplinkUntil: TrueTime = 0
-    /// Until when its proxy cannot serve each of these listeners.
-    var unservedUntil: [String: TrueTime] = [:]
+    /// When the faults of its service end.
+    var impairedUntil: [ServiceFault: TrueTime] = [:]
     /// Whether its proxy finishes no drain.
     var stallsDrains: Bool = false
     /// What the next write ends in.

@@ -37,7 +37,7 @@ struct SimulatedRunner {
     }
 
     func end(_ random: inout SeededGenerator) -> OperationOutcome {
-        if isAddress, host.noCarrierUntil > now, operation.kind == .start || operation.kind == .monitor {
+        if isAddress, host.has(.carrier, at: now), operation.kind == .start || operation.kind == .monitor {
             return .obstructed("no carrier")
         }
         if operation.kind == .start, host.killed.remove(operation.id) != nil { return .failed("no") }

@@ -1,6 +1,7 @@
 import ClusterModel
 import OCF
 import Primitives
+import Readiness
 import Testing
 
 @testable import ClusterAgent

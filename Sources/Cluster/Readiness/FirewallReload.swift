@@ -12,7 +12,7 @@ struct FirewallReload {
     private static let probeTime: Duration = .seconds(3)
 
     private var began: Instant?
-    private var graceEnd: Instant = .zero
+    private(set) var graceEnd: Instant = .zero
     /// The results from before the reload; what had failed by then stays failed.
     private var faultsBefore: [String: ListenerFault] = [:]
     private var checksBefore: [String: NodeCheckState] = [:]
@@ -28,12 +28,12 @@ struct FirewallReload {
         )
     }
 
-    mutating func observe(isReloading: Bool, recoveryTime: Duration, now: Instant) {
+    mutating func observe(isReloading: Bool, recoveryTime: @autoclosure () -> Duration, now: Instant) {
         if !isReloading, now >= graceEnd { began = nil }
         guard isReloading else { return }
         let start: Instant = began ?? now
         began = start
-        if now < start + Self.longestReload { graceEnd = now + recoveryTime }
+        if now < start + Self.longestReload { graceEnd = now + recoveryTime() }
     }
 
     func isInGrace(now: Instant) -> Bool { now < graceEnd }

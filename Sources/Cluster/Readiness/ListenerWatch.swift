@@ -1,10 +1,9 @@
-import Balancing
-import LoadBalancerModel
-import Primitives
-import ProxyControl
+package import Balancing
+package import LoadBalancerModel
+package import Primitives
 
 /// Why a node is not known to serve a listener or pool.
-enum ListenerFault: Hashable, Sendable {
+package enum ListenerFault: Hashable, Sendable {
     case notListening(String)
     /// Its checks reach no server.
     case noServer(String)
@@ -13,7 +12,7 @@ enum ListenerFault: Hashable, Sendable {
     case uncertain
 
     /// Nil unless the fault counts for placement.
-    var reason: String? {
+    package var reason: String? {
         switch self {
         case .notListening(let text), .noServer(let text): text
         case .uncertain, .clientsFail: nil
@@ -22,18 +21,41 @@ enum ListenerFault: Hashable, Sendable {
 }
 
 /// What a node's proxy serves.
-enum ProxyCondition: Equatable, Sendable {
+package enum ProxyCondition: Equatable, Sendable {
     /// It is starting, or has not reported yet.
     case unknown
     case down(String)
     case running([String: ListenerFault], version: ConfigurationVersion)
+
+    /// The same without the faults of servers that no client needs.
+    func withoutOptionalPools(_ listeners: [RoutedListener]) -> ProxyCondition {
+        guard case .running(var faults, let version) = self else { return self }
+        for entry in listeners where entry.isOptional {
+            if case .notListening? = faults[entry.listener.name] { continue }
+            faults[entry.listener.name] = nil
+        }
+        return .running(faults, version: version)
+    }
+
+    package func faults(of listeners: @autoclosure () -> [String]) -> [String: ListenerFault] {
+        switch self {
+        case .unknown: [:]
+        case .down(let reason): Dictionary(listeners().map { ($0, .notListening(reason)) }) { $1 }
+        case .running(let faults, _): faults
+        }
+    }
 }
 
 /// Judges listeners and pools by the proxy's status.
 ///
 /// Nodes notice a fault of the servers at different times. So a pool is uncertain from the first failed check, has failed
 /// only once every node has had time for such a check, and stays uncertain until every node can have seen it recover.
-struct ListenerWatch {
+package struct ListenerWatch {
+    /// A server in the proxy's status; `failures` counts failed connections and handshakes.
+    package typealias Reading = (
+        status: ServerStatus, node: NodeCondition, lastCheck: CheckResult?, requests: UInt64, failures: UInt64
+    )
+
     private struct Record {
         /// The servers that the cluster and the operator have in rotation.
         var candidates: [String] = []
@@ -43,25 +65,25 @@ struct ListenerWatch {
         var connections: ConnectionStreak = ConnectionStreak()
     }
 
+    /// How often the proxy's status is read.
+    package static let interval: Duration = .seconds(1)
     /// How much later than this node another one may report the same check.
-    private static let reportDelay: Duration = ProxySupervisor.statusInterval + .milliseconds(500)
+    private static let reportDelay: Duration = interval + .milliseconds(500)
 
     private var records: [String: Record] = [:]
-    var errors: ErrorWatch = ErrorWatch()
-    var saturation: SaturationWatch = SaturationWatch()
 
-    mutating func judge(
+    package init() {}
+
+    /// `status` returns why a listener does not listen, and its servers; nil if the proxy does not know it.
+    package mutating func judge(
         _ listeners: [Listener],
-        _ status: [ListenerStatus],
-        failedBinds: [FailedBind],
-        now: Instant
+        now: Instant,
+        status: (Listener) -> (failure: String?, servers: [Reading])?
     ) -> [String: ListenerFault] {
-        let reports: [String: ListenerStatus] = Dictionary(status.map { ($0.name, $0) }) { $1 }
         let former: [String: Record] = exchange(&records, with: [:])
         var faults: [String: ListenerFault] = [:]
         for listener in listeners {
-            guard let report: ListenerStatus = reports[listener.name], report.servers.count == listener.servers.count
-            else {
+            guard let report = status(listener), report.servers.count == listener.servers.count else {
                 faults[listener.name] = .uncertain
                 continue
             }
@@ -69,18 +91,18 @@ struct ListenerWatch {
             var pool: ListenerFault? = Self.judgeServers(of: listener, report.servers, &record, now: now)
             if record.connections.keepFailing(report.servers, now: now), pool?.reason == nil { pool = .clientsFail }
             records[listener.name] = record
-            faults[listener.name] = listener.failure(report, failedBinds).map(ListenerFault.notListening) ?? pool
+            faults[listener.name] = report.failure.map(ListenerFault.notListening) ?? pool
         }
         return faults
     }
 
     private static func judgeServers(
         of listener: Listener,
-        _ reports: [ServerReport],
+        _ reports: [Reading],
         _ record: inout Record,
         now: Instant
     ) -> ListenerFault? {
-        let candidates: [(server: Server, report: ServerReport)] = zip(listener.servers, reports).filter {
+        let candidates: [(server: Server, report: Reading)] = zip(listener.servers, reports).filter {
             $0.state == .ready && $0.weight > 0 && [.available, .standby, .unresolved].contains($1.node)
         }
         let names: [String] = candidates.map(\.server.name)
@@ -88,7 +110,7 @@ struct ListenerWatch {
         // Every outcome but "all servers down" ends the period.
         let since: Instant = record.downSince.take() ?? now
         let isServed: Bool = zip(listener.servers, reports).contains {
-            $1.status == .up && $0.weight > 0 && ($0.activeCheck == nil || $1.lastCheck?.result.isPass == true)
+            $1.status == .up && $0.weight > 0 && ($0.activeCheck == nil || $1.lastCheck?.isPass == true)
         }
         if isServed || listener.servers.isEmpty {
             return now < record.uncertainUntil ? .uncertain : nil
@@ -98,7 +120,7 @@ struct ListenerWatch {
         }
         let round: Duration = checkRound(of: listener)
         record.uncertainUntil = now + round
-        guard !candidates.isEmpty, candidates.allSatisfy({ $1.status == .down && $1.lastCheck?.result.isPass != true })
+        guard !candidates.isEmpty, candidates.allSatisfy({ $1.status == .down && $1.lastCheck?.isPass != true })
         else {
             return .uncertain
         }
@@ -122,10 +144,10 @@ struct ListenerWatch {
     }
 
     /// How long a server must have been down here until every node has reported a failed check of it.
-    private static func confirmation(of server: Server, _ report: ServerReport, in listener: Listener) -> Duration {
+    private static func confirmation(of server: Server, _ report: Reading, in listener: Listener) -> Duration {
         // A server that answers is reached; it may be handing its role to another one.
         guard let check: ServerCheck = server.check, server.observe == nil,
-            let result: CheckResult = report.lastCheck?.result,
+            let result: CheckResult = report.lastCheck,
             result != .wrongStatus, result != .invalidResponse
         else { return checkRound(of: server, in: listener) }
         let sinceFirstFailure: Duration = (check.fastInter ?? check.inter).duration * (check.fall - 1)
@@ -147,9 +169,9 @@ private struct ConnectionStreak {
     private var readings: Int = 0
     private var end: Instant = .zero
 
-    mutating func keepFailing(_ servers: [ServerReport], now: Instant) -> Bool {
+    mutating func keepFailing(_ servers: [ListenerWatch.Reading], now: Instant) -> Bool {
         let succeeded: UInt64 = servers.reduce(0) { $0 &+ $1.requests }
-        let failed: UInt64 = servers.reduce(0) { $0 &+ $1.connectFailures &+ $1.handshakeFailures }
+        let failed: UInt64 = servers.reduce(0) { $0 &+ $1.failures }
         // Once the checks have noticed, they also decide when it is over.
         if succeeded != totals.succeeded || now >= end || !servers.contains(where: { $0.status == .up }) {
             readings = 0
@@ -157,12 +179,5 @@ private struct ConnectionStreak {
         if succeeded == totals.succeeded, failed > totals.failed { (readings, end) = (readings + 1, now + Self.memory) }
         totals = (succeeded, failed)
         return readings >= Self.leastReadings
-    }
-}
-
-extension Listener {
-    /// Why it does not accept all of its clients; nil if it does.
-    func failure(_ status: ListenerStatus?, _ failedBinds: [FailedBind]) -> String? {
-        failedBinds.first { places.contains($0.place) }.map { "\($0.place): \($0.reason)" } ?? status?.failure
     }
 }

@@ -1,22 +1,24 @@
-internal import Primitives
+package import Primitives
 
 /// Decides which obstacles are reported.
 ///
 /// A new one of a held address waits, so that a brief flap moves nothing.
-struct ObstacleFilter {
+package struct ObstacleFilter {
     /// What was reported last.
-    private(set) var reported: [ResourceName: String] = [:]
+    package private(set) var reported: [ResourceName: String] = [:]
     /// When each obstacle that waits becomes due.
     private var waiting: [ResourceName: Instant] = [:]
 
     /// How long an obstacle of a held address must last.
-    static let holdDown: Duration = .milliseconds(100)
+    package static let holdDown: Duration = .milliseconds(100)
+
+    package init() {}
 
     /// When `update` must be called again.
-    var nextDeadline: Instant? { waiting.values.min() }
+    package var nextDeadline: Instant? { waiting.values.min() }
 
     /// Takes all present obstacles; returns whether `reported` changed.
-    mutating func update(_ found: [ResourceName: String], held: Set<ResourceName>, now: Instant) -> Bool {
+    package mutating func update(_ found: [ResourceName: String], held: Set<ResourceName>, now: Instant) -> Bool {
         var due: [ResourceName: String] = [:]
         var stillWaiting: [ResourceName: Instant] = [:]
         for (name, reason) in found {
@@ -33,7 +35,7 @@ struct ObstacleFilter {
     }
 
     /// Takes an obstacle that an operation met, without a wait; returns whether `reported` changed.
-    mutating func insert(_ reason: String, for name: ResourceName) -> Bool {
+    package mutating func insert(_ reason: String, for name: ResourceName) -> Bool {
         waiting[name] = nil
         return reported.updateValue(reason, forKey: name) != reason
     }

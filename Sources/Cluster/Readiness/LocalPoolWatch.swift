@@ -2,9 +2,7 @@ import ClusterModel
 import LoadBalancerModel
 import Placement
 import Primitives
-import ProxyControl
 import ReplicatedState
-import RequestCore
 
 /// Watches the pools of node-local servers behind a virtual IP that takes other resources along.
 ///
@@ -24,7 +22,7 @@ struct LocalPoolWatch {
     /// Nil if there is nothing to report.
     mutating func report(
         _ proxy: ProxyCondition,
-        planned: [PlannedListener],
+        planned: [RoutedListener],
         state: ClusterState,
         on node: NodeID,
         now: Instant
@@ -56,7 +54,7 @@ struct LocalPoolWatch {
         return result
     }
 
-    private mutating func findPools(_ planned: [PlannedListener], _ configuration: ClusterConfiguration) {
+    private mutating func findPools(_ planned: [RoutedListener], _ configuration: ClusterConfiguration) {
         let former: [String: Pool] = exchange(&pools, with: [:])
         let local: Set<String> = Set(
             planned.lazy.map(\.listener).filter { $0.hasMovableServer(in: configuration) }.map(\.name)
@@ -64,7 +62,7 @@ struct LocalPoolWatch {
         if local.isEmpty { return }
         let groups: EffectiveGroups = ColocationGraph(configuration).groups
         let services: [ResourceName] = configuration.units.filter { $0.enabled && $0.heldAddress == nil }.map(\.name)
-        let entrances: [PlannedListener] = planned.filter { !local.isDisjoint(with: $0.reach) }
+        let entrances: [RoutedListener] = planned.filter { !local.isDisjoint(with: $0.reach) }
         for resource in configuration.resources {
             guard let address: IPAddress = resource.heldAddress else { continue }
             let reached: [String] = entrances.filter { $0.listener.binds.contains { $0.accepts(address) } }

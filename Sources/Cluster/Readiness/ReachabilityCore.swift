@@ -1,11 +1,11 @@
-import Primitives
+package import Primitives
 
 /// Decides from probes whether this node is cut off from one network of virtual IPs.
 ///
 /// Nodes probe the addresses that others hold. Silence does not show which end is at fault, so both then probe
 /// *references*: their peers and other neighbours. See docs/internals/scheduler.md.
-struct ReachabilityCore {
-    enum Holder: Hashable, Sendable {
+package struct ReachabilityCore {
+    package enum Holder: Hashable, Sendable {
         /// This node answers for the address.
         case this
         case peer(NodeID)
@@ -13,7 +13,7 @@ struct ReachabilityCore {
         case absent
     }
 
-    enum Verdict: Hashable, Sendable {
+    package enum Verdict: Hashable, Sendable {
         /// Neither the address nor a reference has answered lately.
         case uncertain
         /// This node cannot take the address over.
@@ -24,24 +24,28 @@ struct ReachabilityCore {
         case undecided
     }
 
-    struct Input {
-        var holders: [IPAddress: Holder] = [:]
+    package struct Input {
+        package var holders: [IPAddress: Holder] = [:]
         /// The peers' own addresses in this network.
-        var peers: [NodeID: IPAddress] = [:]
+        package var peers: [NodeID: IPAddress] = [:]
         /// Hosts outside this node that it has talked to, the most recent first.
-        var neighbours: [IPAddress] = []
+        package var neighbours: [IPAddress] = []
         /// The addresses that have answered since the last round.
-        var answers: Set<IPAddress> = []
+        package var answers: Set<IPAddress> = []
         /// The addresses whose probes had to wait for the packet budget.
-        var undecided: Set<IPAddress> = []
+        package var undecided: Set<IPAddress> = []
         /// The peers' recent reports.
-        var reports: [IPAddress: [NodeID: ProbeReport]] = [:]
+        package var reports: [IPAddress: [NodeID: ProbeReport]] = [:]
+
+        package init() {}
     }
 
-    struct Output {
-        var probes: [IPAddress] = []
-        var reports: [ProbeReport] = []
-        var verdicts: [IPAddress: Verdict] = [:]
+    package struct Output: Sendable {
+        package var probes: [IPAddress] = []
+        package var reports: [ProbeReport] = []
+        package var verdicts: [IPAddress: Verdict] = [:]
+
+        package init() {}
     }
 
     private struct Record {
@@ -59,6 +63,8 @@ struct ReachabilityCore {
         var isFiltered: Bool = false
     }
 
+    /// The time for a probe's answer, from the end of one round to the start of the next.
+    package static let interval: Duration = .milliseconds(450)
     /// The most probes of virtual IPs in a round, and of references.
     private static let probesPerRound: Int = 3
     /// The rounds after which a failure counts.
@@ -73,16 +79,18 @@ struct ReachabilityCore {
     private var silentRounds: Int = 0
 
     /// Whether references are being probed.
-    private(set) var isTroubled: Bool = false
+    package private(set) var isTroubled: Bool = false
+
+    package init() {}
 
     /// Forgets the failures, but not that probes can pass.
-    mutating func reset() {
+    package mutating func reset() {
         records = records.mapValues { Record(provenHolders: $0.provenHolders) }
         (references, silentRounds, isTroubled) = ([], 0, false)
     }
 
     /// Takes the answers to the last round's probes, and begins the next round.
-    mutating func advance(_ input: Input) -> Output {
+    package mutating func advance(_ input: Input) -> Output {
         let reached: [IPAddress] = references.filter(input.answers.contains)
         let isDecided: Bool = references.isEmpty || !input.undecided.isSuperset(of: references)
         if isDecided { silentRounds = isTroubled && reached.isEmpty ? silentRounds + 1 : 0 }

@@ -1,11 +1,10 @@
 import ClusterModel
 import LoadBalancerModel
 import Primitives
-import ProxyControl
 import ReplicatedState
 import Testing
 
-@testable import ClusterAgent
+@testable import Readiness
 
 /// A listener forwards to one server, and its virtual IP is grouped with `web` on the first node.
 @Suite
@@ -32,7 +31,7 @@ struct LocalPoolTests {
 
     /// The nodes against which their fault counts.
     private mutating func unready(_ faults: ListenerFault?..., at seconds: Int = 0) -> [UInt8] {
-        let (planned, now) = ([PlannedListener(listener)], Instant.zero + .seconds(seconds))
+        let (planned, now) = ([RoutedListener(listener, ["front"], false)], Instant.zero + .seconds(seconds))
         var all: [NodeID: NodeReadiness] = [:]
         for (node, fault) in zip([NodeID(1), NodeID(2)], faults) {
             let proxy = ProxyCondition.running(fault.map { ["front": $0] } ?? [:], version: 1)

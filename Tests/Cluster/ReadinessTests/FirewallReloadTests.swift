@@ -2,7 +2,7 @@ import ClusterModel
 import Primitives
 import Testing
 
-@testable import ClusterAgent
+@testable import Readiness
 
 @Suite
 struct FirewallReloadTests {

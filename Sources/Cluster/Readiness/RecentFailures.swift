@@ -1,0 +1,30 @@
+import Primitives
+import ReplicatedState
+
+/// Remembers what failed recently, and for longer what failed repeatedly.
+struct RecentFailures {
+    private static let firstHold: Duration = .seconds(5)
+    private static let longestHold: Duration = .seconds(300)
+    private static let growth: Int = 6
+    /// A failure within this time after a hold counts as repeated.
+    private static let memory: Duration = .seconds(60)
+
+    private var records: [String: (hold: Duration, end: Instant?)] = [:]
+
+    /// Adds what is recovering, and returns until when; a hold begins only when its subject is seen to work.
+    mutating func update(_ faults: inout NodeReadiness.Faults, now: Instant) -> [String: Instant] {
+        records = records.filter { now < ($0.value.end ?? now) + Self.memory }
+        for name in faults.failed where records[name] == nil || records[name]?.end != nil {
+            records[name] = (records[name].map { min($0.hold * Self.growth, Self.longestHold) } ?? Self.firstHold, nil)
+        }
+        var ends: [String: Instant] = [:]
+        for (name, record) in records where !faults.failed.contains(name) {
+            let end: Instant = record.end ?? now + record.hold
+            if !faults.uncertain.contains(name) { records[name]?.end = end }
+            if now < end { ends[name] = end }
+            if now + record.hold < end + Self.firstHold { faults.uncertain.insert(name) }
+        }
+        faults.recovering.formUnion(ends.keys)
+        return ends
+    }
+}
