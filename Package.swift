@@ -464,7 +464,7 @@ targets += group(
             "AdminAPI",
             [
                 "ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Placement", "Primitives",
-                "ReplicatedState", "RuleLanguage", "Timeline",
+                "ReplicatedState", "RuleLanguage", "Timeline", "Balancing",
             ]
         ),
         // Their JSON form, and the admin socket.

@@ -120,7 +120,7 @@ struct HavenCommand: ParsableCommand {
     /// Parses within the group that the first word names: ArgumentParser's time is quadratic in the number of commands.
     static func command(for words: [String]) throws -> any ParsableCommand {
         let isCompletion: Bool = words.contains { $0.hasPrefix("--generate-completion-script") }
-        let group: (any ParsableCommand.Type)? = complete.subcommands.first { $0._commandName == words.first }
+        let group: (any ParsableCommand.Type)? = ScriptArguments.subcommand(words.first, of: complete)
         return try selected.withValue(isCompletion ? nil : group) { try parseAsRoot(words) }
     }
 

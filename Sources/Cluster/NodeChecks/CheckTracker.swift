@@ -23,7 +23,7 @@ public struct CheckTracker: Sendable {
 
     private let check: NodeCheck
     private var settled: NodeCheckState = .uncertain
-    /// The consecutive runs that contradict `settled`.
+    /// The consecutive runs that will replace `settled`.
     private var change: (state: NodeCheckState, missingRuns: Int, earliest: Instant)?
 
     /// Begins without a result.
@@ -45,13 +45,16 @@ public struct CheckTracker: Sendable {
             case (.resigned, _): .failed("the script tried to stop keepalived", hasResigned: true)
             }
         let hasFailed: Bool = if case .failed = settled { true } else { false }
-        guard (seen == .passing) == hasFailed, result != .resigned else {
+        let isPass: Bool = seen == .passing
+        guard isPass ? hasFailed || change != nil : !hasFailed, result != .resigned else {
             (settled, change) = (seen, nil)
             return
         }
-        let runs: Int = (hasFailed ? check.rise : check.fall) ?? NodeCheck.defaultRuns
+        // A fault that ends one run short of `fall` here may have reached it on another node.
+        if isPass != (change?.state == .passing) { change = nil }
+        let runs: Int = (hasFailed ? check.rise : isPass ? 1 : check.fall) ?? NodeCheck.defaultRuns
         // When a fault ends, another node's run may still hang until its timeout.
-        let period: Milliseconds = max(check.effectiveInterval, hasFailed ? check.effectiveTimeout : 0)
+        let period: Milliseconds = max(check.effectiveInterval, isPass ? check.effectiveTimeout : 0)
         change = (
             seen, (change?.missingRuns ?? runs) - 1, change?.earliest ?? now + period.duration + Self.reportMargin
         )

@@ -64,6 +64,7 @@ public struct NodeCore: Sendable {
     var systemUUIDs: SystemUUIDRecorder = SystemUUIDRecorder()
 
     var disk: DiskWatch = DiskWatch()
+    var handover: StorageHandover = StorageHandover()
     var circumstances: CircumstanceTracker = CircumstanceTracker()
     var retention: VirtualIPRetention = VirtualIPRetention()
     var addresses: HeldAddresses = HeldAddresses()
@@ -203,12 +204,14 @@ public struct NodeCore: Sendable {
         case .persisted(let receipt):
             let former = disk.fault
             disk.written(through: receipt.id, now: now)
+            handover.written()
             step(.persisted(receipt), now: now, into: &effects)
             diskChanged(from: former, now: now, into: &effects)
         case .snapshot(let index, let data): step(.snapshot(upTo: index, data: data), now: now, into: &effects)
         case .writeFailed(let reason):
             let former = disk.fault
             disk.failed(reason)
+            handover.writeFailed(reason, now: now)
             diskChanged(from: former, now: now, into: &effects)
         case .obstacles(let reasons): updateCircumstances(.obstacles(reasons), now: now, into: &effects)
         case .health(let health): updateCircumstances(.health(health), now: now, into: &effects)
@@ -255,6 +258,7 @@ public struct NodeCore: Sendable {
     private mutating func finishInput(now: Instant, into effects: inout [NodeEffect]) {
         updateHeardElsewhere(now: now, into: &effects)
         proposeHousekeeping(now: now, into: &effects)
+        if quorumFencing.awaitsAnswers { fenceForQuorum(now: now, into: &effects) }
         pollFences(now: now, into: &effects)
         reviewClaims(now: now, into: &effects)
         leaveIfDone(now: now, into: &effects)
@@ -271,6 +275,7 @@ public struct NodeCore: Sendable {
     private mutating func tick(now: Instant, into effects: inout [NodeEffect]) {
         if let deadline = consensus.nextDeadline, deadline <= now { step(.tick, now: now, into: &effects) }
         favorServingNode(now: now, into: &effects)
+        reviewHandover(now: now, into: &effects)
         reviewColdStart(now: now, into: &effects)
         if let deadline = disk.deadline, deadline <= now {
             if disk.check(isOutpaced: consensus.isOutpaced, now: now) { step(.testWrite, now: now, into: &effects) }

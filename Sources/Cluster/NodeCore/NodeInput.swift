@@ -29,7 +29,7 @@ public enum NodeInput: Sendable {
     /// Something happened to a resource that its monitor should see now.
     case check(ResourceName)
     /// Whether another host answers for each virtual IP of `probeAddresses` that could be probed.
-    case addressesProbed([ResourceName: Bool])
+    case addressesProbed([ResourceName: Bool], sentAt: Instant)
     /// This node's own addresses.
     case addresses([IPAddress])
     /// The resources that another cluster manager on this node manages, with its name.
@@ -196,6 +196,8 @@ public enum NodeEffect: Sendable {
     case rejoin(BranchMark)
     /// The node must end at once, and an operator must look: what it knows or holds cannot be relied on.
     case mustStop(String)
+    /// The agent must end, so that its peer can take over; its disk has this fault.
+    case handOver(String)
 }
 
 /// A node whose power half of the voters needs to control, with what can switch it.

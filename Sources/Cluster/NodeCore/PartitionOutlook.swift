@@ -103,12 +103,12 @@ public struct PartitionOutlook {
 
     /// A node check that keeps a remaining node from serving an address by `last-node-serves`.
     public func veto(of address: ResourceName) -> (check: String, node: NodeID)? {
-        guard isClaimable(address), !core.state.configuration.nodeChecks(of: address).isEmpty else { return nil }
         for node in members {
             let isHere: Bool = core.state.assignments[address]?.node == node
-            let check: NodeCheck? = candidates(on: node, beside: isHere ? [address] : []).first { $0.name == address }?
-                .veto(by: core.reports[node]?.health?.readiness, isHere: isHere)
-            if let check { return (check.name, node) }
+            guard let check: String = core.fitness(of: node, for: address).veto(isHolder: isHere) else { continue }
+            if candidates(on: node, beside: isHere ? [address] : []).contains(where: { $0.name == address }) {
+                return (check, node)
+            }
         }
         return nil
     }
@@ -142,7 +142,7 @@ public struct PartitionOutlook {
         for candidate in candidates(on: node, beside: running) {
             let isHere: Bool = running.contains(candidate.name)
             guard isHere || candidate.isManaged,
-                candidate.veto(by: core.reports[node]?.health?.readiness, isHere: isHere) == nil,
+                core.fitness(of: node, for: candidate.name).veto(isHolder: isHere) == nil,
                 candidate.needs.isSubset(of: chosen.union(running))
             else { continue }
             chosen.insert(candidate.name)

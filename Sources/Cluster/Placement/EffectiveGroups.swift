@@ -35,11 +35,13 @@ public struct EffectiveGroups: Sendable {
     /// Moving one earlier would serve no client, and would restart the group if the node returned.
     public private(set) var waitingAddresses: Set<ResourceName> = []
     private var addresses: Set<ResourceName> = []
+    private var pinned: [ResourceName] = []
 
     init() {}
 
     init(_ configuration: ClusterConfiguration, _ graph: ColocationGraph) {
         addresses = Set(configuration.resources.lazy.filter(\.isAddress).map(\.name))
+        pinned = configuration.resources.lazy.filter { $0.isPinned == true }.map(\.name)
         for edge in graph.primaries.joined() where graph.joinsSingleInstances(edge) {
             colocated.join(graph.names[edge.resource], graph.names[edge.with])
         }
@@ -57,6 +59,11 @@ public struct EffectiveGroups: Sendable {
     /// Whether a unit is a virtual IP that does not wait for the rest of a group.
     public func isIndependentAddress(_ unit: ResourceName) -> Bool {
         addresses.contains(unit) && !waitingAddresses.contains(unit)
+    }
+
+    /// Whether a unit is pinned to its node on purpose, or must run with one that is.
+    public func isPinned(_ unit: ResourceName) -> Bool {
+        pinned.contains { $0 == UnitName.configured(unit) || areColocated($0, unit) }
     }
 
     /// Whether two units are in the same group.

@@ -28,7 +28,7 @@ extension PlacementInput {
             var order: StandingOrder = StandingOrder(resource: unit, node: node, kind: .prefer, begun: 0)
             order.score = score
             if score != nil { input.standingOrders.append(order) }
-            return PlacementPlan(waivingObstaclesFor: input, graph, sequence).node(of: unit) == node
+            return PlacementPlan(for: input, graph, sequence).node(of: unit) == node
         }
         guard !stays(with: nil), stays(with: .infinity) else { return nil }
         var (low, high): (Int, Int) = (0, Self.highestExponent)

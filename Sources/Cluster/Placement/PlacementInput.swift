@@ -28,6 +28,8 @@ public struct PlacementInput: Hashable, Codable, Sendable {
     public var obstacles: [ResourceName: [NodeID: String]]?
     /// What the nodes could serve; nil while nothing counts against any of them.
     public var readiness: [NodeID: NodeReadiness]?
+    /// The leader's holds, without their ends; nil for none.
+    public var holds: Set<Hold>?
 
     /// Describes a situation.
     public init(
@@ -46,6 +48,23 @@ public struct PlacementInput: Hashable, Codable, Sendable {
         self.moves = moves
         self.standingOrders = standingOrders
         self.attributes = attributes
+    }
+
+    /// The same with a stickiness of 1 for the resources that have none; nil if all have one.
+    var sticky: PlacementInput? {
+        var result: PlacementInput = self
+        let usual: Score = configuration.properties.resourceStickiness
+        let loose: [Int] = configuration.resources.indices.filter {
+            configuration.resources[$0].stickiness ?? usual == Score(0)
+        }
+        for index in loose { result.configuration.resources[index].stickiness = Score(1) }
+        return loose.isEmpty ? nil : result
+    }
+
+    /// Adds an obstacle, unless the node has one.
+    public mutating func bar(_ unit: ResourceName, from node: NodeID, _ reason: String) {
+        if obstacles == nil { obstacles = [:] }
+        if obstacles?[unit]?[node] == nil { obstacles?[unit, default: [:]][node] = reason }
     }
 
     /// The same situation without what decides nothing: parameters, addresses, fence devices and listeners, and so without

@@ -1,4 +1,4 @@
-public import ClusterModel
+import ClusterModel
 public import Primitives
 import ReplicatedState
 
@@ -8,8 +8,8 @@ extension PlacementPlan {
         self.init(for: input, ColocationGraph(input.configuration), StartSequence(input.configuration))
     }
 
-    /// The same for who has read the colocations and the orders of that configuration already.
-    public init(for input: PlacementInput, _ graph: ColocationGraph, _ sequence: StartSequence?) {
+    /// Without holds and waivers.
+    init(strictlyFor input: PlacementInput, _ graph: ColocationGraph, _ sequence: StartSequence?) {
         self.init(ignoringReadinessFor: input, graph, sequence)
         guard let ranking: ReadinessRanking = ReadinessRanking(input) else { return }
         self = ranking.improve(self) { PlacementPlan(ignoringReadinessFor: $0, graph, sequence) }
@@ -19,13 +19,9 @@ extension PlacementPlan {
         self.init(for: input, asIf: input, graph, sequence)
         guard input.configuration.properties.placementStrategy ?? .default != .default, stopsSomething else { return }
         // Without stickiness, resources can displace each other for ever. They move for balance only if that ends it.
-        var sticky: PlacementInput = input
-        let usual: Score = input.configuration.properties.resourceStickiness
-        let loose: [Int] = input.configuration.resources.indices.filter {
-            input.configuration.resources[$0].stickiness ?? usual == Score(0)
+        if let sticky = input.sticky, !isFinal(graph, sequence) {
+            self = PlacementPlan(for: input, asIf: sticky, graph, sequence)
         }
-        for index in loose { sticky.configuration.resources[index].stickiness = Score(1) }
-        if !loose.isEmpty, !isFinal(graph, sequence) { self = PlacementPlan(for: input, asIf: sticky, graph, sequence) }
     }
 
     private init(
@@ -86,41 +82,6 @@ extension PlacementPlan {
         )
     }
 
-    /// The same, but a resource stays on an obstructed node if no other can take it.
-    ///
-    /// A stop would gain nothing, and would end its connections and its dependents while a switch reboots.
-    public init(waivingObstaclesFor input: PlacementInput, _ graph: ColocationGraph, _ sequence: StartSequence?) {
-        self.init(for: input, graph, sequence)
-        var waived = input
-        var isWaived = false
-        for (resource, reasons) in input.obstacles ?? [:] where node(of: resource) == nil {
-            guard let current = input.current[resource], current.active, reasons[current.node] != nil else { continue }
-            waived.obstacles?[resource]?[current.node] = nil
-            isWaived = true
-        }
-        if isWaived { self = PlacementPlan(for: waived, graph, sequence) }
-        waiveOptionalColocations(graph, sequence)
-    }
-
-    /// Drops the optional anti-colocations that keep a failed resource's group from the nodes where it could run.
-    private mutating func waiveOptionalColocations(_ graph: ColocationGraph, _ sequence: StartSequence?) {
-        let stranded: [ResourceName] = input.failures.keys.filter { node(of: $0) == nil }
-        if stranded.isEmpty { return }
-        var relaxed: PlacementInput = input
-        let groups: EffectiveGroups = graph.groups
-        relaxed.configuration.colocations.removeAll { constraint in
-            constraint.score < Score(0) && constraint.score != .minusInfinity
-                && stranded.contains { groups.areColocated($0, constraint.resource) }
-        }
-        if relaxed.configuration.colocations.count == input.configuration.colocations.count { return }
-        let other: PlacementPlan = PlacementPlan(for: relaxed, ColocationGraph(relaxed.configuration), sequence)
-        if stranded.contains(where: { other.node(of: $0) != nil }),
-            decisions.allSatisfy({ $0.node == nil || other.node(of: $0.resource) != nil })
-        {
-            self = other
-        }
-    }
-
     /// How every node was weighed for a unit, by number of node; empty for one that is not configured.
     ///
     /// Of a copy the only node that it can run on; of a promoted role, which its agents decide about, what rules say of it.
@@ -130,12 +91,11 @@ extension PlacementPlan {
         guard let position = positions[resource], let instance = instances[position] else { return [] }
         let home = copy?.node
         let scores = schedule.scores(ofInstance: instance)
-        let ranking: ReadinessRanking? = ReadinessRanking(input)
         return zip(question.nodes, scores).filter { home == nil || $0.0.id == home }.map { node, score in
             var reasons: [PlacementReason] =
                 unavailability(of: node, for: resource) + score.terms.compactMap { reason($0, for: resource) }
             if isFull(node.id, for: resource) { reasons.append(.enoughCopies) }
-            if let text: String = ranking?.shortfall(of: node.id, for: resource),
+            if let text: String = input.fitness(of: node.id, for: resource).shortfall,
                 !reasons.contains(.obstructed(text))
             {
                 reasons.append(.unready(text))

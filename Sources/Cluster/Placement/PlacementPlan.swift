@@ -15,6 +15,8 @@ public struct PlacementPlan: Sendable {
     let instances: [Int?]
     /// The resources that leave their node because another one serves more, and those that move with them.
     public internal(set) var leavingUnready: Set<ResourceName> = []
+    /// The flapping nodes that it keeps resources away from.
+    public internal(set) var avoided: [NodeID] = []
 
     /// The decision for a unit; nil when it is not configured, or cloned.
     public func decision(for resource: ResourceName) -> PlacementDecision? {

@@ -10,20 +10,9 @@ public struct ReadinessRanking {
     private typealias Faults = NodeReadiness.Faults
 
     /// The score that a node check adds to a node.
-    struct Weight {
-        let resource: ResourceName
-        let role: ResourceRole?
-        let node: NodeID
-        let check: String
-        let score: Score
-    }
+    typealias Weight = (resource: ResourceName, role: ResourceRole?, node: NodeID, check: String, score: Score)
 
-    /// Among a node's uncertain checks, it stands for all: the node has not read the configuration yet.
-    ///
-    /// It is no valid name, so a leader of an older release ignores it.
-    public static let everyCheck: String = "*"
-
-    /// How many further plans one decision may cost.
+    /// How many batches one decision may try, each with one or two plans.
     private static let mostAttempts: Int = 16
     /// A veto outweighs any number of listeners.
     private static let vetoWorth: Int = 1 << 24
@@ -40,14 +29,7 @@ public struct ReadinessRanking {
     /// Nil while nothing counts against any node.
     public init?(_ input: PlacementInput) {
         guard let readiness: [NodeID: NodeReadiness] = input.readiness else { return nil }
-        self.input = input
-        nodes = readiness.mapValues { reported in
-            var node: NodeReadiness = reported
-            if node.checks.uncertain.remove(Self.everyCheck) != nil {
-                node.checks.uncertain.formUnion((input.configuration.checks ?? []).map(\.name))
-            }
-            return node
-        }
+        (self.input, nodes) = (input, readiness)
         let isStarting: Bool = readiness.values.contains { $0.version == nil }
         addresses = isStarting ? Set(input.configuration.resources.filter(\.isAddress).map(\.name)) : []
         let overrulesFaults: Bool = input.moves.values.contains { readiness[$0]?.isImpaired == true }
@@ -61,43 +43,10 @@ public struct ReadinessRanking {
 
     /// What a node lacks, if a unit leaves it for one that is known to do better; nil for a move with another cause.
     public func fault(thatMoves unit: ResourceName, from node: NodeID, to target: NodeID) -> String? {
-        let checks: [NodeCheck] = input.configuration.nodeChecks(of: UnitName.configured(unit))
-        let failed: Set<String> = nodes[node]?.checks.only(checks).failed ?? []
-        let isOutweighed: Bool = nodes[target].map { !failed.isSubset(of: $0.checks.all) } ?? false
-        guard input.moves[unit] == nil, isOutweighed || prefers(target, to: node, for: unit) else { return nil }
-        return shortfall(of: node, for: unit)
-    }
-
-    /// What counts against a node, for `haven why`; nil for nothing.
-    public func shortfall(of node: NodeID, for unit: ResourceName) -> String? {
-        guard let readiness: NodeReadiness = nodes[node] else { return nil }
-        let configured: [NodeCheck] = input.configuration.nodeChecks(of: UnitName.configured(unit))
-        let checks: Faults = readiness.checks.only(configured)
-        let listeners: Faults = readiness.listeners[unit] ?? Faults()
-        var parts: [String] = readiness.isStalled == true ? ["a thread of its agent is blocked"] : []
-        if readiness.network(of: unit).failed.contains(unit) { parts.append("is cut off from the address's network") }
-        if !checks.failed.isEmpty { parts.append("node check \(checks.failed.sorted().listed()) fails") }
-        if !listeners.failed.isEmpty {
-            parts.append(
-                "cannot serve \(listeners.failed.sorted().listed())" + (listeners.reason.map { " (\($0))" } ?? "")
-            )
-        }
-        // A recent failure decides between nodes that otherwise lack the same.
-        if let text: String = recentFault(of: readiness, for: unit, configured) { parts.append(text) }
-        return parts.isEmpty ? nil : parts.joined(separator: "; ")
-    }
-
-    private func recentFault(of readiness: NodeReadiness, for unit: ResourceName, _ configured: [NodeCheck]) -> String?
-    {
-        let (checks, listeners): (Faults, Faults) = (
-            readiness.checks.only(configured), readiness.listeners[unit] ?? Faults()
-        )
-        if readiness.networks?.recovering.contains(unit) == true { return "was cut off from the network recently" }
-        if let held: NodeCheck = configured.first(where: { $0.failOn != nil && checks.recovering.contains($0.name) }) {
-            return "\(held.name) failed there earlier (haven resource move fails back)"
-        }
-        let recent: Set<String> = checks.recovering.union(listeners.recovering)
-        return recent.isEmpty ? nil : "\(recent.sorted().listed()) failed there recently"
+        let old: Fitness = input.fitness(of: node, for: unit)
+        let isOutweighed: Bool =
+            nodes[target] != nil && !old.checks.failed.isSubset(of: input.fitness(of: target, for: unit).checks.all)
+        return input.moves[unit] == nil && (isOutweighed || prefers(target, to: node, for: unit)) ? old.shortfall : nil
     }
 
     /// Rewards the nodes that pass a check which another has not passed; a negative score would ban a node.
@@ -106,23 +55,17 @@ public struct ReadinessRanking {
         if failing.isEmpty { return [] }
         var result: [Weight] = []
         for resource in input.configuration.resources.map(\.name) {
-            for check in input.configuration.nodeChecks(of: resource) where failing.contains(check.name) {
-                guard let weight: Int = check.weight else { continue }
+            for check in input.configuration.nodeChecks(of: resource) {
+                guard let weight: Int = check.weight, !failing.isDisjoint(with: [check.name, Fitness.everyCheck]) else {
+                    continue
+                }
                 let isPromotable: Bool = input.configuration.clone(of: resource)?.promoted != nil
                 let holders: [NodeID] = input.configuration.unitNames(of: resource)
                     .filter { UnitName.isPromotion($0) == isPromotable }.compactMap { input.current[$0]?.node }
-                for (node, readiness) in nodes.sorted(by: { $0.key < $1.key }) {
-                    let against: Set<String> = holders.contains(node) ? readiness.checks.failed : readiness.checks.all
-                    if against.contains(check.name) || !isAllowed(resource, on: node) { continue }
-                    result.append(
-                        Weight(
-                            resource: resource,
-                            role: isPromotable ? .promoted : nil,
-                            node: node,
-                            check: check.name,
-                            score: Score(abs(weight))
-                        )
-                    )
+                for node in nodes.keys.sorted() where isAllowed(resource, on: node) {
+                    let checks: Faults = input.fitness(of: node, for: resource).checks
+                    if (holders.contains(node) ? checks.failed : checks.all).contains(check.name) { continue }
+                    result.append((resource, isPromotable ? .promoted : nil, node, check.name, Score(abs(weight))))
                 }
             }
         }
@@ -143,24 +86,34 @@ public struct ReadinessRanking {
     }
 
     /// The plan, changed for as long as that serves more and stops nothing.
-    func improve(_ first: PlacementPlan, schedule: (PlacementInput) -> PlacementPlan) -> PlacementPlan {
-        let units: [ResourceName] = first.decisions.map(\.resource).filter { unit in
-            let isMovable: Bool = UnitName.isMovable(unit)
-            return isMovable
-                && (addresses.contains(unit)
-                    || nodes.values.contains { $0.listeners[unit] != nil || $0.isStalled == true }
-                    || !vetoes(of: unit).isEmpty || nodes.values.contains { $0.network(of: unit) != Faults() })
+    func improve(_ first: PlacementPlan, schedule: @escaping (PlacementInput) -> PlacementPlan) -> PlacementPlan {
+        let units: [ResourceName] = first.decisions.map(\.resource).filter(UnitName.isMovable).filter { unit in
+            addresses.contains(unit)
+                || input.configuration.nodeChecks(of: UnitName.configured(unit)).contains { $0.weight == nil }
+                || nodes.values.contains {
+                    $0.listeners[unit] != nil || $0.isStalled == true || $0.networks?.all.contains(unit) == true
+                }
         }
         var plan: PlacementPlan = first
         var batches: [[ResourceName]] = [units]
+        let unfit: [NodeID] = nodes.filter { $1.isImpaired }.map(\.key)
         var attempts: Int = 0
         while attempts < Self.mostAttempts, let next: [ResourceName] = batches.popLast() {
-            var barred: PlacementInput = plan.input
+            // A move for readiness must not set off others for balance.
+            var barred: PlacementInput = plan.input.sticky ?? plan.input
             let batch: [ResourceName] = next.filter { restrict($0, placedBy: plan, in: &barred) }
             if batch.isEmpty { continue }
             attempts += 1
-            let candidate: PlacementPlan = schedule(barred)
-            if isBetter(candidate, than: plan, for: units) {
+            // The scheduler would fill the vacated node with other units, so they lose only if a constraint needs that.
+            var guarded: PlacementInput = barred
+            for unit in Set(units).subtracting(batch) {
+                guard let planned: NodeID = plan.node(of: unit) else { continue }
+                for node in unfit where prefers(planned, to: node, for: unit) {
+                    bar(unit, from: node, in: &guarded)
+                }
+            }
+            let tries: [PlacementInput] = guarded.obstacles == barred.obstacles ? [barred] : [guarded, barred]
+            if let candidate = tries.lazy.map(schedule).first(where: { isBetter($0, than: plan, for: units) }) {
                 plan = candidate
                 batches.append(batch)
             } else if batch.count > 1 {
@@ -169,17 +122,13 @@ public struct ReadinessRanking {
             }
         }
         plan.input = input
-        plan.leavingUnready = Set(
-            units.filter { unit in
-                guard let from: NodeID = input.current[unit]?.node, let to: NodeID = plan.node(of: unit) else {
-                    return false
-                }
-                return prefers(to, to: from, for: unit)
-            }
-        )
         // What moves along must not delay them with its own drain.
-        func route(_ unit: ResourceName) -> [NodeID?] { [input.current[unit]?.node, plan.node(of: unit)] }
-        let routes: Set<[NodeID?]> = Set(plan.leavingUnready.map(route))
+        func route(_ unit: ResourceName) -> [NodeID] {
+            [input.current[unit]?.node, plan.node(of: unit)].compactMap(\.self)
+        }
+        let routes: Set<[NodeID]> = Set(
+            zip(units, units.map(route)).filter { $1.count == 2 && prefers($1[1], to: $1[0], for: $0) }.map(\.1)
+        )
         if !routes.isEmpty { plan.leavingUnready = Set(input.current.keys.filter { routes.contains(route($0)) }) }
         return plan
     }
@@ -189,18 +138,16 @@ public struct ReadinessRanking {
         guard let planned: NodeID = plan.node(of: unit), input.configuration.isManaged(unit, on: planned) else {
             return false
         }
-        let usable: [NodeID] = input.configuration.nodes.filter { plan.unavailability(of: $0, for: unit).isEmpty }.map(
-            \.id
-        )
-        let worse: [NodeID] = usable.filter { !prefers($0, to: planned, for: unit) }
+        let usable: [Node] = input.configuration.nodes.filter { plan.unavailability(of: $0, for: unit).isEmpty }
+        let worse: [NodeID] = usable.map(\.id).filter { !prefers($0, to: planned, for: unit) }
         guard worse.count < usable.count else { return false }
-        var obstacles: [ResourceName: [NodeID: String]] = barred.obstacles ?? [:]
-        for node in worse where obstacles[unit]?[node] == nil {
-            if UnitName.isPromotion(unit) { barred.promotionScores[UnitName.configured(unit)]?[node] = .minusInfinity }
-            obstacles[unit, default: [:]][node] = shortfall(of: node, for: unit) ?? "is not known to be ready"
-        }
-        barred.obstacles = obstacles
+        for node in worse { bar(unit, from: node, in: &barred) }
         return true
+    }
+
+    private func bar(_ unit: ResourceName, from node: NodeID, in barred: inout PlacementInput) {
+        if UnitName.isPromotion(unit) { barred.promotionScores[UnitName.configured(unit)]?[node] = .minusInfinity }
+        barred.bar(unit, from: node, input.fitness(of: node, for: unit).shortfall ?? "is not known to be ready")
     }
 
     /// The sum decides, so that colocated addresses with opposite preferences do not take turns.
@@ -211,10 +158,6 @@ public struct ReadinessRanking {
             return sum + gain(of: unit, from: from, to: to)
         }
         return total > 0
-    }
-
-    private func vetoes(of unit: ResourceName) -> [NodeCheck] {
-        input.configuration.nodeChecks(of: UnitName.configured(unit)).filter { $0.weight == nil }
     }
 
     /// Among nodes that serve the same, a stalled one gets nothing new.
@@ -231,9 +174,10 @@ public struct ReadinessRanking {
     /// How much more is served on one node than on another; doubt favours the node that has the unit.
     private func serviceGain(of unit: ResourceName, from: NodeID, to: NodeID) -> Int {
         let holder: NodeID? = input.current[unit]?.node
-        guard from != to, let source: NodeReadiness = nodes[from],
-            let target: NodeReadiness = nodes[to] ?? (to == holder ? NodeReadiness() : nil)
-        else { return 0 }
+        guard from != to, nodes[from] != nil, nodes[to] != nil || to == holder else { return 0 }
+        let (source, target): (Fitness, Fitness) = (
+            input.fitness(of: from, for: unit), input.fitness(of: to, for: unit)
+        )
         let isTrusted: Bool =
             from == holder || input.moves.contains { $1 == from && groups?.areColocated($0, unit) ?? ($0 == unit) }
         func gain(_ old: Faults, _ new: Faults) -> Int {
@@ -243,31 +187,26 @@ public struct ReadinessRanking {
             return old.failed.subtracting(risks).count + doubts.subtracting(new.all).count
                 - risks.subtracting(old.all).count
         }
-        let byNetwork: Int = gain(source.network(of: unit), target.network(of: unit))
+        let isHeld: Bool = [from, to].contains { input.holds?.contains(Hold(.demotion, on: $0, unit)) == true }
+        let byNetwork: Int = isHeld ? 0 : gain(source.network, target.network)
         // Mere doubt about a network must not keep an address on a node that fails otherwise.
-        let isCutOff: Bool = [source, target].contains { $0.networks?.failed.contains(unit) == true }
-        if isCutOff, byNetwork != 0 { return byNetwork * Self.networkWorth }
-        let checks: [NodeCheck] = vetoes(of: unit)
-        let (old, new): (Faults, Faults) = (source.checks.only(checks), target.checks.only(checks))
+        if source.isCutOff || target.isCutOff, byNetwork != 0 { return byNetwork * Self.networkWorth }
+        let (old, new): (Faults, Faults) = (source.vetoes, target.vetoes)
         // A node gets nothing before its checks have passed, unless the alternative is a new node that is no better.
         let unproven: Set<String> = isTrusted ? [] : to == holder ? old.uncertain : old.uncertain.subtracting(new.all)
         let byChecks: Int = (gain(old, new) + unproven.count) * Self.vetoWorth
         // An address does not leave a working proxy for one that is still starting.
-        if to == holder, !isTrusted, source.version == nil, target.version != nil, addresses.contains(unit) {
+        if to == holder, !isTrusted, source.node.version == nil, target.node.version != nil, addresses.contains(unit) {
             return byChecks + 1
         }
         // A node that has not tried the holder's configuration yet may be about to fail in the same way.
-        let isKnown: Bool = to == holder || target.version.map { from != holder || $0 >= source.version ?? 0 } == true
-        let byListeners: Int = gain(source.listeners[unit] ?? Faults(), target.listeners[unit] ?? Faults())
+        let isKnown: Bool =
+            to == holder || target.node.version.map { from != holder || $0 >= source.node.version ?? 0 } == true
+        // Doubt about the servers must not keep an address on a node whose proxy is down.
+        var listeners: Faults = target.listeners
+        if source.node.version == 0 { listeners.uncertain.formIntersection(listeners.recovering) }
+        let byListeners: Int = gain(source.listeners, listeners)
         let total: Int = byChecks + (isKnown ? byListeners : min(0, byListeners))
         return total == 0 ? byNetwork : total
     }
-}
-
-extension NodeReadiness.Faults {
-    fileprivate func only(_ checks: [NodeCheck]) -> Self { limited(to: checks.map(\.name)) }
-}
-
-extension NodeReadiness {
-    fileprivate func network(of unit: ResourceName) -> Faults { networks?.limited(to: [unit]) ?? Faults() }
 }

@@ -1,8 +1,7 @@
 import ClusterModel
-import LoadBalancerModel
 import Primitives
 
-/// Keeps the checks that fail during a reload of the node's firewall from moving resources.
+/// Decides until when a reload of the node's firewall may be the cause of new failures.
 ///
 /// A reload drops only new connections and ends by itself, whereas a move would cut the established ones too.
 struct FirewallReload {
@@ -13,9 +12,6 @@ struct FirewallReload {
 
     private var began: Instant?
     private(set) var graceEnd: Instant = .zero
-    /// The results from before the reload; what had failed by then stays failed.
-    private var faultsBefore: [String: ListenerFault] = [:]
-    private var checksBefore: [String: NodeCheckState] = [:]
 
     /// The time after a reload until every check has had the chance to pass again.
     static func recoveryTime(_ configuration: ClusterConfiguration) -> Duration {
@@ -34,23 +30,5 @@ struct FirewallReload {
         let start: Instant = began ?? now
         began = start
         if now < start + Self.longestReload { graceEnd = now + recoveryTime() }
-    }
-
-    func isInGrace(now: Instant) -> Bool { now < graceEnd }
-
-    /// Turns the failures that the reload may have caused into uncertain results.
-    mutating func excuse(_ proxy: inout ProxyCondition, _ checks: inout [String: NodeCheckState], now: Instant) {
-        guard isInGrace(now: now) else {
-            checksBefore = checks
-            if case .running(let faults, _) = proxy { faultsBefore = faults }
-            return
-        }
-        for case (let name, .failed) in checks {
-            if case .failed? = checksBefore[name] { continue }
-            checks[name] = .uncertain
-        }
-        guard case .running(var faults, let version) = proxy else { return }
-        for case (let name, .noServer) in faults where faultsBefore[name]?.reason == nil { faults[name] = .uncertain }
-        proxy = .running(faults, version: version)
     }
 }

@@ -11,6 +11,8 @@ package enum ListenerFault: Hashable, Sendable {
     case clientsFail
     case uncertain
 
+    var isClosed: Bool { if case .notListening = self { true } else { false } }
+
     /// Nil unless the fault counts for placement.
     package var reason: String? {
         switch self {
@@ -26,24 +28,6 @@ package enum ProxyCondition: Equatable, Sendable {
     case unknown
     case down(String)
     case running([String: ListenerFault], version: ConfigurationVersion)
-
-    /// The same without the faults of servers that no client needs.
-    func withoutOptionalPools(_ listeners: [RoutedListener]) -> ProxyCondition {
-        guard case .running(var faults, let version) = self else { return self }
-        for entry in listeners where entry.isOptional {
-            if case .notListening? = faults[entry.listener.name] { continue }
-            faults[entry.listener.name] = nil
-        }
-        return .running(faults, version: version)
-    }
-
-    package func faults(of listeners: @autoclosure () -> [String]) -> [String: ListenerFault] {
-        switch self {
-        case .unknown: [:]
-        case .down(let reason): Dictionary(listeners().map { ($0, .notListening(reason)) }) { $1 }
-        case .running(let faults, _): faults
-        }
-    }
 }
 
 /// Judges listeners and pools by the proxy's status.
@@ -112,18 +96,14 @@ package struct ListenerWatch {
         let isServed: Bool = zip(listener.servers, reports).contains {
             $1.status == .up && $0.weight > 0 && ($0.activeCheck == nil || $1.lastCheck?.isPass == true)
         }
-        if isServed || listener.servers.isEmpty {
-            return now < record.uncertainUntil ? .uncertain : nil
+        if isServed || listener.servers.isEmpty { return now < record.uncertainUntil ? .uncertain : nil }
+        let (round, isDown): (Duration, Bool) = (checkRound(of: listener), !reports.contains { $0.status == .up })
+        // A fault that ends one check short of `fall` here may have reached it on another node.
+        if isDown || reports.contains(where: { $0.status == .up && $0.lastCheck?.isPass == false }) {
+            record.uncertainUntil = now + round
         }
-        guard !reports.contains(where: { $0.status == .up }) else {
-            return .uncertain
-        }
-        let round: Duration = checkRound(of: listener)
-        record.uncertainUntil = now + round
-        guard !candidates.isEmpty, candidates.allSatisfy({ $1.status == .down && $1.lastCheck?.isPass != true })
-        else {
-            return .uncertain
-        }
+        guard isDown, !candidates.isEmpty, candidates.allSatisfy({ $1.status == .down && $1.lastCheck?.isPass != true })
+        else { return .uncertain }
         record.downSince = since
         let wait: Duration = candidates.map { confirmation(of: $0, $1, in: listener) }.max() ?? .zero
         guard now >= since + wait, now >= record.changedAt + round else { return .uncertain }

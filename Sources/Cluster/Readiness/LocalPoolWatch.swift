@@ -21,19 +21,17 @@ struct LocalPoolWatch {
 
     /// Nil if there is nothing to report.
     mutating func report(
-        _ proxy: ProxyCondition,
-        planned: [RoutedListener],
+        _ faults: [String: ListenerFault],
+        of applied: ConfigurationVersion,
+        _ planned: [RoutedListener],
         state: ClusterState,
         on node: NodeID,
         now: Instant
     ) -> LocalPools? {
-        guard state.protocolLevel >= LocalPools.protocolLevel, case .running(let faults, let applied) = proxy else {
-            return nil
-        }
+        guard state.protocolLevel >= LocalPools.protocolLevel else { return nil }
         if exchange(&version, with: applied) != applied { findPools(planned, state.configuration) }
         if pools.isEmpty { return nil }
-        var closed: Set<String> = []
-        for entry in planned { if case .notListening? = faults[entry.listener.name] { closed.formUnion(entry.reach) } }
+        let closed: Set<String> = Set(planned.filter { faults[$0.listener.name]?.isClosed == true }.flatMap(\.reach))
         var result: LocalPools = LocalPools()
         for listener in planned.lazy.map(\.listener) {
             guard var pool: Pool = pools[listener.name] else { continue }

@@ -10,7 +10,7 @@ package struct ObstacleFilter {
     private var waiting: [ResourceName: Instant] = [:]
 
     /// How long an obstacle of a held address must last.
-    package static let holdDown: Duration = .milliseconds(100)
+    private static let holdDown: Duration = .milliseconds(100)
 
     package init() {}
 
@@ -19,24 +19,9 @@ package struct ObstacleFilter {
 
     /// Takes all present obstacles; returns whether `reported` changed.
     package mutating func update(_ found: [ResourceName: String], held: Set<ResourceName>, now: Instant) -> Bool {
-        var due: [ResourceName: String] = [:]
-        var stillWaiting: [ResourceName: Instant] = [:]
-        for (name, reason) in found {
-            let end: Instant = waiting[name] ?? now + Self.holdDown
-            if held.contains(name), reported[name] == nil, now < end {
-                stillWaiting[name] = end
-            } else {
-                due[name] = reason
-            }
-        }
-        waiting = stillWaiting
-        defer { reported = due }
-        return due != reported
-    }
-
-    /// Takes an obstacle that an operation met, without a wait; returns whether `reported` changed.
-    package mutating func insert(_ reason: String, for name: ResourceName) -> Bool {
-        waiting[name] = nil
-        return reported.updateValue(reason, forKey: name) != reason
+        waiting = found.keys.filter { held.contains($0) && reported[$0] == nil }
+            .reduce(into: [:]) { $0[$1] = waiting[$1] ?? now + Self.holdDown }.filter { now < $1 }
+        let due: [ResourceName: String] = found.filter { waiting[$0.key] == nil }
+        return exchange(&reported, with: due) != due
     }
 }

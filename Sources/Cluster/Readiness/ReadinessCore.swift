@@ -9,10 +9,10 @@ package import ReplicatedState
 package typealias RoutedListener = (listener: Listener, reach: [String], isOptional: Bool)
 
 /// Turns what a node observes into its readiness, from which `Fitness` reads the part for one resource.
-package struct ReadinessCore {
+package struct ReadinessCore: Sendable {
     private typealias Faults = NodeReadiness.Faults
 
-    package struct Observations: Equatable {
+    package struct Observations: Equatable, Sendable {
         package var proxy: ProxyCondition = .unknown
         package var checks: [String: NodeCheckState] = [:]
         package var networks: [IPAddress: ReachabilityCore.Verdict] = [:]
@@ -26,15 +26,11 @@ package struct ReadinessCore {
         package init(obstructed: Set<ResourceName> = [], isIsolated: Bool = false) {
             (self.obstructed, self.isIsolated) = (obstructed, isIsolated)
         }
-    }
 
-    package struct PlantedFaults: Sendable {
-        /// A recovery counts before the other nodes can have seen it.
-        @Planted package var trustRecovery: Bool
-        /// A failure is forgotten as soon as the node no longer holds the address.
-        @Planted package var judgeOnlyHeld: Bool
-
-        package init() {}
+        func disturbs(_ resource: Resource) -> Bool {
+            isIsolated || obstructed.contains(resource.name)
+                || resource.virtualAddress.flatMap { networks[$0] } ?? .undecided != .undecided
+        }
     }
 
     /// The longest time between two reports; a changed observation is reported at once.
@@ -45,19 +41,26 @@ package struct ReadinessCore {
     private static let longestReason: Int = 200
     private static let longestRecheck: Duration = .seconds(30)
 
-    package var planted: PlantedFaults = PlantedFaults()
-    /// The last observations, as far as they concern clients.
-    package private(set) var seen: Observations = Observations()
-    private var recent: (listeners: RecentFailures, checks: RecentFailures, networks: RecentFailures) = (
-        .init(), .init(), .init()
-    )
+    /// A planted bug: a recovery counts before the other nodes can have seen it.
+    @Planted package var trustRecovery: Bool
+    /// A planted bug: a failure is forgotten as soon as the node no longer holds the address.
+    @Planted package var judgeOnlyHeld: Bool
+    /// The faults of the listeners, and of the pools that clients need.
+    package private(set) var faults: [String: ListenerFault] = [:]
+    private var seen: Observations = Observations()
+    private var recentListeners: RecentFailures = RecentFailures()
+    private var recentChecks: RecentFailures = RecentFailures()
+    private var recentNetworks: RecentFailures = RecentFailures()
     private var reload: FirewallReload = FirewallReload()
     private var localPools: LocalPoolWatch = LocalPoolWatch()
     /// A script that stops keepalived leaves the failback, which cuts sessions, to an operator.
     private var resigned: Set<String> = []
-    private var isolatedAt: Instant?
-    private var obstructedAt: [ResourceName: Instant] = [:]
+    private var passed: Set<String> = []
+    /// When this node was last isolated, or without the network of each virtual IP.
+    private var disturbedAt: [ResourceName: Instant] = [:]
     private var holds: [(cause: Hold.Cause, subject: String?, end: Instant?)] = []
+
+    package var failedChecks: Set<String> { recentChecks.failed }
 
     package init() {}
 
@@ -71,26 +74,27 @@ package struct ReadinessCore {
         wallClock: Int64
     ) -> HealthReport {
         take(new, state.configuration, now: now)
-        holds = reload.isInGrace(now: now) ? [(.firewallReload, nil, reload.graceEnd)] : []
-        // An older holder still reports the optional pools, and would lose its address to a node that does not.
-        if state.protocolLevel >= 6 { seen.proxy = seen.proxy.withoutOptionalPools(listeners) }
-        var report: HealthReport = HealthReport()
-        report.readiness.isStalled = seen.isStalled && state.protocolLevel >= 5 ? true : nil
-        report.readiness.checks = judgeChecks(state, on: node, now: now)
-        report.readiness.networks = judgeNetworks(state.configuration.resources, now: now)
-        report.readiness.localPools = localPools.report(
-            seen.proxy,
-            planned: listeners,
-            state: state,
-            on: node,
-            now: now
-        )
-        if seen.proxy != .unknown, !listeners.isEmpty {
+        holds = now < reload.graceEnd ? [(.firewallReload, nil, reload.graceEnd)] : []
+        var ready: NodeReadiness = NodeReadiness()
+        ready.isStalled = seen.isStalled && state.protocolLevel >= 5 ? true : nil
+        ready.checks = judgeChecks(state, on: node, now: now)
+        ready.networks = judgeNetworks(state.configuration.resources, now: now)
+        switch listeners.isEmpty ? .unknown : seen.proxy {
+        case .unknown: faults = [:]
+        case .down(let reason):
             // Any configuration that another node serves is better than none.
-            report.readiness.version = if case .running(_, let version) = seen.proxy { version } else { 0 }
-            report.readiness.listeners = judgeListeners(listeners, state.configuration.resources, now: now)
-                .filter { !planted.judgeOnlyHeld || state.assignments[$0.key]?.node == node }
+            (faults, ready.version) = (listeners.reduce(into: [:]) { $0[$1.listener.name] = .notListening(reason) }, 0)
+        case .running(let found, let version):
+            // An older holder still reports the optional pools, and would lose its address to a node that does not.
+            let optional: Set<String> = Set(listeners.lazy.filter(\.isOptional).map(\.listener.name))
+            faults = found.filter { $1.isClosed || !optional.contains($0) || state.protocolLevel < 6 }
+            ready.version = version
+            ready.localPools = localPools.report(faults, of: version, listeners, state: state, on: node, now: now)
         }
+        if ready.version != nil { ready.listeners = judgeListeners(listeners, state.configuration.resources, now: now) }
+        if judgeOnlyHeld { ready.listeners = ready.listeners.filter { state.assignments[$0.key]?.node == node } }
+        var report: HealthReport = HealthReport()
+        report.readiness = ready
         guard !holds.isEmpty else { return report }
         report.holds = holds.sorted { $0.subject ?? "" < $1.subject ?? "" }.prefix(Self.mostHolds).map { hold in
             Hold(hold.cause, on: node, hold.subject, for: hold.end.map { $0 - now }, wallClock: wallClock)
@@ -100,14 +104,14 @@ package struct ReadinessCore {
 
     /// The previous observations have held until now.
     private mutating func take(_ new: Observations, _ configuration: ClusterConfiguration, now: Instant) {
-        if planted.trustRecovery { recent = (.init(), .init(), .init()) }
-        if seen.isIsolated || new.isIsolated { isolatedAt = now }
-        obstructedAt = obstructedAt.filter { now < $1 + Self.longestRecheck }
-        for address in seen.obstructed.union(new.obstructed) { obstructedAt[address] = now }
+        if trustRecovery { recentListeners = RecentFailures() }
+        disturbedAt = disturbedAt.filter { now < $1 + Self.longestRecheck }
+        for resource in configuration.resources where seen.disturbs(resource) || new.disturbs(resource) {
+            disturbedAt[resource.name] = now
+        }
         let isReloading: Bool = seen.isFirewallReloading || new.isFirewallReloading
         reload.observe(isReloading: isReloading, recoveryTime: FirewallReload.recoveryTime(configuration), now: now)
         seen = new
-        reload.excuse(&seen.proxy, &seen.checks, now: now)
     }
 
     private mutating func judgeChecks(_ state: ClusterState, on node: NodeID, now: Instant) -> Faults {
@@ -125,24 +129,27 @@ package struct ReadinessCore {
         }
         faults.recovering = resigned.subtracting(faults.failed)
         holds += faults.recovering.map { (.resigned, $0, nil) }
-        holds += recent.checks.update(&faults, now: now).map { (.recentFailure, $0, $1) }
+        // Unlike a check without a result, one that has missed fewer runs than `fall` does not forbid a claim.
+        passed = passed.intersection(faults.uncertain).union(seen.checks.filter { $1 == .passing }.keys)
+        faults.recovering.formUnion(passed.intersection(faults.uncertain))
+        let isReloading: Bool = now < reload.graceEnd
+        holds += recentChecks.update(&faults, now: now) { _ in isReloading }.map { (.recentFailure, $0, $1) }
         return faults
     }
 
     private mutating func judgeNetworks(_ resources: [Resource], now: Instant) -> Faults? {
         var faults: Faults = Faults()
-        for resource in seen.networks.isEmpty ? [] : resources where resource.enabled {
-            guard let address: IPAddress = resource.virtualAddress, let verdict = seen.networks[address] else {
-                continue
-            }
-            // A firewall reload drops NDP, but not ARP.
-            if verdict == .uncertain || address.family == .v6 && reload.isInGrace(now: now) {
-                faults.uncertain.insert(resource.name)
-            } else if verdict != .undecided {
-                faults.failed.insert(resource.name)
+        for resource in resources where resource.enabled {
+            switch resource.virtualAddress.flatMap({ seen.networks[$0] }) {
+            case .cutOff, .unreachable: faults.failed.insert(resource.name)
+            case .uncertain: faults.uncertain.insert(resource.name)
+            case .undecided, nil: break
             }
         }
-        holds += recent.networks.update(&faults, now: now).map { (.recentFailure, $0, $1) }
+        // A firewall reload drops NDP, but not ARP.
+        let held: [Resource] = now < reload.graceEnd ? resources.filter { $0.virtualAddress?.family == .v6 } : []
+        let ends: [String: Instant] = recentNetworks.update(&faults, now: now, isHeld: held.map(\.name).contains)
+        holds += ends.map { (.recentFailure, $0, $1) }
         return faults.all.isEmpty ? nil : faults
     }
 
@@ -151,46 +158,40 @@ package struct ReadinessCore {
         _ resources: [Resource],
         now: Instant
     ) -> [ResourceName: Faults] {
-        let faults: [String: ListenerFault] = seen.proxy.faults(of: listeners.map(\.listener.name))
-        let reasons: [String: String] = Self.reasons(faults, listeners)
-        let stale: [String: Instant] = stalePools(listeners, now: now)
-        var all: Faults = Faults(failed: Set(reasons.keys))
-        all.uncertain = Set(faults.keys).union(stale.keys).subtracting(all.failed)
-        let recovering: [String: Instant] = recent.listeners.update(&all, now: now)
+        let reasons: [String: String] = reasons(listeners)
+        let held: [String: ListenerFault] = now < reload.graceEnd ? faults.filter { !$1.isClosed } : [:]
+        var all: Faults = Faults(failed: Set(reasons.keys), uncertain: Set(faults.keys).subtracting(reasons.keys))
+        let recovering: [String: Instant] = recentListeners.update(&all, now: now) { held[$0] != nil }
+        for name in held.keys where reasons[name] != nil && !all.failed.contains(name) { faults[name] = .uncertain }
         let names: Set<String> = all.all
-        if names.isEmpty { return [:] }
+        var rechecks: [String: Duration] = [:]
+        for (pool, _, _) in disturbedAt.isEmpty ? [] : listeners { rechecks[pool.name] = Self.recheckTime(of: pool) }
         let affected: [RoutedListener] = listeners.filter { $0.reach.contains(where: names.contains) }
-        let entrances: [(ResourceName, [RoutedListener])] = resources.compactMap { resource in
+        let entrances: [(address: Resource, reach: [String])] = resources.compactMap { resource in
             guard let address: IPAddress = resource.heldAddress else { return nil }
-            return (resource.name, affected.filter { $0.listener.binds.contains { $0.accepts(address) } })
-        }.filter { !$0.1.isEmpty }
+            let chosen: [RoutedListener] = disturbedAt[resource.name] == nil ? affected : listeners
+            return (resource, chosen.filter { $0.listener.binds.contains { $0.accepts(address) } }.flatMap(\.reach))
+        }.filter { !$0.reach.isEmpty }
         var result: [ResourceName: Faults] = [:]
-        for (name, frontends) in entrances {
-            let reached: [String] = frontends.flatMap(\.reach).filter(names.contains)
-            var part: Faults = all.limited(to: Array(reached.prefix(Self.mostNames / entrances.count)))
-            var rechecks: [Instant] = reached.compactMap { stale[$0] }
-            // A pool may reach no server only because it has not been checked since the address's obstacle ended.
-            for pool in affected.lazy.map(\.listener) where part.failed.contains(pool.name) {
-                guard let end: Instant = obstructedAt[name].map({ $0 + ListenerWatch.checkRound(of: pool) }), now < end,
-                    case .noServer? = faults[pool.name]
-                else { continue }
-                part.failed.remove(pool.name)
-                part.uncertain.insert(pool.name)
-                rechecks.append(end)
-            }
-            if let end: Instant = rechecks.max() { holds.append((.recheck, name, end)) }
-            if let end: Instant = reached.compactMap({ recovering[$0] }).max() {
-                holds.append((.recentFailure, name, end))
+        for (address, reach) in entrances {
+            let (name, limit): (ResourceName, Int) = (address.name, Self.mostNames / entrances.count)
+            let reached: [String] = reach.filter(names.contains)
+            var part: Faults = all.limited(to: Array(reached.prefix(limit)))
+            if let end = reached.compactMap({ recovering[$0] }).max() { holds.append((.recentFailure, name, end)) }
+            if let since = disturbedAt[name], let time = reach.compactMap({ rechecks[$0] }).max(), now < since + time {
+                let stale: [String] = reach.filter { reasons[$0] == nil && now < since + (rechecks[$0] ?? .zero) }
+                part.uncertain.formUnion(stale.prefix(limit - part.all.count))
+                if !seen.disturbs(address) { holds.append((.recheck, name, since + time)) }
             }
             part.reason = reached.first(where: part.failed.contains).flatMap { reasons[$0] }
                 .map { String($0.prefix(Self.longestReason)) }
-            result[name] = part
+            if part != Faults() { result[name] = part }
         }
         return result
     }
 
     /// Why listeners and pools have failed; a pool whose frontends are all closed gets no clients either.
-    private static func reasons(_ faults: [String: ListenerFault], _ listeners: [RoutedListener]) -> [String: String] {
+    private func reasons(_ listeners: [RoutedListener]) -> [String: String] {
         var (closed, open): ([String: String], Set<String>) = ([:], [])
         for frontend in faults.isEmpty ? [] : listeners {
             if case .notListening(let text)? = faults[frontend.listener.name] {
@@ -202,15 +203,10 @@ package struct ReadinessCore {
         return faults.compactMapValues(\.reason).merging(closed.filter { !open.contains($0.key) }) { $1 }
     }
 
-    /// When the servers of each pool can have risen after an isolation; until then their clients would lose sessions.
-    private func stalePools(_ listeners: [RoutedListener], now: Instant) -> [String: Instant] {
-        guard let isolatedAt, now < isolatedAt + Self.longestRecheck else { return [:] }
-        return listeners.lazy.map(\.listener).reduce(into: [:]) { ends, pool in
-            let times: [Duration] = pool.servers.compactMap(\.check).map {
-                max($0.inter, $0.downInter ?? 0).duration * max(1, pool.passiveCheckFactor ?? 1) * ($0.rise + 1)
-            }
-            let end: Instant = isolatedAt + min(times.max() ?? .zero, Self.longestRecheck)
-            if now < end { ends[pool.name] = end }
-        }
+    /// How long after a disturbance this node may have healthy servers down, or others that shared it may look worse.
+    private static func recheckTime(of pool: Listener) -> Duration? {
+        pool.servers.compactMap(\.check).map {
+            max($0.inter, $0.downInter ?? 0).duration * max(1, pool.passiveCheckFactor ?? 1) * ($0.rise + 1)
+        }.max().map { min(max($0, ListenerWatch.checkRound(of: pool)), longestRecheck) }
     }
 }

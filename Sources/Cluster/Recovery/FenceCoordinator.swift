@@ -127,7 +127,7 @@ struct FenceCoordinator: Sendable {
         var attempt: Attempt = attempts[node] ?? Attempt(incarnation: incarnation)
         if attempt.incarnation != incarnation && !attempt.isRunning { attempt = Attempt(incarnation: incarnation) }
         defer { attempts[node] = attempt }
-        let hasReturned: Bool = hasReturned(target, record, round.state)
+        let hasReturned: Bool = record.isForLoss && isHealthy(target, round.state)
         if attempt.isRunning {
             guard hasReturned, !attempt.isWithdrawn else { return nil }
             attempt.isWithdrawn = true
@@ -171,21 +171,20 @@ struct FenceCoordinator: Sendable {
         return (.fenceEnded(node), .fenceEnded(node: node, incarnation: incarnation, failure: failure, means: means))
     }
 
-    /// Whether a node that is being fenced for its silence is heard again.
+    /// Whether a node is heard, and no resource requires its fence.
     ///
     /// If an "off" is already on its way, the node is lost once more, as by any power failure.
-    private func hasReturned(_ target: FenceTarget, _ record: FenceRecord, _ state: ClusterState) -> Bool {
-        guard state.supportsGrace, record.isForLoss, let heard: Incarnation = target.view.present?.incarnation else {
-            return false
-        }
+    private func isHealthy(_ target: FenceTarget, _ state: ClusterState) -> Bool {
+        guard state.supportsGrace, let heard: Incarnation = target.view.present?.incarnation else { return false }
         return !isDead(target.node, heard, state) && target.culprit(state) == nil
     }
 
-    /// Closes a failed fence if its node has returned.
+    /// Closes a failed fence that will not be repeated; only a report shows that no resource requires it.
     private func closeFailedFence(_ target: FenceTarget, _ state: ClusterState) -> Proposal? {
         let node: NodeID = target.node
         guard let record: FenceRecord = state.fences[node], case .failed(let reason) = record.outcome,
-            hasReturned(target, record, state)
+            state.mayCancel(record), record.isForLoss || target.view.report?.hasProbedAll == true,
+            isHealthy(target, state)
         else { return nil }
         return (.fenceCancelled(node), .fenceCancelled(node: node, incarnation: record.incarnation, reason: reason))
     }

@@ -124,7 +124,7 @@ struct NodeView {
         var result: NodeReadiness = report?.health?.readiness ?? NodeReadiness()
         guard isReportStale || report?.health == nil else { return result }
         result.version = nil
-        if hasChecks { result.checks.uncertain.insert(ReadinessRanking.everyCheck) }
+        if hasChecks { result.checks.uncertain.insert(Fitness.everyCheck) }
         return result
     }
 

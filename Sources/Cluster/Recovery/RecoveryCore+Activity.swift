@@ -112,8 +112,7 @@ extension RecoveryCore {
     }
 
     func isAddress(_ resource: ResourceName, _ configuration: ClusterConfiguration) -> Bool {
-        if case .virtualIP = configuration.resource(named: resource)?.kind { return true }
-        return false
+        configuration.resource(named: resource)?.isAddress == true
     }
 }
 

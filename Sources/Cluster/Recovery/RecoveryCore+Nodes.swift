@@ -105,26 +105,30 @@ extension RecoveryCore {
         )
         input.moves = round.state.moves
         input.failures = banRetries.heeded(of: input.failures)
-        input.obstacles = round.state.protocolLevel >= 3 ? nodes.obstacles : nil
+        for (node, view) in zip(nodes.keys, nodes.values) where view.present != nil && round.state.protocolLevel >= 3 {
+            for (resource, reason) in view.report?.obstacles ?? [:] { input.bar(resource, from: node, reason) }
+        }
         input.readiness = nodes.readiness(round.state, faults)
-        obstacleDamper.damp(&input, graph, leader: leader, &nodes, &round)
         if let change = round.state.configuration.nextDateChange(after: wallTime) {
             round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), CoreTimes.dateInterval))
         }
         guard let graph else { return }
-        spareDisturbedNodes(in: &input, graph, &round)
         for node in round.state.moves.values { flaps.trust(node) }
-        if flaps.refresh(&round) || situation != input {
+        holds = obstacleDamper.holds(input, graph, leader: leader, &nodes, now: round.now).merging(
+            flaps.holds(now: round.now)
+        ) {
+            $1
+        }
+        for case let end? in holds.values { round.wake(at: end) }
+        input.holds = holds.isEmpty ? nil : Set(holds.keys)
+        spareDisturbedNodes(in: &input, graph, &round)
+        if situation != input {
             situation = input
             Self.springPlantedTrap(in: input)
-            let next: PlacementPlan = flaps.damp(
-                PlacementPlan(waivingObstaclesFor: input, graph, sequence),
-                graph,
-                sequence
-            )
+            let next: PlacementPlan = PlacementPlan(for: input, graph, sequence)
             if plan.map(next.reverses) != true { (plan, plansMade) = (next, plansMade + 1) }
         }
-        round.conditions += flaps.avoided.map(RecoveryNotice.flapping)
+        round.conditions += (plan?.avoided ?? []).map(RecoveryNotice.flapping)
         if let plan { banRetries.review(plan, graph, &round) }
     }
 
@@ -280,14 +284,5 @@ extension NodeMap<NodeView> {
             if faults.trustPendingChecks { result[keys[index]]?.checks.uncertain = [] }
         }
         return result.forPlacement
-    }
-
-    /// What nodes report that they cannot run at present; nil for nothing.
-    fileprivate var obstacles: [ResourceName: [NodeID: String]]? {
-        var result: [ResourceName: [NodeID: String]] = [:]
-        for (node, view) in zip(keys, values) where view.present != nil {
-            for (resource, reason) in view.report?.obstacles ?? [:] { result[resource, default: [:]][node] = reason }
-        }
-        return result.isEmpty ? nil : result
     }
 }

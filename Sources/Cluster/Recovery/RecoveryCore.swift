@@ -1,7 +1,7 @@
 import ClusterModel
 public import Placement
 public import Primitives
-import ReplicatedState
+public import ReplicatedState
 import Timing
 
 /// What the leader does about the difference between what should run and what does.
@@ -21,6 +21,8 @@ public struct RecoveryCore: Sendable {
     public internal(set) var conditions: [RecoveryNotice] = []
     /// Where everything should be and why, once there is a state.
     public internal(set) var plan: PlacementPlan?
+    /// What delays moves in `plan`, and until when; nil for a hold that a report ends.
+    public internal(set) var holds: [Hold: Instant?] = [:]
     /// The disturbed nodes on which `plan` leaves resources for the time of their grace.
     public internal(set) var sparedNodes: Set<NodeID> = []
     /// How many plans were made, so that a new one is told from the one before.
@@ -58,7 +60,7 @@ public struct RecoveryCore: Sendable {
     public private(set) var addressRules: AddressRules = AddressRules()
     /// See `ClusterState.addressesInUse`.
     var addressesInUse: [ResourceName: ResourceName] = [:]
-    /// The situation that `plan` was made for, before obstacles were waived.
+    /// The situation that was last planned for.
     @Indirect var situation: PlacementInput?
     var banRetries: BanRetries = BanRetries()
     /// The assignments whose virtual IP failed over while their node had no lease.

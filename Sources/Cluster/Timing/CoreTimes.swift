@@ -205,11 +205,6 @@ public enum CoreTimes {
     /// How long a majority waits for a node that its fence has rebooted.
     public static let bootWait: Duration = .seconds(120)
 
-    // MARK: QuorumFencing
-
-    /// How often a half checks that all of its members have answered again.
-    public static let halfPollInterval: Duration = .milliseconds(20)
-
     // MARK: ReadingAudit
 
     /// How long after a reading the node must still be heard; half of it is the longest silence that is no break.

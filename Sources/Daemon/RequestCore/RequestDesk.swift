@@ -326,12 +326,14 @@ public struct RequestDesk {
             case nil: nil
             }
         case .fencing(let node, let incarnation)?:
-            guard let fence: FenceRecord = core.state.fences[node], fence.incarnation >= incarnation else { return nil }
+            guard let fence: FenceRecord = core.state.lastFence(of: node), fence.incarnation >= incarnation else {
+                return nil
+            }
             switch fence.outcome {
             case .ordered: return nil
             case .verified: return done
             case .failed(let reason):
-                let remedy: String = "fencing is being retried; see haven status"
+                let remedy: String = "fencing is retried while the node is lost; see haven status"
                 return .failed(AdminFailure(.failed, "the node could not be fenced: \(reason)", remedy: remedy))
             }
         }

@@ -73,14 +73,31 @@ extension ClusterState {
     }
 
     mutating func cancelFence(of node: NodeID, _ incarnation: Incarnation, reason: String, at time: Int64) {
-        guard let record: FenceRecord = fences[node], record.incarnation == incarnation, record.outcome != .verified,
-            record.request == nil
-        else { return }
+        guard let record: FenceRecord = fences[node], record.incarnation == incarnation, mayCancel(record) else {
+            return
+        }
         if record.outcome == .ordered {
             fences[node]?.outcome = .failed(String(reason.prefix(Self.longestReason)))
             fences[node]?.endedAt = time
         }
         open(nil, of: node)
+    }
+
+    /// An operator's fence can be closed only after it has failed, and from protocol level 6.
+    public func mayCancel(_ record: FenceRecord) -> Bool {
+        record.outcome != .verified && (record.request == nil || record.isOver && protocolLevel >= 6)
+    }
+
+    /// How far the fence of a node's current incarnation has come.
+    public func currentFence(of node: NodeID) -> FenceOutcome? {
+        fences[node].flatMap { $0.incarnation >= incarnations[node] ?? 0 ? $0.outcome : nil }
+    }
+
+    /// A node's open record, or else its last fence if that has failed, and was not for a passing loss.
+    public func lastFence(of node: NodeID) -> FenceRecord? {
+        let closed: FenceRecord? = pastFences?.last { $0.node == node }?.record
+        return fences[node]
+            ?? closed.flatMap { $0.isForLoss || $0.failures == nil || $0.outcome == .verified ? nil : $0 }
     }
 
     /// Whether the cluster powers a node by itself off once it is lost, and has not begun to: then nobody has to say in the

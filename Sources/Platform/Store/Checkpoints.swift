@@ -23,8 +23,10 @@ enum Checkpoints {
         return stat(path + "-wal", &status) == 0 && status.st_size > logSize
     }
 
+    static func restartLog(_ database: Database) throws { try database.execute(sql: "PRAGMA wal_checkpoint(RESTART)") }
+
     static func run(_ database: Database) throws {
-        try database.execute(sql: "PRAGMA wal_checkpoint(RESTART)")
+        try restartLog(database)
         // The next commit syncs a new log header, so make one now that changes nothing.
         guard let version: Int = try Int.fetchOne(database, sql: "PRAGMA user_version") else { return }
         try database.execute(sql: "PRAGMA user_version = \(version)")

@@ -114,9 +114,7 @@ public final class DurableStore: Sendable {
             guard case .diskFull = error else { throw error }
         }
         // After a checkpoint the write-ahead log is overwritten from its start, so only new data needs space.
-        try? reserve.spending { () throws(StoreError) in
-            try access { try $0.execute(sql: "PRAGMA wal_checkpoint(RESTART)") }
-        }
+        try? reserve.spending { () throws(StoreError) in try access(Checkpoints.restartLog) }
         return try reserve.spending { () throws(StoreError) in try commit(body) }
     }
 

@@ -79,7 +79,7 @@ final class AddressOperations {
     ) -> (() -> Void)? {
         let name: ResourceName = operation.resource.name
         let end: (OperationOutcome) -> Void = { [watch] outcome in
-            if case .obstructed(let reason) = outcome { watch.met(reason, name) }
+            if case .obstructed = outcome { watch.evaluate(at: Clock.monotonic()) }
             finish(outcome)
         }
         watch.readEvents()

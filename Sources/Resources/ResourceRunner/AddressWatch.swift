@@ -61,12 +61,6 @@ final class AddressWatch {
         evaluate(at: Clock.monotonic())
     }
 
-    /// Reports the obstacle that an operation met, before the operation's end is reported.
-    func met(_ obstacle: String, _ name: ResourceName) {
-        if obstacles.insert(obstacle, for: name) { report(.obstacles(obstacles.reported)) }
-        evaluate(at: Clock.monotonic() + ObstacleFilter.holdDown)
-    }
-
     /// Schedules an evaluation, unless an earlier one is scheduled.
     func evaluate(at wanted: Instant) {
         let time: Instant = max(wanted, earliestEvaluation)

@@ -15,7 +15,7 @@ public enum NetworkEvent: Hashable, Sendable {
     /// Parts of this node's list of long-lived connections, for all peers.
     case connections([ConnectionBucket])
     /// Whether another host answers for each virtual IP of `probeOwners` that the round has decided.
-    case probed([ResourceName: Bool])
+    case probed([ResourceName: Bool], sentAt: Instant)
     /// A line for the log.
     case warning(String)
 }

@@ -43,10 +43,11 @@ final class OwnerProbes {
             )
         }
         isWaiting = true
-        addresses.loop.schedule(at: Clock.monotonic() + AddressProber.answerTimeout) { [self] in finish(rounds) }
+        let now: Instant = Clock.monotonic()
+        addresses.loop.schedule(at: now + AddressProber.answerTimeout) { [self] in finish(rounds, sentAt: now) }
     }
 
-    private func finish(_ rounds: [Round]) {
+    private func finish(_ rounds: [Round], sentAt: Instant) {
         (isWaiting, ends) = (false, [:])
         var answers: [ResourceName: Bool] = [:]
         for round in rounds {
@@ -61,6 +62,6 @@ final class OwnerProbes {
             // One of the two yields. If this one stays, the neighbours must return to it.
             addresses.announce(entry, after: entry.virtual.announcements.map { $0 + AddressProber.answerTimeout * 3 })
         }
-        addresses.sink(.network(.probed(answers)))
+        addresses.sink(.network(.probed(answers, sentAt: sentAt)))
     }
 }

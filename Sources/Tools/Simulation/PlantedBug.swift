@@ -18,7 +18,7 @@ public struct PlantedBug: Sendable {
         case consensus(@Sendable (inout PlantedFaults) -> Void)
         case recovery(@Sendable (inout NodeFaults) -> Void)
         case agents(@Sendable (inout RunEvidence.Faults) -> Void)
-        case readiness(@Sendable (inout ReadinessCore.PlantedFaults) -> Void)
+        case readiness(@Sendable (inout ReadinessCore) -> Void)
         case transport(TransportTrial.Mistake)
     }
 
@@ -119,7 +119,7 @@ extension ClusterOptions {
         case .consensus(let plant): plant(&machines.faults)
         case .recovery(let plant): plant(&faults)
         case .agents(let plant): plant(&agentFaults)
-        case .readiness(let plant): plant(&readinessFaults)
+        case .readiness(let plant): plant(&readiness)
         case .transport, nil: break
         }
     }

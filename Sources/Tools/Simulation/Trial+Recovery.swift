@@ -92,8 +92,10 @@ extension Trial {
             }
             try simulator.run(for: .milliseconds(100))
         }
-        if !isRepeated, simulator.unfinished(without: away) != nil, simulator.hasHolds {
-            try simulator.run(for: Self.longestHold - Self.bound)
+        if !isRepeated, simulator.unfinished(without: away)?.hasSuffix(ClusterSimulator.unready) == true,
+            simulator.hasHolds
+        {
+            try simulator.run(for: Self.longestHold) { !$0.hasHolds }
             return try waitUntilAllRuns(without: away, rule, &simulator, isRepeated: true)
         }
         if let unfinished = simulator.unfinished(without: away) {

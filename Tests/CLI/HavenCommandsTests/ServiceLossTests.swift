@@ -84,13 +84,18 @@ struct ServiceLossTests {
         #expect(goesOn(refuses: true, answer: "y") && !goesOn(refuses: false, answer: ""))
     }
 
-    @Test(arguments: [nil, "n2"] as [NodeName?])
-    func `A stop is refused if the leader's forecast has no node for a resource`(target: NodeName?) {
+    @Test(arguments: [(nil, nil), ("n2", nil), ("n2", "n2 is not ready")] as [(NodeName?, String?)])
+    func `A stop is refused if the leader's forecast has no fit node for a resource`(
+        target: NodeName?,
+        shortfall: String?
+    ) {
         let harness = CommandLineHarness(nodes: ["n1", "n2"])
         var view = status("oo")
         (view.refusesUnsafeStop, view.level, view.resources[0].managed) = (true, 6, true)
-        let move = FailoverView.Move(resource: view.resources[0].name, to: target, address: nil)
-        harness.answer = { [view] request in
+        var move = FailoverView.Move(resource: view.resources[0].name, to: target, address: nil)
+        move.shortfall = shortfall
+        let isSafe = target != nil && shortfall == nil
+        harness.answer = { [view, move] request in
             switch request {
             case .status: .status(view)
             case .failoverCheck("n1"): .failover(FailoverView(node: "n1", moves: [move], objections: []))
@@ -98,8 +103,8 @@ struct ServiceLossTests {
             default: nil
             }
         }
-        #expect(harness.run("stonith fence n1").errors.contains("no other node can take over") == (target == nil))
-        #expect(harness.requests.contains(.fence(node: "n1")) == (target != nil))
+        #expect(harness.run("stonith fence n1").errors.contains(shortfall ?? "no other node can take over") == !isSafe)
+        #expect(harness.requests.contains(.fence(node: "n1")) == isSafe)
     }
 
     @Test

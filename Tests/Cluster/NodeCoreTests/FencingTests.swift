@@ -27,7 +27,7 @@ struct QuorumFencingTests {
         mutating func checked(_ number: UInt64, failure: String? = nil, answered: Instant = at(0)) -> [Voter] {
             var effects: [NodeEffect] = []
             fencing.checkEnded(number, failure: failure, now: at(0), into: &effects)
-            return fencing.takeDueFences(halfAnsweredAt: answered, now: at(0))
+            return fencing.takeDueFences(halfAnsweredAt: answered)
         }
     }
 
@@ -46,15 +46,15 @@ struct QuorumFencingTests {
     }
 
     @Test(arguments: [true, false])
-    func `The fences wait until the whole half has answered after the check`(answers: Bool) throws {
+    func `The fences wait until the whole half has answered after the check`(answers: Bool) {
         var half = Half(targets: n2, n3)
         _ = half.attempt(at: at(0))
         #expect(half.checked(1, answered: at(0) - .milliseconds(1)) == [])
-        let next = try #require(half.fencing.deadline)
-        #expect(next > at(0) && half.attempt(at: next) == [])
+        let next = at(1)
+        #expect(half.fencing.awaitsAnswers && half.attempt(at: next) == [])
         if !answers { half.fencing.setTargets([]) }
-        #expect(half.fencing.takeDueFences(halfAnsweredAt: next, now: next).map(\.node) == (answers ? [n2, n3] : []))
-        #expect(half.fencing.deadline == nil)
+        #expect(half.fencing.takeDueFences(halfAnsweredAt: next).map(\.node) == (answers ? [n2, n3] : []))
+        #expect(half.fencing.deadline == nil && !half.fencing.awaitsAnswers)
     }
 
     @Test

@@ -14,8 +14,10 @@ struct StorageHandoverTests {
         var handover = StorageHandover()
         handover.observe([.check("c")], now: at(0))
         handover.observe(faults[run.0.first ?? "-"] ?? [], now: at(59))
+        handover.writeFailed("no space left", now: at(60))
         let due = run.0.enumerated().map {
-            handover.isDue(faults[$1] ?? [], isPeerFit: isPeerFit, now: at(60 + Int64($0)))
+            handover.observe(faults[$1] ?? [], now: at(60 + Int64($0)))
+            return handover.isDue(isPeerFit: isPeerFit, now: at(60 + Int64($0)))
         }
         #expect(due.firstIndex(of: true) == (isPeerFit ? run.1 : nil))
     }

@@ -76,7 +76,7 @@ struct FailurePolicyTests {
         let input = Situation(nodes: 2, "a", "b", "c").colocation("c", with: "b", .infinity)
             .colocation("b", with: "a", score).location("a", 1, .infinity).on("a", 1).on("b", present)
             .failed("c", 2, 9).input
-        let plan = PlacementPlan(waivingObstaclesFor: input, ColocationGraph(input.configuration), nil)
+        let plan = PlacementPlan(for: input, ColocationGraph(input.configuration), nil)
         #expect(plan.decisions.map(\.node?.rawValue) == (score == .minusInfinity ? [1, 2, nil] : [1, 1, 1]))
     }
 }

@@ -169,4 +169,29 @@ struct ReadinessRankingTests {
         report(faults, for: nil)
         #expect(node() == expected && node("b") == 1)
     }
+
+    @Test(arguments: [false, true])
+    mutating func `No other resource takes the place of one that leaves an unfit node`(areStopped: Bool) {
+        input.nodes[ids[2]] = .unavailable(.lost)
+        if areStopped { input.current = [:] } else { input.configuration.properties.resourceStickiness = Score(0) }
+        for name in ["a", "b"] { report("x||", for: name) }
+        #expect(node("a") == 2 && node("b") == 2)
+    }
+
+    @Test
+    mutating func `A hold delays a move and leaves the facts as they are`() {
+        input.readiness?[ids[0]]?.networks = .init(failed: ["a"])
+        input.obstacles = ["b": [ids[0]: "no carrier"]]
+        #expect(node("a") != 1 && node("b") != 1)
+        input.holds = [Hold(.demotion, on: ids[0], "a"), Hold(.unconfirmed, on: ids[0], "b")]
+        #expect(node("a") == 1 && node("b") == 1 && PlacementPlan(for: input).input == input)
+    }
+
+    @Test
+    mutating func `Failed probes impair a node, and a proxy is awaited only if there are listeners`() {
+        input.readiness?[ids[0]] = NodeReadiness()
+        #expect(!input.fitness(of: ids[0], for: "a").isImpaired)
+        input.readiness?[ids[0]]?.networks = .init(failed: ["a"], uncertain: ["b"])
+        #expect(["a", "b"].map { input.fitness(of: ids[0], for: $0).isImpaired } == [true, false])
+    }
 }

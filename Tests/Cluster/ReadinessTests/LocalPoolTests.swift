@@ -34,11 +34,11 @@ struct LocalPoolTests {
         let (planned, now) = ([RoutedListener(listener, ["front"], false)], Instant.zero + .seconds(seconds))
         var all: [NodeID: NodeReadiness] = [:]
         for (node, fault) in zip([NodeID(1), NodeID(2)], faults) {
-            let proxy = ProxyCondition.running(fault.map { ["front": $0] } ?? [:], version: 1)
+            let faults = fault.map { ["front": $0] } ?? [:]
             var readiness = NodeReadiness()
             if fault != nil { readiness.listeners["vip", default: .init()].failed = ["front"] }
             readiness.localPools = watches[node, default: LocalPoolWatch()]
-                .report(proxy, planned: planned, state: state, on: node, now: now)
+                .report(faults, of: 1, planned, state: state, on: node, now: now)
             all[node] = readiness
         }
         return (all.forPlacement ?? [:]).filter(\.value.isImpaired).keys.map(\.rawValue).sorted()

@@ -120,7 +120,8 @@ struct ReadinessCoreTests {
     @Test
     func `A node that was cut off is uncertain until its servers can have risen`() throws {
         let host = try Host(listener)
-        let holds = host.report(nil, .init(isIsolated: true), at: 0).holds
+        host.report(nil, .init(isIsolated: true), at: 0)
+        let holds = host.report(nil, at: 0).holds
         #expect(holds == [Hold(.recheck, on: NodeID(1), "10.0.0.1", for: .seconds(6))])
         let uncertain = [0, 5, 6].map { host.report(nil, at: $0).readiness.listeners["10.0.0.1"]?.uncertain }
         #expect(uncertain == [["api"], ["api"], nil])
@@ -137,12 +138,28 @@ struct ReadinessCoreTests {
     }
 
     @Test
-    func `Servers count as unreachable only after a check with the carrier back`() throws {
+    func `After the carrier of one address returns, its pools are uncertain for a round of checks`() throws {
         let host = try Host(listener, addresses: ["10.0.0.1", "10.0.1.1"])
-        host.report(unreachable, .init(obstructed: ["10.0.0.1"]), at: 0)
-        let failing = [0, 4, 7].map {
-            host.report(unreachable, at: $0).readiness.listeners.filter { $1.failed == ["api"] }.keys.sorted()
+        #expect(host.report(nil, .init(obstructed: ["10.0.0.1"]), at: 0).holds == nil)
+        let uncertain = [0, 5, 7].map { host.report(nil, at: $0).readiness.listeners.mapValues(\.uncertain) }
+        #expect(uncertain == [["10.0.0.1": ["api"]], ["10.0.0.1": ["api"]], [:]])
+    }
+
+    @Test
+    mutating func `A pool that came close to failing stays uncertain while other nodes may have it down`() {
+        let faults = [judge(.up, .refused, at: 20), judge(.up, .connected, at: 22), judge(.up, .connected, at: 26)]
+        #expect(faults == [.uncertain, .uncertain, nil])
+    }
+
+    @Test
+    mutating func `The other nodes get time to see that the last working server has left`() {
+        listener.servers.append(Server(name: "b", host: "b", port: 80))
+        let faults = [0, 20, 21, 26].map { second in
+            let other: ListenerWatch.Reading = second == 0 ? (.up, .available, nil, 0, 0) : (.down, .lost, nil, 0, 0)
+            return watch.judge([listener], now: .zero + .seconds(second)) { _ in
+                (nil, [(.down, .available, .refused, 0, 0), other])
+            }["api"]
         }
-        #expect(failing == [["10.0.1.1"], ["10.0.1.1"], ["10.0.0.1", "10.0.1.1"]])
+        #expect(faults == [nil, .uncertain, .uncertain, unreachable])
     }
 }

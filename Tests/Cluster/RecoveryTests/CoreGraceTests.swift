@@ -41,6 +41,19 @@ struct CoreGraceTests {
         #expect(script.state.fences.isEmpty && script.state.pastFences?.count == 1)
     }
 
+    @Test(arguments: [5, 6] as [UInt8])
+    func `An operator's fence of a healthy node is closed once it has failed`(level: UInt8) {
+        var script = CoreScript(Clusters.three(), after: .raiseLevel(level))
+        let origin = RequestOrigin(id: Random128(high: 1, low: 1), node: NodeID(1), uid: 0)
+        let order = Change.fenceOrdered(node: two, incarnation: 1, reason: "requested")
+        script.settle()
+        _ = script.state.apply(Command(change: order, request: origin, proposedAt: 0))
+        script.apply(.fenceEnded(node: two, incarnation: 1, failure: "no answer", means: nil))
+        script.commit()
+        #expect(script.state.fences.isEmpty == (level == 6) && script.proposed.isEmpty)
+        #expect(script.state.lastFence(of: two)?.outcome == .failed("no answer"))
+    }
+
     @Test
     func `The next leader does not fence a node that has returned`() {
         var script = fencing()

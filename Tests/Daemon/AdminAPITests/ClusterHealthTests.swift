@@ -102,11 +102,14 @@ struct ClusterHealthTests {
 
     @Test(arguments: [
         ("balanced", "a", false), ("balanced", "a, b", true), ("backup", "a", true), ("backup", "b", false),
-        ("writer", "a", false), ("writer", "b", true),
+        ("writer", "a", false), ("writer", "b", true), ("first backup", "a", true),
+        ("all backups", "a", false), ("all backups", "a, b", true),
     ])
     func `A failed check warns if clients get no other server`(pool: String, failing: String, warns: Bool) throws {
         let result = try verdict {
-            $0.listeners[0].servers[1].isBackup = pool == "backup"
+            $0.listeners[0].servers[1].isBackup = pool.contains("backup")
+            $0.listeners[0].servers[0].isBackup = pool.contains(" backup")
+            $0.listeners[0].allBackups = pool == "all backups"
             $0.listeners[0].servers[1].isWriter = pool == "writer"
             for (index, name) in ["a", "b"].enumerated() {
                 $0.listeners[0].servers[index].isGoingDown = failing.contains(name)

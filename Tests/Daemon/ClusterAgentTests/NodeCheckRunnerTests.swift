@@ -22,7 +22,8 @@ struct NodeCheckRunnerTests {
     private func at(_ milliseconds: Int) -> Instant { Instant(nanoseconds: Int64(milliseconds) * 1_000_000) }
 
     @Test(arguments: [
-        ("fall=3", "+--+---", "+??+??-"), ("rise=3", "---++-+++", "??-??-??+"), ("reverse=true", "-+++", "+??-"),
+        ("fall=3", "+--+---", "+?????-"), ("fall=3", "+--+++", "+????+"), ("rise=3", "---++-+++", "??-??-??+"),
+        ("reverse=true", "-+++", "+??-"),
     ])
     func `Runs are counted by rise and fall`(option: String, runs: String, expected: String) throws {
         var tracker = CheckTracker(try check(option))
@@ -81,7 +82,7 @@ struct NodeCheckRunnerTests {
             atomically: true,
             encoding: .utf8
         )
-        let stopped = NodeCheckState.failed("the script tried to stop keepalived")
+        let stopped = NodeCheckState.failed("the script tried to stop keepalived", hasResigned: true)
         let cases: [([String], NodeCheckState)] = [
             (["command=\(script) down", "fail-on=keepalived-stop", "fall=1000"], stopped),
             (["command=sh -c 'kill $(cat /no/keepalived.pid)'", "fail-on=either", "reverse=true"], stopped),

@@ -41,7 +41,7 @@ struct NodeForecastTests {
             at: WallTime(seconds: 0)
         )
         let plan = PlacementPlan(
-            waivingObstaclesFor: input,
+            for: input,
             ColocationGraph(after.configuration),
             StartSequence(after.configuration)
         )

@@ -9,6 +9,7 @@ import Logging
 import Primitives
 import Processes
 import ProxyControl
+import Readiness
 import Synchronization
 import TestSupport
 import Testing

@@ -39,7 +39,8 @@ struct OptionalPoolTests {
         ("if { nbsrv(app) lt 1 }", true), ("unless { nbsrv(app) gt 0 }", true), ("if !{ nbsrv(app) ge 1 }", true),
         ("if { path_beg /api }", false), ("unless renewal", false), ("if !renewal", false),
         ("if renewal || { path_beg /api }", false), ("if { path_beg \(challenge) /api }", false),
-        ("if { nbsrv(app) lt 2 }", false), ("if { nbsrv(app) gt 0 }", false),
+        ("if { nbsrv(app) lt 2 }", false), ("if { nbsrv(app) gt 0 }", false), ("if { nbsrv(app),sub(5) lt 1 }", false),
+        ("if { path_reg ^\(challenge)|^/api }", false), ("if { hdr(host) acme-challenge.example.org }", false),
     ])
     func `A route decides`(condition: String, expected: Bool) {
         #expect(isOptional("other", routes: ["other \(condition)"]) == expected)

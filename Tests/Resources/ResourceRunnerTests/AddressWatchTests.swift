@@ -52,12 +52,12 @@ struct AddressWatchTests {
     }
 
     @Test
-    func `The obstacle is reported before the operation that met it`() async throws {
+    func `An obstacle that a monitor meets is reported too`() async throws {
         let vip = try configure("10.9.9.100")
         #expect(try await stand.run(.start, vip) == .succeeded)
         try await network.ip("link set v1 down")
         #expect(try await stand.run(.monitor, vip) == .obstructed("the interface v0 has no carrier"))
-        #expect(stand.history.dropLast().contains(.network(.obstacles(["vip": "the interface v0 has no carrier"]))))
+        #expect(try await stand.sees(.obstacles(["vip": "the interface v0 has no carrier"])))
     }
 
     @Test(arguments: ["10.9.9.100", "2001:db8::100"])
@@ -226,7 +226,9 @@ struct AddressWatchTests {
             let earlier = stand.history.count
             let isReported = try await eventually {
                 stand.runner.probeOwners(of: [vip])
-                return stand.history.dropFirst(earlier).contains(.network(.probed(["vip": isServed])))
+                return stand.history.dropFirst(earlier).contains {
+                    if case .network(.probed(["vip": isServed], _)) = $0 { true } else { false }
+                }
             }
             #expect(isReported)
             try await other.ip("addr flush dev v1 scope global")

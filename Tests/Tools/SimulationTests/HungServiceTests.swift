@@ -12,12 +12,8 @@ struct HungServiceTests {
             var database = Resource(name: "db", kind: .process(.init(command: ["/bin/db"])))
             (database.operations.monitorInterval, database.operations.monitorTimeout) = (2000, 3000)
             (database.operations.latePatience, database.operations.notifyTimeout) = (LatePatience("1"), 20_000)
-            options.configuration.resources.append(database)
-            options.configuration.clones = [ResourceClone(of: "db", promoted: 1)]
+            options.addPromotable(database, preference: 9)
             options.configuration.clones?[0].notify = true
-            var score = LocationRule(id: "score", resource: "db", rule: .defined("#uname"), score: Score(9))
-            score.role = .promoted
-            options.configuration.locationRules = [score]
         }
     }
 

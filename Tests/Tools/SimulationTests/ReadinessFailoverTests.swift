@@ -23,7 +23,7 @@ struct ReadinessFailoverTests {
         site.cluster.impair(site.holder, by: .proxy, for: .seconds(4))
         // The proxy gets 0.8 s to restart.
         #expect(try site.takeover(of: "vip") < 0.8 + 0.5)
-        try site.run(10)
+        try site.run(25)
         #expect(site.cluster.places(of: "vip") == [site.others[1]] && site.cluster.unfinished == nil)
     }
 
@@ -71,11 +71,10 @@ struct ReadinessFailoverTests {
     private static func database(preference: Int, roleFollowsAddress: Bool = false) throws -> Site {
         try Site { options in
             options.reportsReadiness = true
-            options.configuration.resources.append(Resource(name: "db", kind: .process(.init(command: ["/bin/db"]))))
-            options.configuration.clones = [ResourceClone(of: "db", promoted: 1)]
-            var score = LocationRule(id: "score", resource: "db", rule: .defined("#uname"), score: Score(preference))
-            score.role = .promoted
-            options.configuration.locationRules = [score]
+            options.addPromotable(
+                Resource(name: "db", kind: .process(.init(command: ["/bin/db"]))),
+                preference: preference
+            )
             var tie = ColocationConstraint(id: "tie", resource: "vip", with: "db", score: .infinity)
             tie.withRole = .promoted
             if roleFollowsAddress { (tie.resource, tie.role, tie.with, tie.withRole) = ("db", .promoted, "vip", nil) }

@@ -74,3 +74,18 @@ extension Site {
         try !cluster.run(for: .seconds(seconds)) { $0.answering(for: "vip") != [node].compactMap(\.self) }
     }
 }
+
+extension ClusterOptions {
+    mutating func addPromotable(_ resource: Resource, preference: Int) {
+        configuration.resources.append(resource)
+        configuration.clones = [ResourceClone(of: resource.name, promoted: 1)]
+        var score = LocationRule(
+            id: "score",
+            resource: resource.name,
+            rule: .defined("#uname"),
+            score: Score(preference)
+        )
+        score.role = .promoted
+        configuration.locationRules = [score]
+    }
+}

@@ -22,7 +22,7 @@ struct ServiceLoss {
 
     /// Asks on a terminal; a script gets a warning, or with `refuse-unsafe-stop` an error.
     func confirm(_ session: Session) throws(CommandFailure) {
-        guard let reason: String = reason ?? Self.wouldStop(unplaced(session)) else { return }
+        guard let reason: String = reason ?? forecast(session) else { return }
         let text: String = "\(action.rawValue) \(nodes.joined(separator: ", ")) \(reason)"
         if let prompt: Prompt = session.prompt(false) {
             if prompt.confirm("warning: \(text). Continue?") { return }
@@ -79,15 +79,16 @@ struct ServiceLoss {
     /// Stopping the last node after all the others is a shutdown of the cluster.
     private var isShutdown: Bool { status.nodes.allSatisfy { nodes.contains($0.name) || hasLeftCleanly($0.name) } }
 
-    /// The resources for which the leader's forecast has no node, although the configuration gives them one.
-    private func unplaced(_ session: Session) -> [ResourceName] {
+    /// What the leader's forecast has no fit node for, although the configuration gives it one.
+    private func forecast(_ session: Session) -> String? {
         let serving: [ResourceView] = status.resources.filter {
             $0.state == .started && $0.managed && $0.node.map(nodes.contains) == true
         }
-        guard status.quorum.isQuorate, !isShutdown else { return [] }
+        guard status.quorum.isQuorate, !isShutdown else { return nil }
         var moves: [FailoverView.Move] = Set(serving.compactMap(\.node)).sorted().flatMap {
             (try? session.query(.failoverCheck(node: $0)))?.moves ?? []
         }
+        let shortfall: String? = moves.filter { $0.to.map(nodes.contains) == false }.compactMap(\.shortfall).first
         // Each answer is about one node, and may rely on another one that goes too.
         if moves.contains(where: { $0.to.map(nodes.contains) == true }),
             let joint: Forecast = try? session.query(.forecast(Supposition(standby: nodes)))
@@ -96,7 +97,8 @@ struct ServiceLoss {
         } else {
             moves.removeAll { $0.to != nil }
         }
-        return moves.map(\.resource).filter(Set(serving.map(\.name)).contains)
+        return Self.wouldStop(moves.map(\.resource).filter(Set(serving.map(\.name)).contains))
+            ?? shortfall.map { "would fail clients, because \($0)" }
     }
 
     private static func wouldStop(_ resources: [ResourceName]) -> String? {

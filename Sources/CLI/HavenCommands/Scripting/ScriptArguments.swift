@@ -29,7 +29,8 @@ struct ScriptArguments {
             } else if name == "--output-format" {
                 moved += try Self.flags(forFormat: value ?? rest.popFirst() ?? "")
             } else if ["-f", "--file"].contains(name), let group,
-                words.isEmpty || Self.subcommand(rest.dropFirst(value == nil ? 1 : 0).first, of: group) != nil
+                words.isEmpty
+                    || Self.subcommand(rest.dropFirst(value == nil ? 1 : 0).first, of: group.configuration) != nil
             {
                 guard file == nil, let path: String = value ?? rest.popFirst() else {
                     throw CommandFailure(.usage, "specify one file after -f, as in haven -f FILE resource create …")
@@ -38,7 +39,7 @@ struct ScriptArguments {
             } else {
                 // In lower case it would be read as short options, -f among them.
                 words.append(word.uppercased() == "-INFINITY" ? "-INFINITY" : word)
-                if !word.hasPrefix("-") { group = group.flatMap { Self.subcommand(word, of: $0) } }
+                if !word.hasPrefix("-") { group = group.flatMap { Self.subcommand(word, of: $0.configuration) } }
             }
         }
         if let path: String = file, Self.previews.contains(where: { words.starts(with: $0) }) {
@@ -81,10 +82,8 @@ struct ScriptArguments {
         return (String(word[..<equals]), String(word[equals...].dropFirst()))
     }
 
-    private static func subcommand(_ word: String?, of group: any ParsableCommand.Type) -> (any ParsableCommand.Type)? {
+    static func subcommand(_ word: String?, of group: CommandConfiguration) -> (any ParsableCommand.Type)? {
         guard let word else { return nil }
-        return group.configuration.subcommands.first {
-            $0._commandName == word || $0.configuration.aliases.contains(word)
-        }
+        return group.subcommands.first { $0._commandName == word || $0.configuration.aliases.contains(word) }
     }
 }

@@ -65,7 +65,7 @@ struct AddressClaims: Sendable {
     /// Sees each input first; returns whether it concerns only the claims.
     mutating func intercept(_ input: NodeInput, now: Instant) -> Bool {
         switch input {
-        case .addressesProbed(let answers): network.take(answers, now: now)
+        case .addressesProbed(let answers, let sentAt): network.take(answers, sentAt: sentAt, now: now)
         case .operationEnded(let name, let operation, let outcome) where operation >= Claims.firstOperation:
             guard claims[name]?.operation == operation else { return true }
             claims[name]?.operation = nil

@@ -12,7 +12,6 @@ struct ClaimPolicy: Sendable {
         /// What must run here with it: other resources, and the addresses that it follows.
         let needs: Set<ResourceName>
         let isManaged: Bool
-        let checks: [NodeCheck]
     }
 
     /// Each after the addresses that it follows.
@@ -32,16 +31,14 @@ struct ClaimPolicy: Sendable {
         for node in configuration.nodes {
             nodes[node.id] = node.id == own && node.role.runsResources ? .available : .unavailable(.lost)
         }
-        let current: [ResourceName: CurrentPlace] = Dictionary(
-            uniqueKeysWithValues: here.map { ($0, CurrentPlace(node: own, active: true)) }
-        )
-        var new: PlacementInput = PlacementInput(
-            of: state,
-            nodes: nodes,
-            current: current,
-            leader: nil,
-            at: time
-        )
+        var new: PlacementInput = PlacementInput(of: state, nodes: nodes, current: [:], leader: nil, at: time)
+        for unit in here {
+            // An active one would stay despite its obstacle, for lack of another node.
+            new.current[unit] = CurrentPlace(
+                node: own,
+                active: obstacles[unit] == nil || !configuration.isManaged(unit, on: own)
+            )
+        }
         new.obstacles = obstacles.mapValues { [own: $0] }
         guard exchange(&input, with: new) != new else { return }
         let graph: ColocationGraph = ColocationGraph(configuration)
@@ -57,28 +54,8 @@ struct ClaimPolicy: Sendable {
             return Candidate(
                 name: name,
                 needs: tied.subtracting(addresses).filter(isPlaced).union(ties.primaries(of: name)),
-                isManaged: configuration.isManaged(name, on: own),
-                checks: configuration.nodeChecks(of: name)
+                isManaged: configuration.isManaged(name, on: own)
             )
         }
-    }
-}
-
-extension ClaimPolicy.Candidate {
-    /// As in keepalived, a check without a weight must pass; one without a result only keeps an address from coming.
-    func veto(by readiness: NodeReadiness?, isHere: Bool) -> NodeCheck? {
-        checks.first { check in
-            guard check.weight == nil else { return false }
-            guard let results: NodeReadiness.Faults = readiness?.checks else { return !isHere }
-            return results.failed.contains(check.name)
-                || !isHere && !results.uncertain.isDisjoint(with: [check.name, ReadinessRanking.everyCheck])
-        }
-    }
-
-    /// Whether every fully ready node shall have its turn first.
-    func isImpaired(by readiness: NodeReadiness?) -> Bool {
-        guard let readiness else { return false }
-        return readiness.version == nil || readiness.listeners[name]?.failed.isEmpty == false
-            || checks.contains { readiness.checks.failed.contains($0.name) }
     }
 }

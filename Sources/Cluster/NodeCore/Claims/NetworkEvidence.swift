@@ -1,4 +1,5 @@
 import ClusterModel
+import Placement
 import Primitives
 import Recovery
 import ReplicatedState
@@ -30,8 +31,6 @@ struct NetworkEvidence: Sendable {
     private var resultAt: Instant = .zero
     private var answeredAt: Instant?
     private var nextProbe: Instant = .zero
-    /// Results that arrive before this may have waited through a stall of the agent.
-    private var staleUntil: Instant = .zero
 
     /// Whether another host has answered for any address in that time, or a few lost probes earlier.
     func wasAnswered(within time: Duration, now: Instant) -> Bool {
@@ -44,8 +43,9 @@ struct NetworkEvidence: Sendable {
     }
 
     /// Takes whether another host answered for each address; one that could not be probed is missing.
-    mutating func take(_ answers: [ResourceName: Bool], now: Instant) {
-        guard !lacksRecentProbe(now: now), now >= staleUntil else { return }
+    mutating func take(_ answers: [ResourceName: Bool], sentAt: Instant, now: Instant) {
+        // The answers may have waited through a stall of the agent.
+        guard now < sentAt + CoreTimes.probeLifetime else { return }
         let before: [ResourceName: Int] = now < resultAt + CoreTimes.probeLifetime ? silence : [:]
         answeredTwice = answeredOnce.filter { answers[$0] == true }
         answeredOnce = answeredOnce.subtracting(answers.keys).union(answers.filter(\.value).keys)
@@ -65,13 +65,10 @@ struct NetworkEvidence: Sendable {
         into effects: inout [NodeEffect]
     ) -> Instant {
         guard now >= nextProbe else { return nextProbe }
-        if lacksRecentProbe(now: now) { staleUntil = now + CoreTimes.probeInterval / 4 }
         nextProbe = now + CoreTimes.probeInterval
         effects.append(.probeAddresses(configuration.resources.filter { $0.isAddress && $0.enabled }))
         return nextProbe
     }
-
-    private func lacksRecentProbe(now: Instant) -> Bool { now > nextProbe + CoreTimes.probeLifetime }
 
     /// The addresses to serve, given those that are claimed already; new ones only while `outage` is set.
     mutating func choose(
@@ -100,18 +97,18 @@ struct NetworkEvidence: Sendable {
             obstacles: facts.circumstances.obstacles,
             here: local.active.union(local.suspended).union(claimed)
         )
-        let readiness: NodeReadiness? = facts.circumstances.health?.readiness
         var chosen: Set<ResourceName> = []
         for candidate in policy.candidates {
             let name: ResourceName = candidate.name
             if answeredTwice.contains(name), !facts.faults.neverYield { continue }
             let isHere: Bool = claimed.contains(name) || local.suspended.contains(name) && !contested.contains(name)
-            guard candidate.veto(by: readiness, isHere: isHere) == nil,
+            let fitness: Fitness = Fitness(for: name, facts.circumstances.health?.readiness, facts.state.configuration)
+            guard fitness.veto(isHolder: isHere) == nil,
                 candidate.needs.allSatisfy({ chosen.contains($0) || local.active.contains($0) })
             else { continue }
             let silent: Int = now < resultAt + CoreTimes.probeLifetime && outage != nil ? silence[name] ?? 0 : 0
-            let turn: Int =
-                turn(for: name, rank: rank, facts, outage) + (candidate.isImpaired(by: readiness) ? members.count : 0)
+            // Every fully fit node has its turn first.
+            let turn: Int = turn(for: name, rank: rank, facts, outage) + (fitness.isImpaired ? members.count : 0)
             let isFree: Bool = local.absent.contains(name) || local.suspended.contains(name)
             let takes: Bool =
                 mayTake && isFree && candidate.isManaged && silent >= Self.silentProbes + turn * Self.probesPerRank

@@ -15,7 +15,7 @@ struct QuorumFencing: Sendable {
         /// The check with this number is running on the devices of these nodes.
         case checking(UInt64, of: [NodeID])
         /// The devices of these nodes work, and the members of this half have yet to answer again.
-        case checked([NodeID], at: Instant, nextPoll: Instant)
+        case checked([NodeID], at: Instant)
         /// The fences of these voters have not ended.
         case fencing([Voter])
     }
@@ -33,13 +33,10 @@ struct QuorumFencing: Sendable {
     private var confirmations: [NodeID: (incarnation: Incarnation, origin: RequestOrigin?)] = [:]
 
     /// When to poll; nil while a device check or a fence runs, even if another fence has failed.
-    var deadline: Instant? {
-        switch phase {
-        case .idle: retryAt ?? graceDeadline
-        case .checked(_, _, let nextPoll): nextPoll
-        case .checking, .fencing: nil
-        }
-    }
+    var deadline: Instant? { phase == .idle ? retryAt ?? graceDeadline : nil }
+
+    /// Whether any input may make the fences due.
+    var awaitsAnswers: Bool { if case .checked = phase { true } else { false } }
 
     /// Whether the targets are still in their grace.
     var isWaiting: Bool { graceDeadline != nil }
@@ -136,23 +133,20 @@ struct QuorumFencing: Sendable {
     mutating func checkEnded(_ number: UInt64, failure: String?, now: Instant, into effects: inout [NodeEffect]) {
         guard case .checking(number, let checked) = phase else { return }
         if let failure { return fail(failure, now: now, into: &effects) }
-        phase = .checked(checked, at: now, nextPoll: now)
+        phase = .checked(checked, at: now)
     }
 
     /// Returns the voters to fence now: all targets, once this whole half has answered since the device check.
     ///
     /// A half that the other one has begun to fence cannot regain quorum, and would only take the winner down too.
     /// The wait ends within an election timeout, because a half that does not answer has no targets.
-    mutating func takeDueFences(halfAnsweredAt answered: Instant, now: Instant) -> [Voter] {
-        guard case .checked(let checked, let since, _) = phase else { return [] }
+    mutating func takeDueFences(halfAnsweredAt answered: Instant) -> [Voter] {
+        guard case .checked(let checked, let since) = phase else { return [] }
         guard !targets.isEmpty, targets.allSatisfy({ checked.contains($0.node) }) else {
             phase = .idle
             return []
         }
-        guard answered >= since else {
-            phase = .checked(checked, at: since, nextPoll: now + CoreTimes.halfPollInterval)
-            return []
-        }
+        guard answered >= since else { return [] }
         phase = .fencing(targets)
         return targets
     }

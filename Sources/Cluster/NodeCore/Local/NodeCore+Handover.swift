@@ -1,35 +1,38 @@
 import ClusterModel
 import Consensus
+import Placement
 import Primitives
-import Recovery
 import ReplicatedState
+import Timing
 
-/// The facts for `StorageHandover`.
+/// Connects `StorageHandover` to the reports.
 extension NodeCore {
+    mutating func reviewHandover(now: Instant, into effects: inout [NodeEffect]) {
+        guard handover.failure != nil || now >= handover.observedAt + CoreTimes.reportInterval else { return }
+        handover.observe(consensus.voters.count == 2 ? servingFaults : [], now: now)
+        if let reason: String = handover.failure?.reason, handover.isDue(isPeerFit: isPeerFit, now: now) {
+            effects.append(.handOver(reason))
+        }
+    }
+
     /// Whether this is one of two voters, and the other could take over.
-    public var isPeerFit: Bool {
+    private var isPeerFit: Bool {
         let voters: [NodeID] = consensus.voters
         return voters.count == 2 && voters.contains(id) && UnfencedUnits.on(id, in: state).isEmpty
             && voters.contains {
-                consensus.peer($0)?.wantsLease == true && isHeard($0) && ServingAbility.acceptsResources($0, in: state)
+                consensus.peer($0)?.wantsLease == true && isHeard($0) && state.acceptsResources($0)
             }
     }
 
-    /// What keeps one of two voters from serving its resources.
-    public var servingFaults: Set<StorageHandover.Fault> {
-        guard consensus.voters.count == 2, let report: NodeReport = reports[id] else { return [] }
-        let readiness: NodeReadiness = report.health?.readiness ?? NodeReadiness()
+    private var servingFaults: Set<StorageHandover.Fault> {
         var faults: Set<StorageHandover.Fault> = []
-        for entry in report.resources where state.assignments[entry.resource]?.node == report.node {
-            let name: ResourceName = entry.resource
-            guard state.configuration.isManaged(name, on: report.node) else { continue }
-            if entry.state != .running, entry.failures > 0 { faults.insert(.resource(name)) }
-            if report.obstacles?[name] != nil || readiness.networks?.failed.contains(name) == true {
-                faults.insert(.network(name))
-            }
-            faults.formUnion((readiness.listeners[name]?.failed ?? []).map(StorageHandover.Fault.listener))
-            let checks: [String] = state.configuration.nodeChecks(of: UnitName.configured(name)).map(\.name)
-            faults.formUnion(readiness.checks.failed.intersection(checks).map(StorageHandover.Fault.check))
+        for entry in reports[id]?.resources ?? [] where state.assignments[entry.resource]?.node == id {
+            let (name, fitness): (ResourceName, Fitness) = (entry.resource, fitness(of: id, for: entry.resource))
+            var own: [StorageHandover.Fault] =
+                fitness.listeners.failed.map { .listener($0) } + fitness.checks.failed.map { .check($0) }
+            if condition(of: name, on: id, entry).isFailing { own.append(.resource(name)) }
+            if fitness.isCutOff { own.append(.network(name)) }
+            if !own.isEmpty, state.configuration.isManaged(name, on: id) { faults.formUnion(own) }
         }
         return faults
     }

@@ -17,7 +17,7 @@ struct LeaderPreference: Sendable {
         var resources: Int = 0
 
         init(of node: NodeID, in state: ClusterState, countsResources: Bool) {
-            acceptsResources = ServingAbility.acceptsResources(node, in: state)
+            acceptsResources = state.acceptsResources(node)
             guard countsResources else { return }
             let configuration: ClusterConfiguration = state.configuration
             for resource in configuration.resources where state.assignments[resource.name]?.node == node {

@@ -119,17 +119,7 @@ extension NodeCore {
         step(.transferLeadership(to: next), now: now, into: &effects)
     }
 
-    private var sideCanServe: Bool {
-        ([id] + consensus.hears.nodes).contains { node in
-            // Only a leader gets the current reports of its peers.
-            let isCurrent: Bool = node == id || consensus.role == .leader
-            return ServingAbility.canServe(
-                node,
-                obstacles: isCurrent ? reports[node]?.obstacles ?? [:] : [:],
-                in: state
-            )
-        }
-    }
+    private var sideCanServe: Bool { ([id] + consensus.hears.nodes).contains(where: canServe) }
 
     mutating func updateFenceableNodes(now: Instant, into effects: inout [NodeEffect]) {
         let nodes: NodeSet = peers.fenceableNodes { consensus.isHeard($0) }

@@ -11,7 +11,7 @@ extension NodeCore {
         // A majority races no other side, and has had its own grace.
         let isHalf: Bool = coldStart.targets.isEmpty
         let answeredAt: Instant? = isHalf ? consensus.halfAnsweredAt : nil
-        for target in quorumFencing.takeDueFences(halfAnsweredAt: answeredAt ?? now, now: now)
+        for target in quorumFencing.takeDueFences(halfAnsweredAt: answeredAt ?? now)
         where recovery?.isFencing(target.node, target.incarnation) != true {
             let plan: FencingPlan = quorumFencingPlan(for: target.node, now: now).withoutDelay
             fences.executor.withdraw(target.node, into: &effects)

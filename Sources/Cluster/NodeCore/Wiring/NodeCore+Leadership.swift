@@ -11,7 +11,7 @@ extension NodeCore {
     var betterLeader: NodeID? {
         let voters: [Voter] = consensus.listedVoters.set.voters
         let isPair: Bool = voters.count == 2
-        guard state.protocolLevel >= 5, isPair || !ServingAbility.acceptsResources(consensus.id, in: state) else {
+        guard state.protocolLevel >= 5, isPair || !state.acceptsResources(consensus.id) else {
             return nil
         }
         var best: NodeID?
@@ -33,10 +33,10 @@ extension NodeCore {
             return false
         }
         // A successor would not know which nodes flap, and would move resources back to them.
-        if ServingAbility.acceptsResources(id, in: state), progress.watchesFlapsUntil ?? now > now { return false }
+        if state.acceptsResources(id), progress.watchesFlapsUntil ?? now > now { return false }
         guard consensus.isQuorate, consensus.commitIndex == consensus.lastIndex, state.stopped == nil,
             progress.isPlanned, progress.lagging.isEmpty, reports[consensus.id]?.diskDelay == nil,
-            state.nodesBeingFenced.isEmpty,
+            state.configuration.nodes.allSatisfy({ state.currentFence(of: $0.id) ?? .verified == .verified }),
             state.assignments.values.allSatisfy({ $0.drain == nil && consensus.isHeard($0.node) })
         else { return false }
         return !reports.values.contains { report in

@@ -217,7 +217,8 @@ extension NodeCore {
         // Only now does the leader know when the leases of lost nodes end.
         if beganLeading { updateAllLiveness(now: now, into: &effects) }
         if !leadership.isElected {
-            denyLeases(to: nodesDeniedLeases(in: state), now: now, into: &effects)
+            let pending: [NodeID] = state.fences.keys.filter { state.currentFence(of: $0) == .ordered }
+            denyLeases(to: Set(pending), now: now, into: &effects)
         } else if isLeading {
             recover(.applied(state), now: now, into: &effects)
         }
@@ -282,20 +283,4 @@ private struct ConfigurationRevision: Equatable {
         operatorChanges = state.operatorChanges
         yieldedBranches = state.historiesGone
     }
-}
-
-extension ClusterState {
-    /// The nodes whose current incarnation has a pending or failed fence.
-    var nodesBeingFenced: Set<NodeID> {
-        var nodes: Set<NodeID> = []
-        for (node, fence) in fences where fence.outcome != .verified {
-            if fence.incarnation >= (incarnations[node] ?? 0) { nodes.insert(node) }
-        }
-        return nodes
-    }
-}
-
-/// The same as on the leader: a failed fence can stay on record for good, and must not prevent pledges.
-private func nodesDeniedLeases(in state: ClusterState) -> Set<NodeID> {
-    state.nodesBeingFenced.filter { state.fences[$0]?.outcome == .ordered }
 }

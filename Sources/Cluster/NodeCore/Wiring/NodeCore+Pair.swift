@@ -1,7 +1,7 @@
 import ClusterModel
 import Consensus
+import Placement
 import Primitives
-import Recovery
 import ReplicatedState
 
 /// What one of two nodes without fencing knows about continuing alone (RULE 4.2-e).
@@ -21,14 +21,11 @@ extension NodeCore {
 
     /// Whether this node has a claim, or a resource other than its own instance of a clone.
     func servesInPair(at now: Instant) -> Bool {
-        guard state.configuration.ranksBranchesByService,
-            ServingAbility.canServe(id, obstacles: circumstances.reported.obstacles, in: state)
-        else { return false }
+        guard state.configuration.ranksBranchesByService, canServe(id) else { return false }
         guard claimedAddresses.isEmpty else { return true }
         return consensus.holdsLease(at: now)
             && state.assignments.contains { unit, assignment in
-                assignment.node == id && assignment.incarnation == incarnation
-                    && (UnitName.resource(ofCopy: unit) == nil || UnitName.isPromotion(unit))
+                assignment.node == id && assignment.incarnation == incarnation && UnitName.isMovable(unit)
             }
     }
 }

@@ -84,17 +84,15 @@ struct ServerConverter {
         let prefix: String? = ["unix@", "ipv4@", "ipv6@", "tcp@", "tcp4@", "tcp6@"].first(where: address.hasPrefix)
         let text: Substring = address.dropFirst(prefix?.count ?? 0)
         if text.hasPrefix("/") { return Server(name: name, path: String(text)) }
-        // As in HAProxy, the last colon starts the port, even in an IPv6 address without brackets.
-        let colon: Substring.Index = (text.hasSuffix("]") ? nil : text.lastIndex(of: ":")) ?? text.endIndex
-        var host: Substring = text[..<colon].filter { $0 != "[" && $0 != "]" }[...]
+        var (host, portText): (String, Substring) = AddressSyntax.hostAndPort(text)
         if host.hasSuffix(".") { host.removeLast() }
-        let (port, offset): (UInt16, Int?) = try port(text[colon...].dropFirst().prefix { $0 != "/" })
+        let (port, offset): (UInt16, Int?) = try port(portText)
         var server: Server
-        if let literal: IPAddress = IPAddress(String(host)), literal.bytes.contains(where: { $0 != 0 }) {
+        if let literal: IPAddress = IPAddress(host), literal.bytes.contains(where: { $0 != 0 }) {
             server = Server(name: name, endpoint: Endpoint(address: literal, port: port))
         } else if host.hasPrefix("_") {
             throw Explanation("Haven does not resolve SRV records", "use a host name and a port")
-        } else if prefix != "unix@", String(host).isHostName {
+        } else if prefix != "unix@", host.isHostName {
             server = Server(name: name, host: host.lowercased(), port: port)
         } else {
             throw Explanation("the address is no IP address, host name or absolute path")

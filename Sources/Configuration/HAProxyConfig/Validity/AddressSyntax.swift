@@ -26,7 +26,11 @@ enum AddressSyntax {
         if address.hasPrefix("/") || address.contains("@") && !networkPrefixes.contains(where: address.hasPrefix) {
             return nil
         }
-        let text: Substring = address.split(separator: "@").last ?? ""
+        return hostAndPort(address.split(separator: "@").last ?? "")
+    }
+
+    /// As in HAProxy, the last colon starts the port, even in an IPv6 address without brackets.
+    static func hostAndPort(_ text: Substring) -> (host: String, port: Substring) {
         let colon: Substring.Index = (text.hasSuffix("]") ? nil : text.lastIndex(of: ":")) ?? text.endIndex
         return (text[..<colon].filter { $0 != "[" && $0 != "]" }, text[colon...].dropFirst().prefix { $0 != "/" })
     }

@@ -87,9 +87,7 @@ extension HealthFindings {
     /// How to put an unmanaged resource back under the cluster's control.
     private static func managing(_ name: ResourceName, _ status: StatusView) -> String {
         let nodes: [NodeName] = status.nodes.filter(\.maintenance).map(\.name)
-        return if status.maintenanceMode == true { "end maintenance-mode" } else if nodes.isEmpty {
-            "haven resource manage \(name)"
-        } else { "haven node unmaintenance \(nodes.joined(separator: " "))" }
+        return UnmanagedCause(name, maintenanceMode: status.maintenanceMode == true, nodes: nodes).remedy
     }
 
     private static func trouble(of unit: ResourceView) -> (Finding.Code, String)? {
@@ -113,16 +111,13 @@ extension HealthFindings {
     }
 }
 
-extension ResourceView.Failure {
-    /// The fail count from which a starting resource counts as down; one failure is usually cured by the restart.
-    public static let repeatedCount: Int = 2
-}
-
 extension ResourceView {
     /// The failures on the node where it is starting, if there are too many to expect that start to last.
     fileprivate var repeatedFailure: Failure? {
-        guard state == .starting, enabled else { return nil }
-        return failures.first { $0.node == node && $0.count >= Failure.repeatedCount && $0.response != .ignored }
+        failures.first {
+            enabled && state == .starting && $0.node == node && $0.response != .ignored
+                && ResourceCondition(failCount: $0.count - ($0.ignored ?? 0)).keepsFailing
+        }
     }
 
     fileprivate var keepsFailing: Bool { repeatedFailure != nil }

@@ -42,7 +42,9 @@ extension SurvivalView.Gap {
         case .pinned, .unmanaged, .network: false
         case .constraint: true
         case .standby: known.isDisjoint(with: absence)
-        case .unready: known.isDisjoint(with: absence + faults) && !problems.contains(where: isAboutOwnResource)
+        case .unready:
+            known.isDisjoint(with: absence + faults)
+                && !problems.contains(where: isAboutOwnResource)
         case .quorum, .fencing: known.isDisjoint(with: absence + [.noFenceDevice, .fenceDeviceFailing])
         case .servers: known.isDisjoint(with: absence + [.serversDown, .noServerUp])
         }
@@ -50,7 +52,9 @@ extension SurvivalView.Gap {
 
     /// Of more services than are listed, any may be the subject.
     private func isAboutOwnResource(_ problem: Finding) -> Bool {
-        [.resourceFailed, .resourceChanging, .resourceDown, .standbyUnprepared].contains(problem.code)
+        [.resourceFailed, .resourceChanging, .resourceDown, .standbyUnprepared, .addressUnreachable].contains(
+            problem.code
+        )
             && (count > services.count || services.contains { UnitName.configured($0) == problem.subject })
     }
 }

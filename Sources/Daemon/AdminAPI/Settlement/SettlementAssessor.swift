@@ -1,4 +1,5 @@
 import Primitives
+import ReplicatedState
 
 /// Compares one reading with the one before the change, so that only the change's own faults count.
 struct SettlementAssessor: Sendable {
@@ -15,9 +16,6 @@ struct SettlementAssessor: Sendable {
         var fatal: [String] = []
         var warnings: [String] = []
     }
-
-    /// A resource that fails this often on one node is retried without end: the default threshold would have banned it.
-    private static let endlessFailures: Int = 4
 
     private let before: SettlementReading?
     private let version: ConfigurationVersion
@@ -128,7 +126,8 @@ struct SettlementAssessor: Sendable {
                 findings.faults.append(("\(unit.name) is blocked: \(unit.reason)", SettlementWatch.failureTime))
             case .changing:
                 findings.pending.append("\(unit.name) \(unit.reason)")
-                if unit.isWanted, unit.failures.contains(where: { newFailures($0, of: unit) >= Self.endlessFailures }) {
+                let count: Int = unit.failures.map { newFailures($0, of: unit) }.max() ?? 0
+                if unit.isWanted, ResourceCondition(failCount: count).failsEndlessly {
                     findings.fatal.append(Self.failureText(unit))
                 }
             }

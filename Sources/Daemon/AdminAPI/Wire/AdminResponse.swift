@@ -124,6 +124,8 @@ public struct FailoverView: Hashable, Codable, Sendable {
         public var to: NodeName?
         /// Its address where it is a virtual IP, for measuring.
         public var address: IPAddress?
+        /// Why clients would be served worse there; nil if they would not.
+        public var shortfall: String?
 
         /// States a move.
         public init(resource: ResourceName, to: NodeName?, address: IPAddress? = nil) {

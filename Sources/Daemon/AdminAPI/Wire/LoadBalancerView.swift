@@ -76,6 +76,8 @@ public struct ListenerView: Hashable, Codable, Sendable {
     public var virtualIPs: [VirtualIPHolder]?
     /// Whether it can respond without a server, as with a redirect; nil: no.
     public var respondsItself: Bool?
+    /// Whether all of its backup servers are used together; nil: no.
+    public var allBackups: Bool?
     /// Whether no client suffers when its servers are down, by the option `critical` or by design; nil: no.
     public var isOptional: Bool?
 

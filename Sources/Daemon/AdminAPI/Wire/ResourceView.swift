@@ -108,6 +108,8 @@ public struct ResourceView: Hashable, Codable, Sendable {
         public var reason: String
         /// What they led to besides being counted; nil for nothing that still holds.
         public var response: FailureResponse?
+        /// How many of them were ignored; nil for none or all.
+        public var ignored: Int?
 
         /// States failures.
         public init(node: NodeName, count: Int, reason: String, response: FailureResponse? = nil) {

@@ -15,7 +15,7 @@ import Timeline
 /// The core thread's side of node checks and notify scripts, which run on a thread of their own.
 final class NodeCheckService: Sendable {
     private final class Results: Sendable {
-        let states: Mutex<[String: NodeCheckState]> = Mutex([ReadinessRanking.everyCheck: .uncertain])
+        let states: Mutex<[String: NodeCheckState]> = Mutex([Fitness.everyCheck: .uncertain])
     }
 
     /// What the thread has been sent.

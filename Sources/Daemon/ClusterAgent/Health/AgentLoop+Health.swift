@@ -66,7 +66,6 @@ extension AgentLoop {
         report.boundAddresses = addresses.present(among: core.state.unlistedBindAddresses)
         if exchange(&health.report, with: report) != report { feed(.health(report)) }
         standby.reported(now: now)
-        storage.handover.observe(core.servingFaults, now: now)
     }
 
     private func observe(now: Instant) -> ReadinessCore.Observations {
@@ -91,8 +90,10 @@ extension AgentLoop {
         let (configuration, name): (ClusterConfiguration, NodeName) = (core.state.configuration, core.nodeName(core.id))
         var own: [Finding] = safeMode.policy.findings(isLeading: core.isLeading, now: Clock.monotonic()) + directOutages
         own += health.workers.findings + resources.warnings.map { Finding(.leaseUnenforced, $0) }
-        for case (let check, .failed(let reason, _)) in health.readiness.seen.checks.sorted(by: { $0.key < $1.key })
-        where configuration.node(core.id)?.standby != true && !isWitness {
+        for case (let check, .failed(let reason, _)) in health.observed.checks.sorted(by: { $0.key < $1.key })
+        where configuration.node(core.id)?.standby != true && !isWitness
+            && health.readiness.failedChecks.contains(check)
+        {
             own.append(Finding(.nodeCheckFailing, subject: check, "node check \(check) fails", cause: reason))
         }
         // A witness need not have the certificates, or reach the servers.
@@ -117,7 +118,7 @@ extension AgentLoop {
     /// The outages that no failover ends: on this node's own addresses, or unseen by health checks.
     private var directOutages: [Finding] {
         let planned: [PlannedListener] = proxy.planned
-        let faults: [String: ListenerFault] = health.readiness.seen.proxy.faults(of: planned.map(\.listener.name))
+        let faults: [String: ListenerFault] = health.readiness.faults
         guard !faults.isEmpty else { return [] }
         let virtual: Set<IPAddress> = core.state.configuration.virtualAddresses
         let direct: [PlannedListener] = planned.filter { entry in

@@ -71,28 +71,21 @@ struct ClusterFindings {
         guard node.role.runsResources, !node.standby, let own: HealthReport = core.reports[node.id]?.health,
             !own.findings.contains(where: { $0.code == .proxyDown })
         else { return [] }
-        var unserved: [ResourceName: Set<String>] = [:]
-        let readiness: [NodeID: NodeReadiness] = core.reports.filter { core.isHeard($0.key) }
-            .compactMapValues(\.health?.readiness).discountingLocalPools
-        for (resource, faults) in readiness[node.id]?.listeners ?? [:] {
-            guard let holder: NodeID = core.state.assignments[resource]?.node else { continue }
-            let names: Set<String> = faults.failed.subtracting(
-                (readiness[holder] ?? core.reports[holder]?.health?.readiness)?.listeners[resource]?.all ?? []
-            )
-            if !names.isEmpty { unserved[resource] = names }
+        let lacks: [(names: Set<String>, reason: String?)] = own.readiness.listeners.keys.sorted().compactMap {
+            address in
+            guard let input: PlacementInput = core.plan?.input,
+                let holder: NodeID = core.state.assignments[address]?.node
+            else { return nil }
+            let fitness: Fitness = input.fitness(of: node.id, for: address)
+            let names: Set<String> = fitness.unserved(after: core.fitness(of: holder, for: address))
+            // A missing network has its own finding.
+            return names.isEmpty || core.fitness(of: node.id, for: address).isCutOff
+                ? nil : (names, fitness.listeners.reason)
         }
-        guard let first: ResourceName = unserved.keys.min() else { return [] }
+        if lacks.isEmpty { return [] }
         let text: String =
-            "\(node.name) could not serve \(Set(unserved.values.joined()).sorted().listed()) after a failover"
-        return [
-            Finding(
-                .nodeNotReady,
-                subject: node.name,
-                node: node.name,
-                text,
-                cause: readiness[node.id]?.listeners[first]?.reason
-            )
-        ]
+            "\(node.name) could not serve \(Set(lacks.flatMap(\.names)).sorted().listed()) after a failover"
+        return [Finding(.nodeNotReady, subject: node.name, node: node.name, text, cause: lacks[0].reason)]
     }
 
     /// Only a configuration from an earlier release can have these.

@@ -65,6 +65,8 @@ extension AgentLoop {
                     key: links.rotatedKey,
                     discarding: core.stateDiscarded(for: mark)
                 )
+            case .handOver(let reason):
+                exit = .fault("a service is failing too, so the other node must take over: \(reason)")
             case .mustStop(let reason): exit = .fault(reason)
             }
         }

@@ -214,15 +214,9 @@ final class AgentLoop {
         case .changeDone(let result, let reply): barriers.begin(result, core: core, reply: reply)
         case .stopRecorded(let uid, let reply): stopAllAgents(uid: uid, reply: reply)
         case .peerResponse(let response, let id, let peer): respond(response, id: id, to: peer)
-        case .disk(.written(let receipt)):
-            storage.handover.written()
-            feed(.persisted(receipt))
+        case .disk(.written(let receipt)): feed(.persisted(receipt))
         case .snapshot(let index, let data): feed(.snapshot(upTo: index, data: data))
-        case .disk(.failing(let reason)):
-            feed(.writeFailed(reason))
-            if storage.handover.isDue(core.servingFaults, isPeerFit: core.isPeerFit, now: Clock.monotonic()) {
-                exit = .fault("a service is failing too, so the other node must take over: \(reason)")
-            }
+        case .disk(.failing(let reason)): feed(.writeFailed(reason))
         case .disk(.broken(let reason)): exit = .fault(reason)
         case .operationEnded(let resource, let operation, let outcome, let exitCode):
             matchClaims()

@@ -1,11 +1,8 @@
 import LoadBalancerModel
 import ProxyControl
-import Readiness
 import RuleLanguage
 
 extension ProxySupervisor {
-    /// How often the proxy is asked how it is.
-    static let statusInterval: Duration = ListenerWatch.interval
     /// How often it is looked whether the proxy still runs.
     static let lookInterval: Duration = .milliseconds(100)
     /// How often it is asked whether all its loops go round.

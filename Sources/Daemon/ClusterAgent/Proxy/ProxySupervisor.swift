@@ -309,7 +309,7 @@ final class ProxySupervisor: Sendable {
             }
             if applied != nil { try exchangeSticks(client, wantsAll: exchange(&isUnheard, with: false), handover) }
             if Clock.monotonic() >= nextStatus, try readStatus(client, &reading) {
-                let interval = handover.isFinishing ? ProxyHandover.tendInterval : Self.statusInterval
+                let interval = handover.isFinishing ? ProxyHandover.tendInterval : ListenerWatch.interval
                 nextStatus = Clock.monotonic() + interval
                 if let applied, view == seen { judge(applied, version: version, by: &watch) }
             }

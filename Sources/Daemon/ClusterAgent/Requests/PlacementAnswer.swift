@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import LinuxIO
 import NodeCore
 import Placement
 import Primitives
@@ -38,29 +39,23 @@ struct PlacementAnswer {
             return .failed(AdminFailure(.refused, "\(EditError.unknown(.resource, resource, known: names))"))
         }
         for case .blocked(resource, let reason) in core.notices {
-            view.obstacle = NoticeText.describe(reason, name: name)
+            view.obstacle = NoticeText.describe(reason, name: core.nodeName)
         }
         if configuration.resource(named: resource)?.isAddress == true {
             view.movesAfter = core.addressRules[resource].rawValue
         }
         let node = core.state.assignments[resource]?.node ?? plan.node(of: resource)
-        if let reason = reasonToLeave(resource, on: node) { view.obstacle = "is unmanaged: \(reason)" }
+        if let cause: UnmanagedCause = UnmanagedCause(resource, on: node, configuration) {
+            view.obstacle = "is unmanaged: \(cause.reason) (\(cause.remedy))"
+        }
+        let holds: [Hold] = core.holds(on: resource, now: Clock.monotonic())
+        for (index, candidate) in view.candidates.enumerated() {
+            for hold in holds where core.nodeName(hold.node) == candidate.node {
+                let end: String = hold.end.map { " for \(max(1, $0 - core.wallTime.seconds))s" } ?? ""
+                view.candidates[index].terms.removeAll { $0 == hold.reason }
+                view.candidates[index].terms.append("on hold\(end): \(hold.reason)")
+            }
+        }
         return .placement(view)
     }
-
-    /// Why the cluster neither starts nor stops a resource; nil where it does.
-    private func reasonToLeave(_ resource: ResourceName, on node: NodeID?) -> String? {
-        let configuration = core.state.configuration
-        if configuration.isManaged(resource, on: node) { return nil }
-        if configuration.properties.maintenanceMode {
-            return "the cluster is in maintenance (haven property set maintenance-mode=false)"
-        }
-        if let node, configuration.isInMaintenance(node) {
-            return "\(name(node)) is in maintenance (haven node unmaintenance \(name(node)))"
-        }
-        let original = UnitName.resource(ofCopy: resource) ?? resource
-        return "it has is-managed=false (haven resource manage \(original))"
-    }
-
-    private func name(_ node: NodeID) -> NodeName { core.state.configuration.node(node)?.name ?? "\(node)" }
 }

@@ -1,7 +1,6 @@
 import ClusterModel
 import Primitives
 import ReplicatedState
-import RequestCore
 import XML
 
 /// What Pacemaker and keepalived manage on this node.

@@ -6,7 +6,6 @@ import Logging
 import Primitives
 import Processes
 import ReplicatedState
-import RequestCore
 import Supervision
 import XML
 

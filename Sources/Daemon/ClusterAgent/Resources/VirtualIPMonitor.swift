@@ -30,7 +30,7 @@ final class VirtualIPMonitor {
         switch event {
         case .obstacles(let obstacles): return .obstacles(obstacles)
         case .check(let resource): return .check(resource)
-        case .probed(let answers): return .addressesProbed(answers)
+        case .probed(let answers, let sentAt): return .addressesProbed(answers, sentAt: sentAt)
         case .ownAddresses(let addresses): return .addresses(addresses)
         case .connections(let buckets): broadcast(buckets.map { .connections($0) }, core: core)
         case .conflict(let conflict):

@@ -17,7 +17,7 @@ struct AwaitedFiles {
     }
 
     /// How long the proxy may take to read a file that has appeared, and to report that.
-    static let readTime: Duration = CertificateFiles.lookInterval * 2 + ProxySupervisor.statusInterval
+    static let readTime: Duration = CertificateFiles.lookInterval * 2 + ListenerWatch.interval
 
     /// For the report, by virtual IP.
     private(set) var unverified: [ResourceName: String] = [:]

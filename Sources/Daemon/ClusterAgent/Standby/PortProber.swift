@@ -4,6 +4,7 @@ import LinuxIO
 import LoadBalancerModel
 import Netlink
 import NodeCore
+import Placement
 import Primitives
 import ReplicatedState
 import RequestCore
@@ -64,12 +65,10 @@ final class PortProber {
 
     /// Nil unless this node is to probe the address, and has no known fault of its own network.
     private static func holder(of address: Resource, _ core: NodeCore) -> PortReach.Holder? {
-        let (configuration, own): (ClusterConfiguration, NodeReport?) = (
-            core.state.configuration, core.reports[core.id]
-        )
+        let configuration: ClusterConfiguration = core.state.configuration
         guard address.enabled, core.consensus.isQuorate, let given: Assignment = core.state.assignments[address.name],
             core.isHeard(given.node), configuration.isManaged(address.name, on: given.node),
-            own?.obstacles?[address.name] == nil, own?.health?.readiness.networks?.failed.contains(address.name) != true
+            !core.fitness(of: core.id, for: address.name).isCutOff
         else { return nil }
         let others: [Node] = configuration.nodes.filter {
             $0.id != given.node && $0.role.runsResources && core.isHeard($0.id)

@@ -6,7 +6,6 @@ import Primitives
 import ProxyControl
 import Readiness
 import ReplicatedState
-import RequestCore
 import ResourceRunner
 import Synchronization
 
@@ -60,9 +59,7 @@ final class StandbyProof {
             judge(core)
         }
         if now >= nextFollow || schedule.isDue(now: now) || !waiting.isEmpty { follow(core, now: now) }
-        if let name: ResourceName = schedule.next(now: now),
-            let resource = core.state.configuration.resource(named: name)
-        {
+        if let resource: Resource = schedule.next(now: now) {
             // Only one check is under way, so there is room.
             _ = checker.check(resource) { [results] lack in results.newest.withLock { $0 = (resource, lack) } }
         }
@@ -103,7 +100,7 @@ final class StandbyProof {
     private func judge(_ core: NodeCore) {
         checks = TakeoverChecks()
         for (name, lack) in schedule.lacks {
-            if lack.source != .unknown, lack.isCertain(awaiting: awaited(by: name, core)) {
+            if lack.isCertain(awaiting: awaited(by: name, core)) {
                 checks.missing[name] = lack.text
             } else {
                 checks.unverified[name] = lack.text

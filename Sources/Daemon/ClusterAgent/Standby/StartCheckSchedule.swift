@@ -5,7 +5,7 @@ import Primitives
 /// Decides which resource's start is checked next, one at a time, and keeps the results.
 struct StartCheckSchedule {
     private struct Record {
-        let kind: ResourceKind
+        var resource: Resource
         var due: Instant
         var lack: StartLack? = StartLack(.unknown, "it has not been checked yet")
     }
@@ -33,8 +33,9 @@ struct StartCheckSchedule {
     mutating func follow(_ candidates: [Resource], now: Instant) {
         let former: [ResourceName: Record] = exchange(&records, with: [:])
         for resource in candidates {
-            let known: Record? = former[resource.name].flatMap { $0.kind == resource.kind ? $0 : nil }
-            records[resource.name] = known ?? Record(kind: resource.kind, due: now + Self.settleTime)
+            let known: Record? = former[resource.name].flatMap { $0.resource.kind == resource.kind ? $0 : nil }
+            records[resource.name] = known ?? Record(resource: resource, due: now + Self.settleTime)
+            records[resource.name]?.resource = resource
         }
         nextDue = records.values.map(\.due).min()
     }
@@ -46,19 +47,19 @@ struct StartCheckSchedule {
     }
 
     /// The resource to check now, if any; `take` must follow.
-    mutating func next(now: Instant) -> ResourceName? {
+    mutating func next(now: Instant) -> Resource? {
         guard isDue(now: now),
             let name: ResourceName = records.min(by: { ($0.value.due, $0.key) < ($1.value.due, $1.key) })?.key
         else { return nil }
         isChecking = true
         records[name]?.due = now + Self.interval
-        return name
+        return records[name]?.resource
     }
 
     /// Takes a result, unless the resource has changed meanwhile.
     mutating func take(_ lack: StartLack?, for resource: Resource, isRetried: Bool, now: Instant) {
         isChecking = false
-        if var record: Record = records[resource.name], record.kind == resource.kind {
+        if var record: Record = records[resource.name], record.resource.kind == resource.kind {
             record.lack = lack
             if isRetried { record.due = min(record.due, now + Self.retryInterval) }
             records[resource.name] = record

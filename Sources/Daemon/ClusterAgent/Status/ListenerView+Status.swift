@@ -26,6 +26,7 @@ extension ListenerView {
         localBinds = listener.localBinds?.map(\.path)
         isPool = listener.isPool ? true : nil
         respondsItself = listener.respondsItself ? true : nil
+        allBackups = listener.allBackups ? true : nil
         connections = known?.connections ?? 0
         totalConnections = known?.accepted ?? 0
         unannounced = known?.unannounced

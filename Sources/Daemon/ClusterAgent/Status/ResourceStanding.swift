@@ -60,7 +60,9 @@ struct ResourceStanding {
         case .running where report.response == .blocked: return Self(.failed, on: node, blocked ?? report.reason)
         case .running: return Self(.started, on: node, blocked ?? "")
         // Nothing restarts an unmanaged resource.
-        case .starting where report.failures > 0 && !core.state.configuration.isManaged(resource, on: node):
+        case .starting
+        where core.condition(of: resource, on: node, report).isFailing
+            && !core.state.configuration.isManaged(resource, on: node):
             return Self(.failed, on: node, report.reason)
         case .starting where isQuorate: return Self(.starting, on: node, report.reason)
         case .starting: return Self(.blocked, on: node, noQuorum)

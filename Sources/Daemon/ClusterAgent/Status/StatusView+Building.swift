@@ -52,7 +52,8 @@ struct StatusBuilder {
         let dependencies: DisabledDependencies = DisabledDependencies(configuration)
         view.resources = configuration.inGroupOrder(configuration.units).map { resource($0, dependencies) }
         view.fenceDevices = configuration.fenceDevices.map(fenceDevice)
-        view.fences = state.fences.sorted { $0.value.orderedAt > $1.value.orderedAt }
+        view.fences = state.configuration.nodes.reduce(into: state.fences) { $0[$1.id] = state.lastFence(of: $1.id) }
+            .sorted { $0.value.orderedAt > $1.value.orderedAt }
             .map { fence(of: name(of: $0.key), $0.value) }
         view.listeners = listeners
         view.survival = survival
@@ -201,13 +202,14 @@ struct StatusBuilder {
         }
         view.failures = (state.failures[resource.name] ?? [:]).sorted { $0.key < $1.key }
             .map { node, record in
-                let isIgnored = record.countAgainstNode == 0
-                return ResourceView.Failure(
+                var failure: ResourceView.Failure = .init(
                     node: name(of: node),
                     count: record.count,
-                    reason: record.reason,
-                    response: isIgnored ? .ignored : record.response
+                    reason: record.reason
                 )
+                (failure.response, failure.ignored) =
+                    record.countAgainstNode == 0 ? (.ignored, nil) : (record.response, record.ignored)
+                return failure
             }
         return view
     }

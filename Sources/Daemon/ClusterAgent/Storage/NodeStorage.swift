@@ -17,7 +17,6 @@ final class NodeStorage {
     ///
     /// The core requests one snapshot at a time.
     private let encoder: JobWorker
-    var handover: StorageHandover = StorageHandover()
 
     init(disk: DiskWorker, paths: AgentPaths, inbox: Mailbox<AgentNews>) throws(SystemError) {
         self.disk = disk

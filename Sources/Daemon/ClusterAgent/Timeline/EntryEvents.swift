@@ -53,7 +53,8 @@ struct EntryEvents {
         case .raiseLevel(let level): return notice("the cluster is now at protocol level \(level)")
         case .fenceCancelled(let node, _, let reason):
             guard entry.before.fences[node] != entry.after.fences[node] else { return nil }
-            var event: TimelineEvent = notice("\(name(node)) has returned, so its fence was cancelled")
+            let cause: String = entry.before.fences[node]?.isForLoss == true ? "has returned" : "is healthy"
+            var event: TimelineEvent = notice("\(name(node)) \(cause), so its fence was cancelled")
             (event.node, event.reason) = (name(node), reason)
             return event
         case .bypass(let nodes): return notice("the majority continues without \(nodes.map(name).listed())")

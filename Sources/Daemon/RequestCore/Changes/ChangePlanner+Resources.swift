@@ -127,9 +127,9 @@ extension ChangePlanner {
         guard !running.isEmpty, configuration.resource(named: resource)?.enabled == true else {
             throw Refusal("\(name) is not running\(nodeName.map { " on \($0)" } ?? "")", remedy: "see haven status")
         }
-        guard running.allSatisfy({ configuration.isManaged($0.unit, on: $0.node) }) else {
-            let remedy: String = "end the maintenance, or run haven resource manage \(name)"
-            throw Refusal("\(name) is unmanaged or in maintenance", remedy: remedy)
+        if let cause: UnmanagedCause = running.compactMap({ UnmanagedCause($0.unit, on: $0.node, configuration) }).first
+        {
+            throw Refusal("\(name) is unmanaged or in maintenance", remedy: cause.remedy)
         }
         let unordered: Bool = configuration.group(named: name)?.ordered == false
         return Plan([.restart(resource: unordered ? name : resource, node: target)])

@@ -29,12 +29,10 @@ public struct FailoverCheck {
             recorded: core.state.recorded ?? RecordedAttributes()
         )
         let moves: [FailoverView.Move] = outlook.moves.map { resource, target in
-            var address: IPAddress?
-            if case .virtualIP(let specification)? = configuration.resource(named: resource)?.kind {
-                address = specification.address
-            }
-            let name: NodeName? = target.flatMap { configuration.node($0)?.name }
-            return FailoverView.Move(resource: resource, to: name, address: address)
+            var move: FailoverView.Move = FailoverView.Move(resource: resource, to: target.map(core.nodeName))
+            move.address = configuration.resource(named: resource)?.virtualAddress
+            move.shortfall = target.flatMap { ForecastAnswer(core: core).objection(toMoving: resource, to: $0) }
+            return move
         }
         return .failover(FailoverView(node: node.name, moves: moves, objections: objections(moves, node)))
     }
@@ -61,12 +59,7 @@ public struct FailoverCheck {
             if isInstance || configuration.isManaged(resource, on: node.id) { continue }
             objections.append("\(resource) is unmanaged or in maintenance")
         }
-        for move in moves {
-            guard let target: Node = move.to.flatMap(configuration.node(named:)) else { continue }
-            if let text: String = ForecastAnswer(core: core).objection(toMoving: move.resource, to: target.id) {
-                objections.append(text)
-            }
-        }
+        objections += moves.compactMap(\.shortfall)
         for move in moves where move.to == nil { objections.append("no other node could run \(move.resource)") }
         for (resource, nodes) in core.state.failures.sorted(by: { $0.key < $1.key }) where !nodes.isEmpty {
             objections.append(

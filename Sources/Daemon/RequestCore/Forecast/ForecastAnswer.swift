@@ -147,8 +147,7 @@ public struct ForecastAnswer {
         var supposed: ClusterState = state
         supposed.configuration = wanted
         if let orders { supposed.standingOrders = orders }
-        let situation: PlacementInput = input(for: supposed, without: gone)
-        return PlacementPlan(waivingObstaclesFor: situation, ColocationGraph(wanted), StartSequence(wanted))
+        return PlacementPlan(for: input(for: supposed, without: gone))
     }
 
     /// Where the scheduler would put a resource that is banned from its present node; nil for nowhere.
@@ -167,9 +166,8 @@ public struct ForecastAnswer {
             return nil
         }
         input.moves[unit] = target
-        guard let ranking: ReadinessRanking = ReadinessRanking(input), ranking.prefers(holder, to: target, for: unit)
-        else { return nil }
-        return ranking.shortfall(of: target, for: unit).map {
+        guard ReadinessRanking(input)?.prefers(holder, to: target, for: unit) == true else { return nil }
+        return input.fitness(of: target, for: unit).shortfall.map {
             "\(core.nodeName(target)) is not ready for \(unit): \($0)"
         }
     }
@@ -198,17 +196,18 @@ public struct ForecastAnswer {
             leader: core.consensus.leader,
             at: core.wallTime
         )
-        var known: [ResourceName: [NodeID: String]] = core.plan?.input.obstacles ?? [:]
+        input.obstacles = core.plan?.input.obstacles
         for (resource, reasons) in obstacles {
-            known[resource] = [:]
-            for node in wanted.nodes { known[resource]?[node.id] = reasons[node.name] }
+            input.obstacles?[resource] = nil
+            for node in wanted.nodes { reasons[node.name].map { input.bar(resource, from: node.id, $0) } }
             // Its former address is removed in any case, so staying on an obstructed node would gain nothing.
-            if let current: CurrentPlace = input.current[resource], known[resource]?[current.node] != nil {
+            if let current: CurrentPlace = input.current[resource], input.obstacles?[resource]?[current.node] != nil {
                 input.current[resource] = CurrentPlace(node: current.node, active: false)
             }
         }
-        input.obstacles = known.isEmpty ? nil : known
         input.readiness = core.plan?.input.readiness
+        // The other holds end before an operator could act.
+        input.holds = core.plan?.input.holds?.filter { $0.cause == .flapping || $0.cause == .demotion }
         for clone in input.promotableClones {
             let scores: [NodeID: Score] =
                 input.promotionScores[clone.resource]?.filter { !gone.contains($0.key) } ?? [:]

@@ -11,11 +11,11 @@ extension PlacementInput {
         let (graph, sequence): (ColocationGraph, StartSequence?) = (
             ColocationGraph(configuration), StartSequence(configuration)
         )
-        var rounds: [PlacementPlan] = [PlacementPlan(waivingObstaclesFor: self, graph, sequence)]
+        var rounds: [PlacementPlan] = [PlacementPlan(for: self, graph, sequence)]
         while !promotableClones.isEmpty, rounds.count < Self.mostRounds, let last: PlacementPlan = rounds.last {
             var later: PlacementInput = self
             later.current = last.places.mapValues { CurrentPlace(node: $0, active: true) }
-            let next: PlacementPlan = PlacementPlan(waivingObstaclesFor: later, graph, sequence)
+            let next: PlacementPlan = PlacementPlan(for: later, graph, sequence)
             if next.decisions.map(\.node) == last.decisions.map(\.node) { break }
             rounds.append(next)
         }

@@ -29,11 +29,12 @@ struct ServiceGaps {
     init(
         _ core: NodeCore,
         loss: SupposedLoss,
-        placement: ResourceForecast,
+        placement: ResourceForecast?,
         optional: Set<String>,
         helps: @escaping RemedyTrials.Judge
     ) {
-        (self.core, self.loss, resources, self.optional, self.helps) = (core, loss, placement, optional, helps)
+        (self.core, self.loss, self.optional, self.helps) = (core, loss, optional, helps)
+        resources = placement ?? ForecastAnswer(core: core).resources(without: loss.nodes)
         outlook = PartitionOutlook(core, state: core.state, loss: loss)
         resources.restrict(to: outlook)
     }
@@ -53,9 +54,6 @@ struct ServiceGaps {
     /// A clone continues with any instance, and its promoted role with any promoted one.
     mutating func addResources(keptElsewhere: [ResourceName] = []) {
         let continuing: Set<String> = Set((resources.places.keys + keptElsewhere).map(Self.service))
-        let groups: EffectiveGroups = outlook.groups
-        let pinned: [ResourceName] = configuration.resources.filter { $0.isPinned == true }.map(\.name)
-        let readiness: [NodeID: NodeReadiness] = resources.plan.input.readiness ?? [:]
         var dependents: [ResourceName] = []
         for unit in configuration.units where unit.enabled {
             let name: ResourceName = unit.name
@@ -63,12 +61,8 @@ struct ServiceGaps {
                 !ended.contains(Self.service(name))
             else { continue }
             if continuing.contains(Self.service(name)) {
-                if let target: NodeID = resources.places[name] {
-                    addUnserved(name, from: holder, to: target, readiness)
-                }
-            } else if loss.nodes.contains(holder),
-                pinned.contains(where: { $0 == UnitName.configured(name) || groups.areColocated($0, name) })
-            {
+                if let target: NodeID = resources.places[name] { addUnserved(name, from: holder, to: target) }
+            } else if loss.nodes.contains(holder), outlook.groups.isPinned(name) {
                 add(Self.service(name), Gap(.pinned, "pinned on purpose"))
             } else if let gap: Gap = gap(of: name, on: holder) {
                 add(Self.service(name), gap)
@@ -129,20 +123,19 @@ struct ServiceGaps {
         if !all[index].services.contains(service) { all[index].add(service) }
     }
 
-    /// The listeners that a virtual IP's next node could not serve.
-    private mutating func addUnserved(
-        _ unit: ResourceName,
-        from holder: NodeID,
-        to target: NodeID,
-        _ readiness: [NodeID: NodeReadiness]
-    ) {
-        guard let faults: NodeReadiness.Faults = readiness[target]?.listeners[unit] else { return }
+    /// What a virtual IP's next node could not serve.
+    private mutating func addUnserved(_ unit: ResourceName, from holder: NodeID, to target: NodeID) {
+        guard target != holder else { return }
+        let (old, new): (Fitness, Fitness) = (
+            core.fitness(of: holder, for: unit), resources.plan.input.fitness(of: target, for: unit)
+        )
         let node: NodeName = core.nodeName(target)
-        for listener in faults.failed.subtracting(readiness[holder]?.listeners[unit]?.all ?? []).sorted() {
-            add(
-                listener,
-                Gap(.unready, "\(node): \(faults.reason ?? "not ready")", remedy: "see haven lb status --node \(node)")
-            )
+        if new.isCutOff, !old.isCutOff {
+            add(unit, Gap(.unready, "\(node) is cut off from its network", remedy: "repair the uplink of \(node)"))
+        }
+        let reason: String = "\(node): \(new.listeners.reason ?? "not ready")"
+        for listener in new.unserved(after: old).sorted() {
+            add(listener, Gap(.unready, reason, remedy: "see haven lb status --node \(node)"))
         }
     }
 
@@ -151,12 +144,8 @@ struct ServiceGaps {
         if configuration.nodes.count(where: \.role.runsResources) == 1, loss.nodes.contains(holder) {
             return Gap(.pinned, "the cluster has no other node for it", remedy: "haven node add")
         }
-        guard configuration.isManaged(unit, on: holder) else {
-            return Gap(
-                .unmanaged,
-                "unmanaged or in maintenance",
-                remedy: "end the maintenance, or haven resource manage \(UnitName.configured(unit))"
-            )
+        if let cause: UnmanagedCause = UnmanagedCause(unit, on: holder, configuration) {
+            return Gap(.unmanaged, "unmanaged or in maintenance", remedy: cause.remedy)
         }
         if resources.plan.node(of: unit) == nil, loss.isPowerLoss,
             outlook.decides || configuration.resource(named: unit)?.copy?.node == nil

@@ -20,9 +20,8 @@ struct StandbyEvidence {
 
     /// Bars resources from the nodes that could not start them.
     func addObstacles(to input: inout PlacementInput) {
-        var obstacles: [ResourceName: [NodeID: String]] = input.obstacles ?? [:]
         func bar(_ unit: ResourceName, from node: NodeID, _ reason: String) {
-            if core.state.assignments[unit]?.node != node { obstacles[unit, default: [:]][node] = reason }
+            if core.state.assignments[unit]?.node != node { input.bar(unit, from: node, reason) }
         }
         for (node, report) in reports {
             for (name, reason) in report.health?.takeover?.missing ?? [:] { bar(name, from: node, reason) }
@@ -31,7 +30,6 @@ struct StandbyEvidence {
                 for other in input.nodes.keys { bar(entry.resource, from: other, unprobed(entry, on: node)) }
             }
         }
-        input.obstacles = obstacles.isEmpty ? nil : obstacles
     }
 
     /// The gap of a unit that a remaining node can neither probe nor stop.
@@ -50,11 +48,7 @@ struct StandbyEvidence {
     /// The results for the resources that a node would be given if it were the last one.
     func addChecks(to view: inout SurvivalView) {
         var (missing, unverified): ([SurvivalView.Check], [SurvivalView.Check]) = ([], [])
-        let pinned: [ResourceName] = core.state.configuration.resources.filter { $0.isPinned == true }.map(\.name)
-        let groups: EffectiveGroups? = pinned.isEmpty ? nil : ColocationGraph(core.state.configuration).groups
-        func isPinned(_ name: ResourceName) -> Bool {
-            pinned.contains { $0 == name || groups?.areColocated($0, name) == true }
-        }
+        lazy var groups: EffectiveGroups = ColocationGraph(core.state.configuration).groups
         for (node, report) in reports {
             guard let checks: TakeoverChecks = report.health?.takeover else { continue }
             let name: NodeName = core.nodeName(node)
@@ -63,9 +57,9 @@ struct StandbyEvidence {
             let places: [ResourceName: NodeID] =
                 isClean ? [:] : ForecastAnswer(core: core).input(for: core.state, without: others).finalPlaces
             func list(_ results: [ResourceName: String]) -> [SurvivalView.Check] {
-                results.filter { places[$0.key] == node && core.state.assignments[$0.key]?.node ?? node != node }.filter
-                { !isPinned($0.key) }
-                .sorted { $0.key < $1.key }.map { .init(node: name, subject: $0.key, reason: $0.value) }
+                results.filter { places[$0.key] == node && core.state.assignments[$0.key]?.node ?? node != node }
+                    .filter { !groups.isPinned($0.key) }.sorted { $0.key < $1.key }
+                    .map { .init(node: name, subject: $0.key, reason: $0.value) }
             }
             missing += list(checks.missing)
             unverified += list(checks.unverified)

@@ -97,10 +97,11 @@ public struct SurvivalCheck {
 
     private var notRunning: [String] {
         let configuration: ClusterConfiguration = core.state.configuration
-        let running: Set<ResourceName> = Set(
-            core.state.assignments.filter { online.contains($1.node) && !keepsFailing($0, on: $1.node) }.keys
-                .map(UnitName.configured)
-        )
+        let working: [ResourceName: Assignment] = core.state.assignments.filter { unit, given in
+            let entry: ResourceReport? = core.reports[given.node]?.resources.first { $0.resource == unit }
+            return online.contains(given.node) && !core.condition(of: unit, on: given.node, entry).keepsFailing
+        }
+        let running: Set<ResourceName> = Set(working.keys.map(UnitName.configured))
         let stopped: [Resource] = configuration.resources.filter { $0.enabled && !running.contains($0.name) }
         let unserved: [Listener] = configuration.listeners.filter {
             down[$0.name]?.count == $0.servers.count && !optional.contains($0.name)
@@ -123,26 +124,12 @@ public struct SurvivalCheck {
         return check
     }
 
-    private func keepsFailing(_ unit: ResourceName, on node: NodeID) -> Bool {
-        guard let record: FailureRecord = core.state.failures[unit]?[node], record.response != .ignored,
-            record.count >= ResourceView.Failure.repeatedCount
-        else { return false }
-        return core.reports[node]?.resources.first { $0.resource == unit }?.state != .running
-    }
-
     /// `known` is the placement without the lost nodes, if it has been computed.
     private func gaps(of loss: Loss, _ known: ResourceForecast?, helps: @escaping RemedyTrials.Judge) -> ServiceGaps {
         switch loss {
         case .network(let index): return gaps(losing: networks[index], helps: helps)
         case .nodes(let loss):
-            let placement: ResourceForecast = known ?? ForecastAnswer(core: core).resources(without: loss.nodes)
-            var gaps: ServiceGaps = ServiceGaps(
-                core,
-                loss: loss,
-                placement: placement,
-                optional: optional,
-                helps: helps
-            )
+            var gaps: ServiceGaps = ServiceGaps(core, loss: loss, placement: known, optional: optional, helps: helps)
             gaps.addResources()
             gaps.addPools(down: down)
             return gaps
@@ -158,13 +145,7 @@ public struct SurvivalCheck {
         func loss(_ nodes: Set<NodeID>) -> SupposedLoss {
             SupposedLoss(of: nodes, isPowerLoss: false, devices: Set(devices))
         }
-        var gaps: ServiceGaps = ServiceGaps(
-            core,
-            loss: loss(cutOff),
-            placement: ForecastAnswer(core: core).resources(without: cutOff),
-            optional: optional,
-            helps: helps
-        )
+        var gaps: ServiceGaps = ServiceGaps(core, loss: loss(cutOff), placement: nil, optional: optional, helps: helps)
         gaps.addUnreachable(in: network)
         if gaps.outlook.decides {
             gaps.addResources()

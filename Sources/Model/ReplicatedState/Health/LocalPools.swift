@@ -16,16 +16,11 @@ public struct LocalPools: Hashable, Codable, Sendable {
 
 extension [NodeID: NodeReadiness] {
     /// What placement has to heed; nil while nothing counts against any node.
+    ///
+    /// The faults of local servers count only if some node shows that they run without the virtual IP.
     public var forPlacement: Self? {
-        let result: Self = discountingLocalPools
-        let starting: Int = values.count { $0.version == nil }
-        return starting > 0 && starting < count || result.values.contains(where: \.isImpaired) ? result : nil
-    }
-
-    /// The same without the faults of local servers, unless some node shows that they run without the virtual IP.
-    public var discountingLocalPools: Self {
         let independent: Set<String> = values.reduce(into: []) { $0.formUnion($1.localPools?.independent ?? []) }
-        return mapValues { readiness in
+        let heeded: Self = mapValues { readiness in
             guard let excused: Set<String> = readiness.localPools?.undecided.subtracting(independent) else {
                 return readiness
             }
@@ -38,5 +33,7 @@ extension [NodeID: NodeReadiness] {
             }
             return result
         }
+        let starting: Int = values.count { $0.version == nil }
+        return starting > 0 && starting < count || heeded.values.contains(where: \.isImpaired) ? heeded : nil
     }
 }

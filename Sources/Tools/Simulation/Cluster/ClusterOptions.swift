@@ -44,7 +44,8 @@ public struct ClusterOptions: Sendable {
     public var hardware: SimulatedHardware = SimulatedHardware()
     /// Mistakes to be found.
     package var faults: NodeFaults = NodeFaults()
-    var readinessFaults: ReadinessCore.PlantedFaults = ReadinessCore.PlantedFaults()
+    /// What each agent starts with; it may have a planted bug.
+    var readiness: ReadinessCore = ReadinessCore()
     var agentFaults: RunEvidence.Faults = RunEvidence.Faults()
     /// The protocol level of the older version in a run that mixes two.
     var olderLevel: UInt8 = 3

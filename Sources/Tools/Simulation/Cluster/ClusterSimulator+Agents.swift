@@ -2,6 +2,7 @@ import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
+import Readiness
 import Recovery
 import ReplicatedState
 import Timing
@@ -66,6 +67,7 @@ extension ClusterSimulator {
         host.applied = core.appliedIndex
         observer.started(host, core)
         host.agent = .init(core, nodes: hosts.count)
+        host.agent?.monitors.readiness = options.readiness
         note(index, "starts as incarnation \(disk.incarnation)")
         carryOut(effects, index)
         armWake(index)
@@ -205,6 +207,10 @@ extension ClusterSimulator {
                 return endAgent(index)
             case .beginAnew: return beginAnew(index)
             case .rejoin(let mark): return rejoin(index, mark)
+            case .handOver:
+                note(index, "ends, so that its peer takes over")
+                endAgent(index)
+                return startAgent(hosts[index].id)
             case .mustStop(let reason): return mustStop(index, reason)
             }
         }

@@ -160,11 +160,6 @@ extension ClusterSimulator {
                 return "\(host.id) is not known to hold a lease"
             }
             if agent.core.reports[host.id]?.leaving == true { return "\(host.id) is leaving" }
-            if let own: NodeReadiness = agent.core.plan?.input.readiness?[host.id],
-                own.isImpaired || own.version == nil && !state.configuration.listeners.isEmpty
-            {
-                return "\(host.id) is not known to be ready"
-            }
         }
         let shallVote = state.configuration.voters.map(\.id)
         if !shallVote.contains(leader), shallVote.contains(where: core.contains) {
@@ -187,8 +182,14 @@ extension ClusterSimulator {
         for resource in state.configuration.units {
             if let text = unfinished(resource, agent.core, core) { return text }
         }
-        return nil
+        // Resources may still return to such a node.
+        let unready: [NodeID: NodeReadiness]? = agent.core.plan?.input.readiness?.filter {
+            core.contains($0) && ($1.isImpaired || $1.version == nil && !state.configuration.listeners.isEmpty)
+        }
+        return unready?.keys.min().map { "\($0) \(Self.unready)" }
     }
+
+    static let unready: String = "is not known to be ready"
 
     /// Whether nobody can power a node off and somebody hears it, so that its watchdog proves nothing: a fence waits then.
     private func isBeyondReach(_ node: NodeID, _ leader: NodeCore) -> Bool {

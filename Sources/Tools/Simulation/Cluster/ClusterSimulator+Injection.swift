@@ -40,7 +40,9 @@ extension ClusterSimulator {
         case .agentHangs, .failsToStart, .failsToStop, .monitorLies, .processDies:
             return spoilRunner(fault, index, until: until)
         case .carrierLoss:
-            let kinds: [ServiceFault] = [.carrier, .uplink, .carrier, .servers, .proxy, .nodeCheck, .firewall]
+            let kinds: [ServiceFault] =
+                [.carrier, .uplink, .carrier]
+                + (options.configuration.checks == nil ? [] : [.servers, .proxy, .nodeCheck, .firewall])
             for machine in machines where machine == node || fault.amount.isMultiple(of: 3) {
                 impair(machine, by: kinds[Int(fault.length) % kinds.count], for: .milliseconds(fault.length))
             }

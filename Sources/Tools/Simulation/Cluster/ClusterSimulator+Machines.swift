@@ -67,9 +67,6 @@ extension ClusterSimulator {
         if outcome != (operation.kind == .probe ? .notRunning : .succeeded) {
             note(index, "\(operation.kind.rawValue) \(operation.resource.name): \(outcome)")
         }
-        if [.start, .monitor].contains(operation.kind), host.pause == nil {
-            reportObstacle(to: operation.resource, index)
-        }
         queue.insert(.tell(index, incarnation, .operationEnded(runner.name, operation: id, outcome)), at: now)
     }
 

@@ -66,7 +66,10 @@ extension ClusterSimulator {
             guard !host.port.prober.isWaiting(at: host.clock.local(now)) else { return }
             answers = probeBehindCache(resources, losing: lost, from: host)
         }
-        queue.insert(.tell(index, host.disk.incarnation, .addressesProbed(answers)), at: now + Self.answerTime)
+        queue.insert(
+            .tell(index, host.disk.incarnation, .addressesProbed(answers, sentAt: host.clock.local(now))),
+            at: now + Self.answerTime
+        )
     }
 }
 

@@ -13,7 +13,7 @@ final class SimulatedMonitors {
     fileprivate var obstacles: ObstacleFilter = ObstacleFilter()
     fileprivate var probes: SimulatedProbes = SimulatedProbes()
     fileprivate var wakeAt: TrueTime?
-    private var readiness: ReadinessCore = ReadinessCore()
+    var readiness: ReadinessCore = ReadinessCore()
     private var checks: SimulatedNodeChecks = SimulatedNodeChecks()
     private var proxy: SimulatedProxy = SimulatedProxy()
     private var proxyDownAt: Instant?
@@ -49,7 +49,8 @@ final class SimulatedMonitors {
         proxy.check(hang: hang, now: now) { server in
             // A local server is the resource of its name.
             if server.host == "localhost" { return host.active[server.name] != nil }
-            return isOpen && !host.has(.servers, at: time) && host.isOnNetwork(at: time)
+            return isOpen && !host.has(.servers, at: time)
+                && (host.isOnNetwork(at: time) || server.host == "n\(host.id.rawValue)")
         }
         proxy.readStatus(busyPort: host.has(.port, at: time) ? ClusterOptions.latePort : nil, now: now)
         if proxy.condition != .unknown { proxyDownAt = nil }
@@ -58,7 +59,6 @@ final class SimulatedMonitors {
     /// Nil unless the report has changed.
     fileprivate func nextReport(
         of host: SimulatedHost,
-        _ planted: ReadinessCore.PlantedFaults,
         at time: TrueTime,
         wallClock: Int64
     ) -> HealthReport? {
@@ -70,7 +70,7 @@ final class SimulatedMonitors {
             checks.states, probes.verdicts, host.has(.firewall, at: time)
         )
         guard now >= nextReport || seen != observed else { return nil }
-        (observed, nextReport, readiness.planted) = (seen, now + ReadinessCore.interval, planted)
+        (observed, nextReport) = (seen, now + ReadinessCore.interval)
         let new: HealthReport = readiness.report(
             seen,
             listeners: agent.core.state.configuration.listeners.map { ($0, [$0.name], false) },
@@ -111,7 +111,6 @@ extension ClusterSimulator {
             send(monitors.probes.advance(on: host, among: hosts, at: now), from: host)
             if let report: HealthReport = monitors.nextReport(
                 of: host,
-                options.readinessFaults,
                 at: now,
                 wallClock: wallClock(index)
             ) {
@@ -122,14 +121,6 @@ extension ClusterSimulator {
         }
         monitors.wakeAt = next.map { max(now + 1, host.clock.trueTime(of: $0)) }
         if let time: TrueTime = monitors.wakeAt { queue.insert(.monitorsWake(index), at: time) }
-    }
-
-    /// An operation that meets an obstacle reports it before its own end.
-    mutating func reportObstacle(to resource: Resource, _ index: Int) {
-        guard resource.isAddress, hosts[index].has(.carrier, at: now), let monitors = hosts[index].agent?.monitors,
-            monitors.obstacles.insert(Self.noCarrier, for: resource.name)
-        else { return }
-        feed(index, .obstacles(monitors.obstacles.reported))
     }
 
     private mutating func send(_ reports: [ProbeReport], from host: SimulatedHost) {

@@ -61,6 +61,8 @@ extension ClusterOptions {
         (server.inter, server.rise, server.fall) = (draw(1000, 2000, 2000, 6000), draw(1, 2, 2, 3), draw(1, 2, 3, 5))
         server.fastInter = draw(nil, nil, 500)
         addCheckedListener("checked", check: server)
+        // That node reaches it without the network, so it does not see a shared fault as the others do.
+        configuration.listeners[configuration.listeners.count - 1].servers[0].host = draw("one", "one", "n1", "n2")
         var check: NodeCheck = NodeCheck(name: "probe", resources: [address])
         if draw(true, false) { check.command = ["/bin/probe"] } else { check.ping = SimulatedProbes.gateway }
         (check.interval, check.rise, check.fall) = (draw(1000, 2000, 2000, 8000), draw(1, 2), draw(1, 2, 3))

@@ -18,23 +18,23 @@ struct StartCheckTests {
         let (one, two) = (Self.process("one"), Self.process("two"))
         var now = Instant.zero
         schedule.follow([one, two], now: now)
-        #expect(schedule.next(now: now) == nil && schedule.lacks.values.map(\.source) == [.unknown, .unknown])
+        #expect(schedule.next(now: now)?.name == nil && schedule.lacks.values.map(\.source) == [.unknown, .unknown])
         now = now + StartCheckSchedule.settleTime
-        #expect(schedule.next(now: now) == "one")
-        #expect(schedule.next(now: now) == nil)
+        #expect(schedule.next(now: now)?.name == "one")
+        #expect(schedule.next(now: now)?.name == nil)
         schedule.take(nil, for: one, isRetried: false, now: now)
-        #expect(schedule.next(now: now) == "two")
+        #expect(schedule.next(now: now)?.name == "two")
         schedule.take(StartLack(.none, "gone"), for: two, isRetried: true, now: now)
         #expect(schedule.isIdle(now: now) && schedule.lacks.mapValues(\.text) == ["two": "gone"])
         now = now + StartCheckSchedule.retryInterval
-        #expect(schedule.next(now: now) == "two")
+        #expect(schedule.next(now: now)?.name == "two")
         // The result for the former definition arrives after a change.
         schedule.follow([one, Self.process("two", "/bin/other")], now: now)
         schedule.take(nil, for: two, isRetried: false, now: now)
         #expect(schedule.lacks["two"]?.source == .unknown && schedule.isIdle(now: now))
         #expect(!schedule.isIdle(now: now + StartCheckSchedule.interval))
         schedule.expedite(now: now)
-        #expect(schedule.next(now: now) == "one")
+        #expect(schedule.next(now: now)?.name == "one")
     }
 
     @Test
