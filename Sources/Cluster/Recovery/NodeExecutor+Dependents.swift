@@ -79,11 +79,15 @@ extension NodeExecutor {
         return role.awaitsInstanceStop
     }
 
+    /// The other units of the same promotable instance.
+    func otherParts(of cell: ResourceCell) -> [ResourceName] {
+        guard let copy: ResourceCopy = cell.resource.copy, copy.promoted != nil else { return [] }
+        return ([instanceName(of: cell.resource.name)] + roles(of: copy)).filter { $0 != cell.resource.name }
+    }
+
     /// Whether the agent of a unit is at work on another part of it: a copy and its promoted role are one thing to it.
     mutating func isAgentBusy(_ cell: ResourceCell, into effects: inout [ExecutorEffect]) -> Bool {
-        guard let copy = cell.resource.copy, copy.promoted != nil else { return false }
-        let parts = [instanceName(of: cell.resource.name)] + roles(of: copy)
-        guard let part = parts.first(where: { $0 != cell.resource.name && cells[$0]?.operation != nil }),
+        guard let part = otherParts(of: cell).first(where: { cells[$0]?.operation != nil }),
             let operation = cells[part]?.operation
         else { return false }
         if operation.kind.yieldsToStop, !operation.isCancelled, isStopDue(cell) {

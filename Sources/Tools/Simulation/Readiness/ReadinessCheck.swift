@@ -6,7 +6,7 @@ import Readiness
 import ReplicatedState
 import RequestCore
 
-/// L10: a fault that all nodes share moves nothing. L11: a lasting local fault moves the address once, within a bound.
+/// A fault that all nodes share moves nothing (L10), and a lasting local one moves the address once, in time (L11).
 public struct ReadinessCheck: Sendable {
     private static let address: ResourceName = KeepingCheck.address
     /// By how many milliseconds the nodes differ in the start of a shared fault, and in its end.
