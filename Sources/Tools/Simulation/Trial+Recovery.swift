@@ -4,6 +4,7 @@ import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
+import Timing
 
 /// Liveness: what has to work again once faults end, and for whom.
 extension Trial {
@@ -18,7 +19,8 @@ extension Trial {
     /// The most writes in a row that work under way may still need.
     private static let settlingWrites: Int = 20
     /// When a lost leadership transfer has been repeated: after the leader's pause and settle time, on a slow clock.
-    private static let transferRetry: Duration = .seconds(13)
+    private static let transferRetry: Duration =
+        CoreTimes.transferRetryPause + CoreTimes.transferSettleTime + .seconds(2)
 
     func checkRecovery(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         var random = SeededGenerator(seed: seed ^ 0x11FE)
