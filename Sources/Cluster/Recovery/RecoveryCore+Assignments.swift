@@ -254,7 +254,7 @@ extension RecoveryCore {
 
     /// Counts assignments that were proposed and not applied yet as made, even if the plan has changed meanwhile: they
     /// will be applied, and what is decided now must fit them.
-    private mutating func keepAssignmentsUnderWay(
+    mutating func keepAssignmentsUnderWay(
         _ held: [ResourceName: Assignment],
         _ places: inout [ResourceName: NodeID],
         _ now: Instant

@@ -195,6 +195,10 @@ public struct RecoveryCore: Sendable {
             endMoves(&round)
             endLeaves(&round)
             endBypasses(&round)
+        } else {
+            // They will be applied all the same, so the next plan must not propose others in their place.
+            var places: [ResourceName: NodeID] = [:]
+            keepAssignmentsUnderWay(state.assignments.filter { underWay[$0] == $1.node }, &places, now)
         }
         decideOrders(&round)
         decideLeases(&round)

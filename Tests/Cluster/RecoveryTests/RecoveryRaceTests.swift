@@ -25,6 +25,17 @@ struct RecoveryRaceTests {
     }
 
     @Test
+    func `S6: An assignment that is on its way outlasts a round without a plan`() {
+        var script = CoreScript(Clusters.three().with(Clusters.process("app")))
+        func assigns() -> Bool { script.proposed.contains { if case .assign = $0 { true } else { false } } }
+        script.settle()
+        #expect(assigns())
+        script.report(3, probed: false)
+        script.report(3)
+        #expect(!assigns())
+    }
+
+    @Test
     func `S11: A node that is lost again before its failed fence is closed gets a new grace`() {
         let node = NodeID(2)
         var script = CoreScript(Clusters.three(), after: .raiseLevel(4))
