@@ -189,7 +189,8 @@ package struct ReachabilityCore {
     private mutating func nextAddresses() -> [IPAddress] {
         func rank(_ record: Record) -> Int {
             let isUrgent: Bool = record.isHeld && record.misses > 0 && record.strikes < Self.fall - 1
-            return isUrgent ? record.probedInRound - round - 1 : record.probedInRound
+            // While no reference answers, they would stay urgent, and the others would never be probed.
+            return isUrgent && silentRounds == 0 ? record.probedInRound - round - 1 : record.probedInRound
         }
         let due: [IPAddress] = records.filter { $1.holder != .this && $1.holder != .absent }
             .sorted { (rank($0.value), $0.key) < (rank($1.value), $1.key) }.prefix(Self.probesPerRound).map(\.key)

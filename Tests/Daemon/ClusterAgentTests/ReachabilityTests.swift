@@ -57,6 +57,22 @@ struct ReachabilityTests {
         }
     }
 
+    @Test
+    func `A deaf standby judges every address, however many are urgent`() {
+        var core = ReachabilityCore()
+        var input = ReachabilityCore.Input()
+        let addresses = (100..<104).map(ip)
+        input.peers = [NodeID(1): ip(1)]
+        for address in addresses { input.holders[address] = .peer(NodeID(1)) }
+        for _ in 0..<4 { input.answers = Set(core.advance(input).probes) }
+        input.answers = []
+        for address in addresses.prefix(3) {
+            input.reports[address] = [NodeID(1): ProbeReport(address: address, result: .holding)]
+        }
+        let outputs = (0..<15).map { _ in core.advance(input) }
+        #expect(addresses.allSatisfy { outputs.last?.verdicts[$0] == .cutOff })
+    }
+
     @Test(arguments: [2, 3])
     func `A deaf holder yields, and stays unready until it is repaired`(nodes: Int) {
         var network = Network(nodes: nodes)

@@ -115,8 +115,12 @@ public struct ReadinessCheck: Sendable {
         guard hasMoved else {
             throw simulator.failure("L11: \(Self.address) is not moved from \(holder) in \(bound) (\(fault))")
         }
-        let stops: Int = simulator.stops(of: Self.address)
-        if try simulator.run(for: Self.observation, until: { $0.stops(of: Self.address) > stops }) {
+        // Not the number of stops: a node that is cut off may claim the address during an election, unseen by clients.
+        let successor: NodeID? = simulator.answering(for: Self.address).first
+        if try simulator.run(
+            for: Self.observation,
+            until: { !$0.places(of: Self.address).contains { $0 == successor } }
+        ) {
             throw simulator.failure("L11: \(Self.address) moves again (\(fault))")
         }
         simulator.endFaults()
