@@ -35,6 +35,10 @@ package struct ReadinessCore: Sendable {
 
     /// The longest time between two reports; a changed observation is reported at once.
     package static let interval: Duration = .seconds(1)
+    /// How long a proxy may take to restart before its node counts as not serving.
+    package static let restartGrace: Duration = .milliseconds(800)
+    /// How long a node that has failed repeatedly counts as recovering.
+    package static let longestHold: Duration = .seconds(300)
     /// The most names in a report, for all virtual IPs together.
     private static let mostNames: Int = 2048
     private static let mostHolds: Int = 64
@@ -76,18 +80,19 @@ package struct ReadinessCore: Sendable {
         take(new, state.configuration, now: now)
         holds = now < reload.graceEnd ? [(.firewallReload, nil, reload.graceEnd)] : []
         var ready: NodeReadiness = NodeReadiness()
-        ready.isStalled = seen.isStalled && state.protocolLevel >= 5 ? true : nil
+        ready.isStalled = seen.isStalled && state.protocolLevel >= NodeReadiness.stallLevel ? true : nil
         ready.checks = judgeChecks(state, on: node, now: now)
         ready.networks = judgeNetworks(state.configuration.resources, now: now)
         switch listeners.isEmpty ? .unknown : seen.proxy {
         case .unknown: faults = [:]
         case .down(let reason):
-            // Any configuration that another node serves is better than none.
-            (faults, ready.version) = (listeners.reduce(into: [:]) { $0[$1.listener.name] = .notListening(reason) }, 0)
+            faults = listeners.reduce(into: [:]) { $0[$1.listener.name] = .notListening(reason) }
+            ready.version = NodeReadiness.proxyDown
         case .running(let found, let version):
             // An older holder still reports the optional pools, and would lose its address to a node that does not.
-            let optional: Set<String> = Set(listeners.lazy.filter(\.isOptional).map(\.listener.name))
-            faults = found.filter { $1.isClosed || !optional.contains($0) || state.protocolLevel < 6 }
+            let isAgreed: Bool = state.protocolLevel >= TakeoverChecks.protocolLevel
+            let optional: Set<String> = Set(listeners.lazy.filter { $0.isOptional && isAgreed }.map(\.listener.name))
+            faults = found.filter { $1.isClosed || !optional.contains($0) }
             ready.version = version
             ready.localPools = localPools.report(faults, of: version, listeners, state: state, on: node, now: now)
         }
@@ -164,6 +169,7 @@ package struct ReadinessCore: Sendable {
         let recovering: [String: Instant] = recentListeners.update(&all, now: now) { held[$0] != nil }
         for name in held.keys where reasons[name] != nil && !all.failed.contains(name) { faults[name] = .uncertain }
         let names: Set<String> = all.all
+        if names.isEmpty, disturbedAt.isEmpty { return [:] }
         var rechecks: [String: Duration] = [:]
         for (pool, _, _) in disturbedAt.isEmpty ? [] : listeners { rechecks[pool.name] = Self.recheckTime(of: pool) }
         let affected: [RoutedListener] = listeners.filter { $0.reach.contains(where: names.contains) }

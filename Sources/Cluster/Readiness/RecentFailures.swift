@@ -4,7 +4,6 @@ import ReplicatedState
 /// Remembers what failed recently, and for longer what failed repeatedly.
 struct RecentFailures {
     private static let firstHold: Duration = .seconds(5)
-    private static let longestHold: Duration = .seconds(300)
     private static let growth: Int = 6
     /// A failure within this time after a hold counts as repeated.
     private static let memory: Duration = .seconds(60)
@@ -25,7 +24,8 @@ struct RecentFailures {
         failed = faults.failed
         records = records.filter { now < ($0.value.end ?? now) + Self.memory }
         for name in faults.failed where records[name] == nil || records[name]?.end != nil {
-            records[name] = (records[name].map { min($0.hold * Self.growth, Self.longestHold) } ?? Self.firstHold, nil)
+            let hold: Duration = records[name].map { $0.hold * Self.growth } ?? Self.firstHold
+            records[name] = (min(hold, ReadinessCore.longestHold), nil)
         }
         var ends: [String: Instant] = [:]
         for (name, record) in records where !faults.failed.contains(name) {

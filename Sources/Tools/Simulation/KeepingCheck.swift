@@ -85,10 +85,11 @@ struct KeepingCheck {
     private func expectSurvivor(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         guard others.count == 1, state.configuration.fenceDevices.allSatisfy({ $0.longestDelay == nil }) else { return }
         let start: TrueTime = simulator.now
-        // Only safety allows for clocks that are 10% off, which would use up the margin of the slowest BMCs.
-        simulator.correctClocks()
-        simulator.partition([[holder.id], others.map(\.id)])
-        try simulator.run(for: Self.observation * 2)
+        // Wrong clocks would use up the margin of the slowest BMCs.
+        try simulator.withExactClocks { cluster throws(SimulationFailure) in
+            cluster.partition([[holder.id], others.map(\.id)])
+            try cluster.run(for: Self.observation * 2)
+        }
         guard (others + [holder]).allSatisfy({ !$0.isPowered || $0.poweredOnAt > start }) else { return }
         throw simulator.failure("L7: both nodes of a split pair lose power")
     }

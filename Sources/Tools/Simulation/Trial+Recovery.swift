@@ -2,6 +2,7 @@ import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
+import Readiness
 import Recovery
 import ReplicatedState
 import Timing
@@ -10,14 +11,10 @@ import Timing
 extension Trial {
     /// How long it may take: the longest pause between two attempts at a fence or a start, a few times over.
     private static let bound = Duration.seconds(240)
-    /// How long a node that has failed repeatedly counts as recovering.
-    private static let longestHold: Duration = .seconds(300)
     /// How long operators look at a cluster that nobody leads before they ask whether anybody ever can.
     private static let operatorPatience = Duration.seconds(30)
     /// How long the cluster is then watched for starts, stops and changes of leader that nothing asks for (L4).
     private static let quietTime = Duration.seconds(5)
-    /// The most writes in a row that work under way may still need.
-    private static let settlingWrites: Int = 20
     /// When a lost leadership transfer has been repeated: after the leader's pause and settle time, on a slow clock.
     private static let transferRetry: Duration =
         CoreTimes.transferRetryPause + CoreTimes.transferSettleTime + .seconds(2)
@@ -94,10 +91,10 @@ extension Trial {
             }
             try simulator.run(for: .milliseconds(100))
         }
-        if !isRepeated, simulator.unfinished(without: away)?.hasSuffix(ClusterSimulator.unready) == true,
-            simulator.hasHolds
+        if !isRepeated, simulator.unfinished(without: away, needsReadiness: false) == nil,
+            simulator.unfinished(without: away) != nil, simulator.hasHolds
         {
-            try simulator.run(for: Self.longestHold) { !$0.hasHolds }
+            try simulator.run(for: ReadinessCore.longestHold) { !$0.hasHolds }
             return try waitUntilAllRuns(without: away, rule, &simulator, isRepeated: true)
         }
         if let unfinished = simulator.unfinished(without: away) {
@@ -117,7 +114,7 @@ extension Trial {
         // What was under way when the last resource came up may still end, and leadership may move once more by what nodes
         // knew of their links before; then nothing moves any more.
         let timing = ConsensusTiming(simulator.state.configuration.properties.profile)
-        let writes: Duration = (options.syncTimes.values.max() ?? .zero) * Self.settlingWrites
+        let writes: Duration = options.settlingTime
         try simulator.run(for: .seconds(2) + timing.reachSettlesAfter + writes)
         // A flapping node may have become usable only now; resources return to it once it is steady.
         if !isRepeated, simulator.leadingHost?.agent?.core.notices.contains(where: Self.isFlapping) == true {

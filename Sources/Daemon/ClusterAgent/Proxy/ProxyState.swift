@@ -8,8 +8,6 @@ import ReplicatedState
 
 /// What the proxy's supervisor shares with the other threads of the agent.
 struct ProxyState {
-    /// How long a proxy may take to restart before its node counts as not serving.
-    private static let restartGrace: Duration = .milliseconds(800)
     static let starvation: String = "haven-proxy is starved of CPU time"
 
     var wanted: ProxyView?
@@ -55,14 +53,14 @@ struct ProxyState {
 
     mutating func noteFailure(now: Instant, isHang: Bool = false) {
         // Detecting a hang has already used up the clients' time, so only one restart is awaited.
-        failedAt = failedAt.map { hasHung ? min($0, now - Self.restartGrace) : $0 } ?? now
-        if isStarved { failedAt = now - Self.restartGrace }
+        failedAt = failedAt.map { hasHung ? min($0, now - ReadinessCore.restartGrace) : $0 } ?? now
+        if isStarved { failedAt = now - ReadinessCore.restartGrace }
         (isRunning, judged, hasHung, isStarved) = (false, .unknown, isHang, false)
     }
 
     func condition(now: Instant) -> ProxyCondition {
         if isStarved { return .down(Self.starvation) }
-        guard let failedAt, now >= failedAt + Self.restartGrace else { return judged }
+        guard let failedAt, now >= failedAt + ReadinessCore.restartGrace else { return judged }
         return .down("haven-proxy is not running")
     }
 

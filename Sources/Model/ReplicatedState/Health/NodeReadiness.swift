@@ -51,6 +51,11 @@ public struct NodeReadiness: Hashable, Codable, Sendable {
         }
     }
 
+    /// The protocol level from which nodes report `isStalled`.
+    public static let stallLevel: UInt8 = 5
+    /// The `version` of a node whose proxy is down: any configuration that another node serves is better.
+    public static let proxyDown: ConfigurationVersion = 0
+
     /// The configuration that `listeners` is about; nil until the proxy has reported.
     public var version: ConfigurationVersion?
     /// By virtual IP; one without faults is left out.

@@ -243,9 +243,19 @@ extension ClusterSimulator {
         note(index, text)
     }
 
-    mutating func correctClocks() {
+    /// Runs a check whose margins do not allow for clocks that are 10% off; later checks get the wrong rates back.
+    mutating func withExactClocks(
+        _ check: (inout ClusterSimulator) throws(SimulationFailure) -> Void
+    ) throws(SimulationFailure) {
+        let rates: [Int64] = hosts.map(\.clock.ratePartsPerMillion)
+        setClockRates(rates.map { _ in 0 })
+        defer { setClockRates(rates) }
+        try check(&self)
+    }
+
+    private mutating func setClockRates(_ rates: [Int64]) {
         for (index, host) in hosts.enumerated() {
-            host.clock.setRate(0, at: now)
+            host.clock.setRate(rates[index], at: now)
             host.wakeAt = nil
             armWake(index)
         }

@@ -144,7 +144,7 @@ extension ClusterSimulator {
     /// Why not everything that can run does on the members but some; nil when it does.
     ///
     /// What these do is left to them: some may be off, some cut off.
-    public func unfinished(without away: Set<NodeID>) -> String? {
+    public func unfinished(without away: Set<NodeID>, needsReadiness: Bool = true) -> String? {
         let core = Set(members.filter { state.configuration.node($0) != nil }).subtracting(away)
         guard let leader, core.contains(leader), let index = index(of: leader), let agent = hosts[index].agent,
             hosts.filter({ core.contains($0.id) && $0.agent?.core.consensus.role == .leader }).count == 1
@@ -182,14 +182,13 @@ extension ClusterSimulator {
         for resource in state.configuration.units {
             if let text = unfinished(resource, agent.core, core) { return text }
         }
+        guard needsReadiness else { return nil }
         // Resources may still return to such a node.
         let unready: [NodeID: NodeReadiness]? = agent.core.plan?.input.readiness?.filter {
             core.contains($0) && ($1.isImpaired || $1.version == nil && !state.configuration.listeners.isEmpty)
         }
-        return unready?.keys.min().map { "\($0) \(Self.unready)" }
+        return unready?.keys.min().map { "\($0) is not known to be ready" }
     }
-
-    static let unready: String = "is not known to be ready"
 
     /// Whether nobody can power a node off and somebody hears it, so that its watchdog proves nothing: a fence waits then.
     private func isBeyondReach(_ node: NodeID, _ leader: NodeCore) -> Bool {

@@ -7,9 +7,6 @@ import ReplicatedState
 
 /// What one agent uses to find out what it could serve.
 final class SimulatedMonitors {
-    /// As in the agent, a proxy that has ended may restart within this time.
-    private static let restartGrace: Duration = .milliseconds(800)
-
     fileprivate var obstacles: ObstacleFilter = ObstacleFilter()
     fileprivate var probes: SimulatedProbes = SimulatedProbes()
     fileprivate var wakeAt: TrueTime?
@@ -42,7 +39,7 @@ final class SimulatedMonitors {
             isOpen && !host.has(.nodeCheck, at: time) && ($0.ping == nil || host.isOnNetwork(at: time))
         }
         guard !host.has(.proxy, at: time) else {
-            (proxy, proxyDownAt) = (SimulatedProxy(), proxyDownAt ?? now + Self.restartGrace)
+            (proxy, proxyDownAt) = (SimulatedProxy(), proxyDownAt ?? now + ReadinessCore.restartGrace)
             return
         }
         proxy.follow(state, now: now, &random)

@@ -48,14 +48,17 @@ public struct ReadinessCheck: Sendable {
     }
 
     func run(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        // The dampers allow for different phases of the checks, but not for lost reports or clocks that are 10% off.
+        simulator.network.quality = NetworkQuality()
+        try simulator.withExactClocks(impairAndWatch)
+    }
+
+    private func impairAndWatch(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
         var random: SeededGenerator = SeededGenerator(seed: simulator.seed ^ 0x7800_0003)
         guard let holder: NodeID = simulator.answering(for: Self.address).first else {
             throw simulator.failure("L1: no node answers for \(Self.address)")
         }
-        // The dampers allow for different phases of the checks, but not for lost reports or clocks that are 10% off.
-        simulator.network.quality = NetworkQuality()
-        simulator.correctClocks()
-        let writes: Duration = (simulator.options.syncTimes.values.max() ?? .zero) * 20
+        let writes: Duration = simulator.options.settlingTime
         if !isShared {
             // A node that looked fit again without the address would get it back.
             simulator.configure {

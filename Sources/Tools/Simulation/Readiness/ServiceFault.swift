@@ -46,8 +46,8 @@ extension ClusterOptions {
     public static let latePort: UInt16 = 8443
 
     /// Adds a listener with two external servers that have this health check.
-    public mutating func addCheckedListener(_ name: String, port: UInt16 = 81, check: ServerCheck = ServerCheck()) {
-        var listener: Listener = Listener(name: name, binds: [Endpoint(address: .unspecified, port: port)], mode: .http)
+    public mutating func addCheckedListener(_ name: String, check: ServerCheck = ServerCheck()) {
+        var listener: Listener = Listener(name: name, binds: [Endpoint(address: .unspecified, port: 81)], mode: .http)
         listener.servers = ["one", "two"].map { Server(name: $0, host: $0, port: 80) }
         for index in listener.servers.indices { listener.servers[index].check = check }
         configuration.listeners.append(listener)

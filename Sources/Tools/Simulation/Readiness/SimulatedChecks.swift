@@ -124,7 +124,7 @@ struct SimulatedProxy {
                 (failure, servers[pool].map { ($0?.machine.isUp == false ? .down : .up, .available, $0?.last, 0, 0) })
             }
         }
-        // 0 stands for a proxy that is down, and only a simulated cluster has listeners in its first configuration.
+        // Only a simulated cluster has listeners in its first configuration, whose version is `proxyDown`.
         condition = .running(faults, version: version + 1)
     }
 }
