@@ -12,12 +12,15 @@ public struct Fitness {
     /// The listeners and pools behind a virtual IP.
     public let listeners: NodeReadiness.Faults
     /// The node checks of the resource, with or without a weight.
-    public private(set) var checks: NodeReadiness.Faults
+    public let checks: NodeReadiness.Faults
     /// Whether clients could not reach the address there, by its carrier or by probes.
     public let isCutOff: Bool
     let network: NodeReadiness.Faults
-    let node: NodeReadiness
-    private let configured: [NodeCheck]
+    /// The checks without a weight.
+    let vetoes: NodeReadiness.Faults
+    /// The configuration that the proxy serves; nil while it is starting.
+    let served: ConfigurationVersion?
+    private let isStalled: Bool
     private let needsProxy: Bool
 
     /// Without `readiness`, neither the proxy nor a check is known to work.
@@ -27,23 +30,24 @@ public struct Fitness {
         obstacle: String? = nil,
         _ configuration: ClusterConfiguration
     ) {
-        (node, needsProxy) = (readiness ?? NodeReadiness(), !configuration.listeners.isEmpty)
-        configured = configuration.nodeChecks(of: UnitName.configured(unit))
-        (listeners, network) = (node.listeners[unit] ?? .init(), node.networks?.limited(to: [unit]) ?? .init())
-        (checks, isCutOff) = (
-            node.checks.limited(to: configured.map(\.name)), obstacle != nil || !network.failed.isEmpty
-        )
+        let node: NodeReadiness = readiness ?? NodeReadiness()
+        let configured: [NodeCheck] = configuration.nodeChecks(of: UnitName.configured(unit))
+        var checks: NodeReadiness.Faults = node.checks.limited(to: configured.map(\.name))
         if readiness?.checks.uncertain.contains(Self.everyCheck) != false {
             checks.uncertain = Set(configured.map(\.name))
         }
+        (self.checks, vetoes) = (checks, checks.limited(to: configured.filter { $0.weight == nil }.map(\.name)))
+        (listeners, network) = (node.listeners[unit] ?? .init(), node.networks?.limited(to: [unit]) ?? .init())
+        isCutOff = obstacle != nil || !network.failed.isEmpty
+        (served, isStalled, needsProxy) = (node.version, node.isStalled == true, !configuration.listeners.isEmpty)
     }
 
-    /// The checks without a weight.
-    var vetoes: NodeReadiness.Faults { checks.limited(to: configured.filter { $0.weight == nil }.map(\.name)) }
+    var isProxyStarting: Bool { served == nil }
+    var isProxyDown: Bool { served == NodeReadiness.proxyDown }
 
     /// Whether anything has failed, or the proxy is still starting.
     public var isImpaired: Bool {
-        isCutOff || !listeners.failed.isEmpty || !checks.failed.isEmpty || needsProxy && node.version == nil
+        isCutOff || !listeners.failed.isEmpty || !checks.failed.isEmpty || needsProxy && isProxyStarting
     }
 
     /// As in keepalived, a check without a weight must pass; one without a result only keeps a resource from coming.
@@ -56,7 +60,7 @@ public struct Fitness {
 
     /// What counts against the node, for `haven why`; nil for nothing.
     public var shortfall: String? {
-        var parts: [String] = node.isStalled == true ? ["a thread of its agent is blocked"] : []
+        var parts: [String] = isStalled ? ["a thread of its agent is blocked"] : []
         if isCutOff { parts.append("is cut off from the address's network") }
         if !checks.failed.isEmpty { parts.append("node check \(checks.failed.sorted().listed()) fails") }
         if !listeners.failed.isEmpty {

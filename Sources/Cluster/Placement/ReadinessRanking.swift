@@ -123,12 +123,12 @@ public struct ReadinessRanking {
         }
         plan.input = input
         // What moves along must not delay them with its own drain.
-        func route(_ unit: ResourceName) -> [NodeID] {
-            [input.current[unit]?.node, plan.node(of: unit)].compactMap(\.self)
+        func route(_ unit: ResourceName) -> [NodeID?] { [input.current[unit]?.node, plan.node(of: unit)] }
+        let escaping: [ResourceName] = units.filter { unit in
+            guard let from: NodeID = input.current[unit]?.node else { return false }
+            return prefers(plan.node(of: unit) ?? from, to: from, for: unit)
         }
-        let routes: Set<[NodeID]> = Set(
-            zip(units, units.map(route)).filter { $1.count == 2 && prefers($1[1], to: $1[0], for: $0) }.map(\.1)
-        )
+        let routes: Set<[NodeID?]> = Set(escaping.map(route))
         if !routes.isEmpty { plan.leavingUnready = Set(input.current.keys.filter { routes.contains(route($0)) }) }
         return plan
     }
@@ -196,15 +196,14 @@ public struct ReadinessRanking {
         let unproven: Set<String> = isTrusted ? [] : to == holder ? old.uncertain : old.uncertain.subtracting(new.all)
         let byChecks: Int = (gain(old, new) + unproven.count) * Self.vetoWorth
         // An address does not leave a working proxy for one that is still starting.
-        if to == holder, !isTrusted, source.node.version == nil, target.node.version != nil, addresses.contains(unit) {
+        if to == holder, !isTrusted, source.isProxyStarting, !target.isProxyStarting, addresses.contains(unit) {
             return byChecks + 1
         }
         // A node that has not tried the holder's configuration yet may be about to fail in the same way.
-        let isKnown: Bool =
-            to == holder || target.node.version.map { from != holder || $0 >= source.node.version ?? 0 } == true
+        let isKnown: Bool = to == holder || target.served.map { from != holder || $0 >= source.served ?? 0 } == true
         // Doubt about the servers must not keep an address on a node whose proxy is down.
         var listeners: Faults = target.listeners
-        if source.node.version == 0 { listeners.uncertain.formIntersection(listeners.recovering) }
+        if source.isProxyDown { listeners.uncertain.formIntersection(listeners.recovering) }
         let byListeners: Int = gain(source.listeners, listeners)
         let total: Int = byChecks + (isKnown ? byListeners : min(0, byListeners))
         return total == 0 ? byNetwork : total

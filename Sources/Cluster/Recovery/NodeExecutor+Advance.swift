@@ -317,7 +317,7 @@ extension NodeExecutor {
         into effects: inout [ExecutorEffect]
     ) {
         // That stop would cancel it, and a monitor that is then repeated at once would keep the stop from beginning.
-        if kind == .monitor, otherParts(of: cell).contains(where: { cells[$0].map(isStopDue) == true }) { return }
+        if kind == .monitor, isOtherStopDue(cell) { return }
         // The check of an address runs no program, and must not queue behind slow ones.
         guard pass.checks < ExecutorLimits.concurrentChecks || kind == .probe && cell.resource.isAddress else { return }
         pass.checks += 1

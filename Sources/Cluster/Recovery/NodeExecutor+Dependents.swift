@@ -79,8 +79,12 @@ extension NodeExecutor {
         return role.awaitsInstanceStop
     }
 
+    func isOtherStopDue(_ cell: ResourceCell) -> Bool {
+        otherParts(of: cell).contains { cells[$0].map(isStopDue) == true }
+    }
+
     /// The other units of the same promotable instance.
-    func otherParts(of cell: ResourceCell) -> [ResourceName] {
+    private func otherParts(of cell: ResourceCell) -> [ResourceName] {
         guard let copy: ResourceCopy = cell.resource.copy, copy.promoted != nil else { return [] }
         return ([instanceName(of: cell.resource.name)] + roles(of: copy)).filter { $0 != cell.resource.name }
     }

@@ -26,7 +26,7 @@ extension NodeExecutor {
             let list: [CloneNotification] = sheet?.notify, awaitedEntry == nil, !copy.isPromotion
         else { return nil }
         // It would be cut short at once, and repeated for ever.
-        if roles(of: copy).contains(where: { cells[$0].map(isStopDue) ?? false }) { return nil }
+        if isOtherStopDue(cell) { return nil }
         return list.first { $0.resource == copy.resource && $0.number > cell.heard?.number ?? 0 }
     }
 

@@ -402,4 +402,13 @@ struct ClusterHealthTests {
         let remedy = try #require(health.problems[0].remedy)
         #expect(remedy.hasPrefix("check power, network and havend on b") && remedy.hasSuffix("stonith confirm b"))
     }
+
+    @Test(arguments: [1, 2])
+    func `Missing nodes join the lost quorum only if there is one`(missing: Int) throws {
+        var view = try healthy()
+        view.quorum.isQuorate = false
+        for index in 1...missing { (view.quorum.voters[index].isHeard, view.nodes[index].state) = (false, .lost) }
+        let expected: [Finding.Code] = missing == 1 ? [.noQuorum] : [.noQuorum, .nodeOffline, .nodeOffline]
+        #expect(ClusterHealth(view).problems.map(\.code) == expected)
+    }
 }

@@ -51,21 +51,25 @@ struct PlacementAnswerTests {
         #expect(view.resource == "app" && view.copies?.map(\.resource) == ["web"])
     }
 
-    @Test
-    func `A hold is shown with its reason and the time that is left`() throws {
+    @Test(arguments: ["app", "db:promoted"])
+    func `A hold is shown with its reason and the time that is left`(unit: String) throws {
         var leader = try #require(LoneLeader())
         var wanted = leader.core.state.configuration
-        wanted.resources = [Resource(name: "app", kind: .process(ProcessSpecification(command: ["/bin/app"])))]
+        wanted.resources = [
+            Resource(name: "app", kind: .process(ProcessSpecification(command: ["/bin/app"]))),
+            Resource(name: "db", kind: .ocf(OCFSpecification(provider: "pacemaker", type: "Stateful"))),
+        ]
+        wanted.clones = [ResourceClone(of: "db", promoted: 1)]
         let origin = RequestOrigin(id: Random128(high: 1, low: 1), node: NodeID(1), uid: 0)
         leader.feed(.change(.configure(expected: leader.core.state.version, wanted), origin))
         for _ in 0..<20 { leader.wait() }
         var health = HealthReport()
         let end = Duration.seconds(leader.core.wallTime.seconds + 30)
-        health.holds = [Hold(.recentFailure, on: NodeID(1), "app", for: end), Hold(.recheck, on: NodeID(1), "other")]
+        health.holds = [Hold(.recentFailure, on: NodeID(1), unit, for: end), Hold(.recheck, on: NodeID(1), "other")]
         leader.feed(.health(health))
         var terms: [String] = []
-        if case .placement(let view) = PlacementAnswer(core: leader.core).answer("app") {
-            terms = view.candidates[0].terms
+        if case .placement(let view) = PlacementAnswer(core: leader.core).answer(unit) {
+            terms = view.candidates.flatMap(\.terms)
         }
         let expected = "on hold for 30s: it has failed recently, so nothing returns to it without need"
         #expect(terms.filter { $0.hasPrefix("on hold") } == [expected])

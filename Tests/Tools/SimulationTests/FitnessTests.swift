@@ -38,11 +38,21 @@ struct FitnessTests {
     }
 
     @Test
-    func `The forecast names a standby that is cut off`() throws {
-        var site = try pair()
+    func `The forecast names a standby that is cut off, and not its pools as well`() throws {
+        var site = try pair { $0.addCheckedListener("api") }
         site.cluster.impair(site.others[0], by: .uplink, for: .seconds(60))
-        try site.run(6)
+        try site.run(20)
         #expect(try gaps(losing: site.holder, site) == ["n\(site.others[0].rawValue) is cut off from its network"])
+    }
+
+    @Test
+    func `A check with exact clocks leaves the wrong rates to later checks`() throws {
+        var site = try pair()
+        for host in site.cluster.hosts { host.clock.setRate(50_000, at: site.cluster.now) }
+        try site.cluster.withExactClocks { cluster in
+            #expect(cluster.hosts.map(\.clock.ratePartsPerMillion) == [0, 0])
+        }
+        #expect(site.cluster.hosts.map(\.clock.ratePartsPerMillion) == [50_000, 50_000])
     }
 
     @Test

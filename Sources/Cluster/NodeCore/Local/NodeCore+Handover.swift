@@ -8,8 +8,9 @@ import Timing
 /// Connects `StorageHandover` to the reports.
 extension NodeCore {
     mutating func reviewHandover(now: Instant, into effects: inout [NodeEffect]) {
-        guard handover.failure != nil || now >= handover.observedAt + CoreTimes.reportInterval else { return }
-        handover.observe(consensus.voters.count == 2 ? servingFaults : [], now: now)
+        if now >= handover.observedAt + CoreTimes.reportInterval {
+            handover.observe(consensus.voters.count == 2 ? servingFaults : [], now: now)
+        }
         if let reason: String = handover.failure?.reason, handover.isDue(isPeerFit: isPeerFit, now: now) {
             effects.append(.handOver(reason))
         }

@@ -54,9 +54,9 @@ struct HealthFindings {
         }
     }
 
-    /// Makes one problem of the findings that follow from the loss of one of two nodes.
+    /// Makes one problem of the findings that follow from the loss of the one node that the quorum needed.
     mutating func joinLostPeer(_ status: StatusView) {
-        guard !status.quorum.knowsResources, status.nodes.count == 2 else { return }
+        guard !status.quorum.knowsResources, status.nodes.count(where: { $0.state != .online }) <= 1 else { return }
         for problem in problems where [.noQuorum, .nodeOffline, .fenceFailing].contains(problem.code) {
             causes[problem.id] = .lostPeer
         }

@@ -18,7 +18,10 @@ struct ClusterFindings {
         let reported: [Finding] = heard.flatMap(circumstances)
         guard core.isLeading else { return reported }
         let fencing: [Finding] = unfenceable + sharedPlugs + SlowFences.findings(in: core.state)
-        return unassignedAddresses + heard.flatMap(takeoverFaults) + reported + fencing
+        // Not the plan's input, because safe mode makes no plan.
+        let heeded: [NodeID: NodeReadiness] =
+            core.reports.filter { core.isHeard($0.key) }.compactMapValues(\.health?.readiness).forPlacement ?? [:]
+        return unassignedAddresses + heard.flatMap { takeoverFaults(of: $0, heeded: heeded) } + reported + fencing
             + heard.filter { $0.id != core.id }.flatMap { core.reports[$0.id]?.health?.findings ?? [] }
     }
 
@@ -57,7 +60,7 @@ struct ClusterFindings {
     }
 
     /// Why a failover to a node would not work.
-    private func takeoverFaults(of node: Node) -> [Finding] {
+    private func takeoverFaults(of node: Node, heeded: [NodeID: NodeReadiness]) -> [Finding] {
         if let peer: PeerView = core.consensus.peer(node.id), peer.state == .alive(holdsLease: false),
             core.reports[node.id]?.storageFault == nil
         {
@@ -73,14 +76,13 @@ struct ClusterFindings {
         else { return [] }
         let lacks: [(names: Set<String>, reason: String?)] = own.readiness.listeners.keys.sorted().compactMap {
             address in
-            guard let input: PlacementInput = core.plan?.input,
-                let holder: NodeID = core.state.assignments[address]?.node
-            else { return nil }
-            let fitness: Fitness = input.fitness(of: node.id, for: address)
-            let names: Set<String> = fitness.unserved(after: core.fitness(of: holder, for: address))
             // A missing network has its own finding.
-            return names.isEmpty || core.fitness(of: node.id, for: address).isCutOff
-                ? nil : (names, fitness.listeners.reason)
+            guard let holder: NodeID = core.state.assignments[address]?.node,
+                !core.fitness(of: node.id, for: address).isCutOff
+            else { return nil }
+            let fitness: Fitness = Fitness(for: address, heeded[node.id], configuration)
+            let names: Set<String> = fitness.unserved(after: core.fitness(of: holder, for: address))
+            return names.isEmpty ? nil : (names, fitness.listeners.reason)
         }
         if lacks.isEmpty { return [] }
         let text: String =

@@ -48,13 +48,16 @@ struct PlacementAnswer {
         if let cause: UnmanagedCause = UnmanagedCause(resource, on: node, configuration) {
             view.obstacle = "is unmanaged: \(cause.reason) (\(cause.remedy))"
         }
-        let holds: [Hold] = core.holds(on: resource, now: Clock.monotonic())
-        for (index, candidate) in view.candidates.enumerated() {
-            for hold in holds where core.nodeName(hold.node) == candidate.node {
-                let end: String = hold.end.map { " for \(max(1, $0 - core.wallTime.seconds))s" } ?? ""
-                view.candidates[index].terms.removeAll { $0 == hold.reason }
-                view.candidates[index].terms.append("on hold\(end): \(hold.reason)")
+        for hold in core.holds(on: resource, now: Clock.monotonic()) {
+            let name: NodeName = core.nodeName(hold.node)
+            // A promoted role without constraints has no candidates of its own.
+            if UnitName.isPromotion(resource), !view.candidates.contains(where: { $0.node == name }) {
+                view.candidates.append(.init(node: name, score: Score(0), terms: []))
             }
+            guard let index: Int = view.candidates.firstIndex(where: { $0.node == name }) else { continue }
+            let end: String = hold.end.map { " for \(max(1, $0 - core.wallTime.seconds))s" } ?? ""
+            view.candidates[index].terms.removeAll { $0 == hold.reason }
+            view.candidates[index].terms.append("on hold\(end): \(hold.reason)")
         }
         return .placement(view)
     }

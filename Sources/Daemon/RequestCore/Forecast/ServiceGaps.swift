@@ -131,7 +131,8 @@ struct ServiceGaps {
         )
         let node: NodeName = core.nodeName(target)
         if new.isCutOff, !old.isCutOff {
-            add(unit, Gap(.unready, "\(node) is cut off from its network", remedy: "repair the uplink of \(node)"))
+            let remedy: String = "repair the uplink of \(node)"
+            return add(unit, Gap(.unready, "\(node) is cut off from its network", remedy: remedy))
         }
         let reason: String = "\(node): \(new.listeners.reason ?? "not ready")"
         for listener in new.unserved(after: old).sorted() {

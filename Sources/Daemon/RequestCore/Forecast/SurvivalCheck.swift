@@ -98,6 +98,7 @@ public struct SurvivalCheck {
     private var notRunning: [String] {
         let configuration: ClusterConfiguration = core.state.configuration
         let working: [ResourceName: Assignment] = core.state.assignments.filter { unit, given in
+            guard core.state.failures[unit] != nil else { return online.contains(given.node) }
             let entry: ResourceReport? = core.reports[given.node]?.resources.first { $0.resource == unit }
             return online.contains(given.node) && !core.condition(of: unit, on: given.node, entry).keepsFailing
         }
