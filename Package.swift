@@ -528,7 +528,8 @@ targets += group(
             [
                 "AdminAPI", "AdminIO", "Balancing", "BuildVersion", "ByteRegex", "Bytes", "CLinux", "CTLS",
                 "Certificates",
-                "ClusterConfig", "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Cryptography", "FenceRunner",
+                "ClusterConfig", "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Consensus", "Cryptography",
+                "FenceRunner",
                 "HAProxyConfig", "HTTP2Checks", "ImportReport", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel",
                 "PacemakerCIB", "Placement", "Primitives", "Processes", "ReplicatedState", "RuleLanguage", "Rules",
                 "TLSClient", "Timeline", "XML",

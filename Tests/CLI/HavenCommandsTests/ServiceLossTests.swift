@@ -53,8 +53,14 @@ struct ServiceLossTests {
         targets: [NodeName],
         reason: String?
     ) {
-        let loss: ServiceLoss = ServiceLoss(action: action, nodes: targets, status: status(nodes))
-        #expect(reason.map { loss.reason?.contains($0) == true } ?? (loss.reason == nil))
+        let harness = CommandLineHarness()
+        var view = status(nodes)
+        (view.refusesUnsafeStop, view.level) = (true, 6)
+        var refusal: String?
+        do throws(CommandFailure) {
+            try ServiceLoss(action: action, nodes: targets, status: view).confirm(harness.session)
+        } catch { refusal = error.message }
+        #expect(reason.map { refusal?.contains($0) == true } ?? (refusal == nil))
     }
 
     @Test(arguments: [

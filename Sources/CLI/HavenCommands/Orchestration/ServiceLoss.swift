@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Consensus
 import Primitives
 
 /// Checks whether taking nodes away would cost the others their quorum, or leave resources without a node.
@@ -17,12 +18,9 @@ struct ServiceLoss {
     let nodes: [NodeName]
     let status: StatusView
 
-    /// Why a service would end; nil if none would.
-    var reason: String? { lostQuorum ?? strandedResources }
-
     /// Asks on a terminal; a script gets a warning, or with `refuse-unsafe-stop` an error.
     func confirm(_ session: Session) throws(CommandFailure) {
-        guard let reason: String = reason ?? forecast(session) else { return }
+        guard let reason: String = lostQuorum ?? strandedResources(session) else { return }
         let text: String = "\(action.rawValue) \(nodes.joined(separator: ", ")) \(reason)"
         if let prompt: Prompt = session.prompt(false) {
             if prompt.confirm("warning: \(text). Continue?") { return }
@@ -41,50 +39,42 @@ struct ServiceLoss {
         status.nodes.contains { $0.name == name && $0.isStopped == true }
     }
 
+    /// From the status, which an agent of any release gives, also without a leader.
     private var lostQuorum: String? {
         let voters: [QuorumView.Voter] = status.quorum.voters
         let absent: [QuorumView.Voter] = voters.filter { !$0.isHeard || $0.isForgetful == true }
         guard status.quorum.isQuorate, !remaining.isEmpty else { return nil }
         // After clean stops alone, the remaining nodes keep what they run.
         if action == .stop, absent.allSatisfy({ hasLeftCleanly($0.node) }) { return nil }
-        let halfSuffices: Bool = absent.allSatisfy { $0.isProvenDead == true }
-        var (listed, present): (Int, Int) = (voters.count, voters.count - absent.count)
-        for voter in voters where nodes.contains(voter.node) && !absent.contains(voter) {
-            present -= 1
-            guard present * 2 > listed || present * 2 == listed && halfSuffices else {
-                let missing: String = absent.map(\.node).joined(separator: ", ")
-                return "would cause a loss of quorum" + (absent.isEmpty ? "" : " (already down: \(missing))")
-            }
-            // Nodes leave one at a time, and an even set always shrinks.
-            if listed.isMultiple(of: 2) { listed -= 1 }
+        func ids(where test: (QuorumView.Voter) -> Bool) -> [NodeID] {
+            voters.indices.filter { test(voters[$0]) }.map { NodeID(UInt8($0 + 1)) }
         }
-        return nil
-    }
-
-    private var strandedResources: String? {
-        if isShutdown { return nil }
-        let hasSuccessor: Bool = remaining.contains { $0.role != .witness && !$0.standby }
-        let servesAlone: Bool = status.quorum.holdsLease == true || status.quorum.claimed != nil
-        guard status.quorum.isQuorate ? !hasSuccessor : servesAlone else { return nil }
-        let running: Set<NodeName?> = Set(
-            status.nodes.filter { nodes.contains($0.name) && $0.state == .online }.map(\.name)
+        let isKept: Bool = PartitionQuorum.outlasts(
+            ids { nodes.contains($0.node) },
+            voters: ids { _ in true },
+            present: ids { !absent.contains($0) },
+            dead: ids { $0.isProvenDead == true }
         )
-        let stranded: [ResourceView] = status.resources.filter {
-            // The instances of a clone on other nodes go on serving.
-            $0.state == .started && running.contains($0.node) && ($0.copy?.home == nil || !hasSuccessor)
-        }
-        return Self.wouldStop(stranded.map(\.name))
+        let missing: String = absent.map(\.node).joined(separator: ", ")
+        return isKept ? nil : "would cause a loss of quorum" + (absent.isEmpty ? "" : " (already down: \(missing))")
     }
 
-    /// Stopping the last node after all the others is a shutdown of the cluster.
-    private var isShutdown: Bool { status.nodes.allSatisfy { nodes.contains($0.name) || hasLeftCleanly($0.name) } }
-
-    /// What the leader's forecast has no fit node for, although the configuration gives it one.
-    private func forecast(_ session: Session) -> String? {
-        let serving: [ResourceView] = status.resources.filter {
-            $0.state == .started && $0.managed && $0.node.map(nodes.contains) == true
+    /// What the leader's forecast has no fit node for; without a leader or another node, all that runs.
+    private func strandedResources(_ session: Session) -> String? {
+        // Stopping the last node after all the others is a shutdown of the cluster.
+        if status.nodes.allSatisfy({ nodes.contains($0.name) || hasLeftCleanly($0.name) }) { return nil }
+        let going: [NodeName?] = status.nodes.filter { nodes.contains($0.name) && $0.state == .online }.map(\.name)
+        let serving: [ResourceView] = status.resources.filter { $0.state == .started && going.contains($0.node) }
+        let hasSuccessor: Bool = remaining.contains { $0.role != .witness && !$0.standby }
+        if status.quorum.isQuorate, hasSuccessor { return forecast(for: serving.filter(\.managed), session) }
+        guard status.quorum.isQuorate || status.quorum.holdsLease == true || status.quorum.claimed != nil else {
+            return nil
         }
-        guard status.quorum.isQuorate, !isShutdown else { return nil }
+        // The instances of a clone on other nodes go on serving.
+        return Self.wouldStop(serving.filter { $0.copy?.home == nil || !hasSuccessor }.map(\.name))
+    }
+
+    private func forecast(for serving: [ResourceView], _ session: Session) -> String? {
         var moves: [FailoverView.Move] = Set(serving.compactMap(\.node)).sorted().flatMap {
             (try? session.query(.failoverCheck(node: $0)))?.moves ?? []
         }

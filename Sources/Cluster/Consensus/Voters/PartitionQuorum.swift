@@ -1,4 +1,4 @@
-import Primitives
+public import Primitives
 
 /// What the quorum rules would allow some nodes that hear only each other.
 public struct PartitionQuorum: Sendable {
@@ -27,5 +27,19 @@ public struct PartitionQuorum: Sendable {
         holdsLeases = quorum.isHeld(by: members)
         unproven = quorum.unproven(besides: members)
         actsAlone = settings.actsAlone && quorum.isOneOfTwo
+    }
+
+    /// Whether the `present` voters keep deciding while some of them go one at a time, each proven dead.
+    public static func outlasts(_ leaving: [NodeID], voters: [NodeID], present: [NodeID], dead: [NodeID]) -> Bool {
+        var (set, deaths, staying): (VoterSet, DeathFacts, [NodeID]) = (VoterSet(unlisted: voters), .init(), present)
+        for node in leaving where present.contains(node) {
+            staying.removeAll { $0 == node }
+            for gone in dead + [node] { _ = deaths.learn(DeathFact(node: gone, incarnation: 0, proof: .left)) }
+            guard let own: Voter = set.voters.first(where: { staying.contains($0.node) }),
+                Quorum(own: own, sets: [set], deaths: deaths, faults: PlantedFaults()).isReached(by: NodeSet(staying))
+            else { return false }
+            if set.alwaysShrinks { set = set.removing(node) }
+        }
+        return true
     }
 }

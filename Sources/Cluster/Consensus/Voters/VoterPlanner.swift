@@ -91,7 +91,7 @@ struct VoterPlanner {
     /// can lose a voter again because each can be powered off.
     private func isRemovable(_ voter: Voter, from set: VoterSet) -> Bool {
         guard quorum.deaths.cover(voter) else { return false }
-        if set.count.isMultiple(of: 2) || quorum.faults.shrinkOddSets { return true }
+        if set.alwaysShrinks || quorum.faults.shrinkOddSets { return true }
         return set.voters.allSatisfy { $0.node == voter.node || settings.fenceable.contains($0.node) }
     }
 }

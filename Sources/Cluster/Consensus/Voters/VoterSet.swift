@@ -42,6 +42,9 @@ public struct VoterSet: Hashable, Sendable {
     /// How many.
     public var count: Int { voters.count }
 
+    /// Whether a dead voter is taken out even if the others cannot be fenced: an even set tolerates no more failures.
+    var alwaysShrinks: Bool { count.isMultiple(of: 2) }
+
     /// Which start of a node is listed; nil for a node that does not vote.
     public func incarnation(of node: NodeID) -> Incarnation? {
         voters.first { $0.node == node }?.incarnation
