@@ -1,3 +1,5 @@
+import Primitives
+
 /// Finds the line of a systemd unit's log that explains its failure.
 public enum UnitLog {
     /// How many of the last lines are worth reading.
@@ -10,7 +12,6 @@ public enum UnitLog {
         ["fail"],
     ]
     private static let longestQuote: Int = 150
-    private static let mask: String = "***"
 
     /// The last line of the most telling kind, without what looks like a secret; nil if no line looks like an error.
     public static func lastError(in output: String) -> String? {
@@ -25,27 +26,7 @@ public enum UnitLog {
         let words: [Substring] = line.split {
             $0.isWhitespace || $0.unicodeScalars.contains { $0.properties.generalCategory == .control }
         }
-        let shown: [Substring] = zip([""] + words, words).map { previous, word in
-            previous.hasSuffix(":") && namesSecret(previous) ? mask[...] : masked(word)
-        }
-        let text: String = shown.joined(separator: " ")
+        let text: String = Redactor(scanner: SecretScanner(isGreedy: true)).redact(words.joined(separator: " "))
         return text.count > longestQuote ? text.prefix(longestQuote - 3) + "..." : text
-    }
-
-    /// The word without the credentials of a URL, or the value of a secret's name.
-    private static func masked(_ word: Substring) -> Substring {
-        if let start: Substring.Index = word.firstRange(of: "://")?.upperBound,
-            let end: Substring.Index = word[start...].lastIndex(of: "@")
-        {
-            return word[..<start] + mask + masked(word[end...])
-        }
-        let separator: Substring.Index? = word.indices.dropLast().first {
-            "=:".contains(word[$0]) && namesSecret(word[..<$0])
-        }
-        return separator.map { word[...$0] + mask } ?? word
-    }
-
-    private static func namesSecret(_ text: Substring) -> Bool {
-        ["pass", "pwd", "secret", "token", "key"].contains { text.lowercased().contains($0) }
     }
 }

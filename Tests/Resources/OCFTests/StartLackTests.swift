@@ -44,8 +44,9 @@ struct StartLackTests {
                 "nginx: [emerg] unknown directive"
             ),
             ("ERROR: old\nERROR:\u{1B}\tnew\nbye\n", "ERROR: new"), ("listening\n", nil),
-            ("FATAL: pg://app:hunter2@db/x?token=abc refused", "FATAL: pg://***@db/x?token=*** refused"),
-            ("error: bad password: hunter2 DB_PASS=x", "error: bad password: *** DB_PASS=***"),
+            ("FATAL: pg://app:hunter2@db/x?token=abc refused", "FATAL: pg://app:****@db/x?token=**** refused"),
+            ("error: bad password: hunter2 DB_PASS=x", "error: bad password: ****"),
+            ("error: DB_PASS=x mysql -phunter2 --token abc", "error: DB_PASS=**** mysql -p**** --token ****"),
             ("error " + String(repeating: "x", count: 200), "error " + String(repeating: "x", count: 141) + "..."),
         ] as [(String, String?)]
     )
