@@ -8,34 +8,33 @@ public struct ActiveServerWatch: Sendable {
     public struct Member: Sendable {
         fileprivate let name: String
         fileprivate let candidate: ActiveServers.Candidate
-        fileprivate let wasTakenOut: Bool
-        fileprivate let hasBeenUp: Bool
+        /// Whether the cluster, not a health check, accounts for its absence; it holds until the server is back.
+        public fileprivate(set) var isAwaited: Bool
 
-        /// `wasTakenOut` holds from when the cluster takes the server out, through the update in which it is back.
-        public init(_ name: String, _ candidate: ActiveServers.Candidate, wasTakenOut: Bool, hasBeenUp: Bool = true) {
-            (self.name, self.candidate, self.wasTakenOut, self.hasBeenUp) = (name, candidate, wasTakenOut, hasBeenUp)
+        /// `isAwaited` is the value from the last update, or true while the cluster keeps the server out.
+        public init(_ name: String, _ candidate: ActiveServers.Candidate, isAwaited: Bool) {
+            (self.name, self.candidate, self.isAwaited) = (name, candidate, isAwaited)
         }
     }
 
     /// The server that takes new sessions, or was the last to.
     public private(set) var active: String?
-    /// The servers that have been down since the cluster moved the sessions or the proxy started.
-    private var awaited: Set<String> = []
 
     /// No server has been active yet.
     public init() {}
 
     /// Takes the pool's present state, and returns the indices of the servers whose sessions must end.
-    public mutating func update(_ members: [Member]) -> [Int] {
-        let down: [Member] = members.filter { $0.candidate.condition.status == .down }
-        let returning: Set<String> = awaited
-        awaited = Set(down.filter { !$0.hasBeenUp || returning.contains($0.name) }.map(\.name))
-        guard let index: Int = ActiveServers.weights(members.map(\.candidate)).firstIndex(where: { $0 > 0 }),
-            let former: String = exchange(&active, with: members[index].name), former != active,
-            members[index].wasTakenOut || returning.contains(members[index].name)
-                || members.contains(where: { $0.name == former && $0.wasTakenOut })
-        else { return [] }
-        awaited = Set(down.map(\.name))
-        return members.indices.filter { $0 != index }
+    public mutating func update(_ members: inout [Member]) -> [Int] {
+        let first: Int? = ActiveServers.weights(members.map(\.candidate)).firstIndex { $0 > 0 }
+        let former: String? = first.flatMap { exchange(&active, with: members[$0].name) }
+        let movesSessions: Bool =
+            former != nil && former != active
+            && members.contains { $0.isAwaited && [former, active].contains($0.name) }
+        for (index, member) in members.enumerated() {
+            let condition: ServerCondition = member.candidate.condition
+            members[index].isAwaited =
+                member.isAwaited && !condition.isEligible || movesSessions && condition.status == .down
+        }
+        return movesSessions ? members.indices.filter { $0 != first } : []
     }
 }

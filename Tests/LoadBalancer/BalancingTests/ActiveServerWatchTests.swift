@@ -12,13 +12,18 @@ struct ActiveServerWatchTests {
     ])
     func `Sessions end only when the cluster changes the active server`(states: String, expected: [Int]) {
         var watch = ActiveServerWatch()
+        var awaited = [false, false, false]
         let ended = states.split(separator: " ").flatMap { state in
-            watch.update(
-                state.enumerated().map { index, letter in
-                    let condition = ServerCondition(admin: .ready, isHealthy: "ub".contains(letter))
-                    return .init("\(index)", .init(condition, isBackup: index > 0), wasTakenOut: "ob".contains(letter))
-                }
-            )
+            var members: [ActiveServerWatch.Member] = state.enumerated().map { index, letter in
+                let condition = ServerCondition(admin: .ready, isHealthy: "ub".contains(letter))
+                return .init(
+                    "\(index)",
+                    .init(condition, isBackup: index > 0),
+                    isAwaited: awaited[index] || letter == "o"
+                )
+            }
+            defer { awaited = members.map(\.isAwaited) }
+            return watch.update(&members)
         }
         #expect(ended == expected)
     }

@@ -100,17 +100,18 @@ struct ConnectionForecast {
     private func writerChange(of old: Listener, becoming new: Listener) -> (former: String, next: String)? {
         guard new.isActiveBackup else { return nil }
         var watch: ActiveServerWatch = ActiveServerWatch()
-        func members(of listener: Listener, in state: ClusterState) -> [ActiveServerWatch.Member] {
-            listener.servers.map { server in
+        func update(to listener: Listener, in state: ClusterState) -> [Int] {
+            var members: [ActiveServerWatch.Member] = listener.servers.map { server in
                 .init(
                     server.name,
                     .init(condition(of: server, listener, in: state), isBackup: server.isBackup),
-                    wasTakenOut: [before, after].contains { condition(of: server, listener, in: $0).node == .standby }
+                    isAwaited: [before, after].contains { condition(of: server, listener, in: $0).node == .standby }
                 )
             }
+            return watch.update(&members)
         }
-        _ = watch.update(members(of: old, in: before))
-        guard let former: String = watch.active, !watch.update(members(of: new, in: after)).isEmpty else { return nil }
+        _ = update(to: old, in: before)
+        guard let former: String = watch.active, !update(to: new, in: after).isEmpty else { return nil }
         return watch.active.map { (former, $0) }
     }
 

@@ -45,26 +45,24 @@ final class LiveListener {
     /// Keeps the sessions of a pool with one server and backups together when the cluster changes that server.
     func followActiveServer() {
         guard isActiveBackup else { return }
-        let members: [ActiveServerWatch.Member] = servers.map {
+        var members: [ActiveServerWatch.Member] = servers.map {
             let candidate: ActiveServers.Candidate = .init($0.condition, isBackup: $0.configuration.isBackup)
-            return .init(
-                $0.configuration.name,
-                candidate,
-                wasTakenOut: $0.wasTakenOut || $0.isTakenOut,
-                hasBeenUp: $0.hasPassedCheck || $0.configuration.check == nil
-            )
+            return .init($0.configuration.name, candidate, isAwaited: $0.isAwaited || $0.isTakenOut)
         }
-        for index in writer.update(members) { servers[index].sessions &+= 1 }
-        for (index, server) in servers.enumerated() {
-            let isOut: Bool = server.isTakenOut || server.wasTakenOut && !server.condition.isEligible
-            if isOut != server.wasTakenOut { servers[index].wasTakenOut = isOut }
+        for index in writer.update(&members) { servers[index].sessions &+= 1 }
+        for (index, member) in members.enumerated() where member.isAwaited != servers[index].isAwaited {
+            servers[index].isAwaited = member.isAwaited
         }
     }
 
-    /// Records whether a server takes new clients; as in HAProxy, a pool without servers is not down.
-    func noteAvailability() {
+    /// Records whether a server takes new clients, and returns whether the last one has just gone.
+    ///
+    /// As in HAProxy, a pool without servers is not down.
+    func noteAvailability() -> Bool {
         let isUp: Bool = servers.isEmpty || servers.contains { $0.condition.isEligible }
-        if history.changed == nil || isUp == history.isDown { history.observe(isDown: !isUp, now: Clock.monotonic()) }
+        let (isKnown, isChange): (Bool, Bool) = (history.changed != nil, isUp == history.isDown)
+        if !isKnown || isChange { history.observe(isDown: !isUp, now: Clock.monotonic()) }
+        return isKnown && isChange && !isUp
     }
 
     /// Keeps the servers of standby nodes in rotation while no other is eligible; returns whether that changed.

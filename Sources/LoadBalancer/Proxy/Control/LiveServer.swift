@@ -18,9 +18,9 @@ struct LiveServer {
     /// Whether it takes new clients despite its node's standby, because no other server of its pool can.
     var isLastResort: Bool = false
     /// See `ActiveServerWatch.Member`; set only in a pool with one server and backups.
-    var wasTakenOut: Bool = false
+    var isAwaited: Bool = false
     /// Whether its checks have ever found it up.
-    private(set) var hasPassedCheck: Bool = false
+    private var hasPassedCheck: Bool = false
     /// Whether its checks want no new clients for it.
     var isStopping = false
     /// Whether its service was started and its checks have not brought it up yet.
@@ -82,9 +82,11 @@ struct LiveServer {
         )
     }
 
-    /// Whether the cluster keeps it out of rotation or has yet to start its service, or its node was shut down.
+    /// Whether the cluster keeps it out of rotation or has yet to start its service, or its node is shut down or booting.
     var isTakenOut: Bool {
-        node != .available || isStarting || (configuration.resource != nil || hasNodeLeft) && condition.status == .down
+        let isExpectedDown: Bool =
+            configuration.resource != nil || hasNodeLeft || configuration.check != nil && !hasPassedCheck
+        return node != .available || isStarting || isExpectedDown && condition.status == .down
     }
 
     /// Its condition if its node were not in standby.
@@ -129,7 +131,7 @@ struct LiveServer {
             since: since
         )
         memory.path = configuration.path
-        memory.wasTakenOut = wasTakenOut ? true : nil
+        memory.wasTakenOut = isAwaited ? true : nil
         return memory
     }
 
@@ -220,7 +222,7 @@ struct LiveServer {
         isStopping = memory.isStopping
         agent = memory.agent
         since = memory.since
-        if memory.wasTakenOut == true { wasTakenOut = true }
+        if memory.wasTakenOut == true { isAwaited = true }
         isKnown = true
     }
 

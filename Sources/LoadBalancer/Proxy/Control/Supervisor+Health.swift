@@ -136,12 +136,15 @@ extension Supervisor {
                 listeners[listener].servers[server].show(status)
                 listeners[listener].servers[server].noteRise(from: live.shown, now: Clock.monotonic())
                 if live.configuration.endsBackupSessions(from: live.shown, to: live.condition) { isBack = true }
+                if !isLeaving { logChange(of: live, in: listeners[listener]) }
                 guard isLogged else { continue }
                 let name = "\(listeners[listener].planned.listener.name)/\(live.configuration.name)"
                 let line: String = "server \(name) is \(status.rawValue) (\(live.reason))"
                 Journal.write(line, priority: status == .down ? .warning : .notice)
             }
-            listeners[listener].noteAvailability()
+            if listeners[listener].noteAvailability(), !isLeaving {
+                logs.write(ServerEvent.outage(of: listeners[listener].planned.listener), of: listeners[listener].id)
+            }
             listeners[listener].followActiveServer()
             guard isBack else { continue }
             for server in listeners[listener].servers.indices

@@ -3,7 +3,7 @@ import LoadBalancerModel
 import Primitives
 import ProxyControl
 
-/// `haven lb log`.
+/// `haven lb log`, and the events for syslog targets.
 extension Supervisor {
     func logLines(_ query: LogLineQuery) -> LogLineReport {
         if query.follows, Swift.exchange(&logs.followedUntil, with: Clock.monotonic() + LogLimits.followLease) == nil {
@@ -14,6 +14,18 @@ extension Supervisor {
         }
         return RecentLines(logs.memory.recent, statuses: query.statuses, listener: number)
             .report(after: query.cursor, last: query.last)
+    }
+
+    /// `server` has its new condition, and still shows its former status.
+    func logChange(of server: LiveServer, in pool: LiveListener) {
+        guard logs.hasLog(pool.id) else { return }
+        let event: ServerEvent = ServerEvent(
+            server: server,
+            former: server.shown,
+            sessions: threads.total { $0.value(.open, server: server.id) },
+            queued: pool.isLimited ? threads.places.waiting(at: pool.id) : 0
+        )
+        logs.write(event.line(in: pool), of: pool.id)
     }
 
     /// Stops producing lines that no target and no operator reads.

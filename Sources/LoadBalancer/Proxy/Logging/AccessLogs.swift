@@ -61,6 +61,40 @@ final class AccessLogs {
         }
     }
 
+    /// Sends an event to the syslog targets of a listener or pool.
+    ///
+    /// Other targets and JSON logs are read as one request per line, and the journal has its own line.
+    func write(_ line: @autoclosure () -> ServerEvent.Line, of number: Int32) {
+        guard let log: ListenerLog = logs[number], log.settings.format != AccessLogSettings.json else { return }
+        let (level, text): ServerEvent.Line = line()
+        let origin: MessageHeader.Origin = MessageHeader.Origin(tag: log.settings.tag, listener: log.name)
+        let time: Int64 = haven_clock(CLOCK_REALTIME) / 1000
+        let calendar: LogCalendar = LogCalendar()
+        var allocations: [UnsafeMutableBufferPointer<UInt8>] = []
+        defer {
+            calendar.destroy()
+            for allocation in allocations { allocation.deallocate() }
+        }
+        func keep(_ text: String) -> ByteView {
+            allocations.append(.allocate(capacity: text.utf8.count))
+            _ = allocations[allocations.count - 1].initialize(fromContentsOf: text.utf8)
+            return ByteView(allocations[allocations.count - 1])
+        }
+        for target in log.settings.targets ?? [] where target.destination.isSyslog && target.accepts(level) {
+            let header: MessageHeader = MessageHeader(target, level: level, origin, keep: keep)
+            let limit: Int = min(target.length ?? LogLimits.syslogBytes, LogLimits.lineBytes)
+            let record: LineRing.Record = LineRing.Record(time: time, listener: number, pool: number, status: 0)
+            let isQueued: Bool? = sinks[target.destination]?.enqueue(record, limit: limit) { (base: BytePointer) in
+                var out: LineWriter = LineWriter(base: base, capacity: limit - 1)
+                header.write(time: time, calendar, to: &out)
+                out.append(keep(text))
+                base[out.count] = 0x0A
+                return out.count + 1
+            }
+            if isQueued != true { memory.shared.addDropped(listener: number) }
+        }
+    }
+
     /// Whether the newest table has a log for this listener number.
     func hasLog(_ number: Int32) -> Bool { logs[number] != nil }
 

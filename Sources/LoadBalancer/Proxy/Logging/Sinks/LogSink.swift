@@ -13,7 +13,7 @@ struct LogQueue {
         let lastOverflow: Atomic<Int64> = Atomic(0)
     }
 
-    /// By thread.
+    /// By thread; the last is the control thread's.
     let rings: UnsafePointer<LineRing>
     let signals: UnsafeMutablePointer<Signals>
     let wakeUp: Int32
@@ -53,7 +53,7 @@ final class LogSink: @unchecked Sendable {
     private let state: Mutex<State> = Mutex(State())
 
     init(_ destination: LogDestination, memory: LogMemory) throws(SystemError) {
-        let rings: LineRings = try LineRings(threads: memory.recent.all.count)
+        let rings: LineRings = try LineRings(threads: memory.recent.all.count + 1)
         let wakeUp: WakeUp = try WakeUp()
         let ended: WakeUp = try WakeUp()
         let signals: UnsafeMutablePointer<LogQueue.Signals> = .allocate(capacity: 1)
@@ -99,6 +99,12 @@ final class LogSink: @unchecked Sendable {
         }
         if let unused { _ = haven_close(unused) }
         wakeUp.ring()
+    }
+
+    /// Queues a line of the control thread; false if there is no space.
+    func enqueue(_ record: LineRing.Record, limit: Int, write: (BytePointer) -> Int) -> Bool {
+        defer { queue.notify() }
+        return rings.all[rings.all.count - 1].enqueue(record, limit: limit, write: write)
     }
 
     /// Lets the writer deliver what it can and end; no loop may use the queue any more.

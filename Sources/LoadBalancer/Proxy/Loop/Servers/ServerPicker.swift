@@ -141,17 +141,7 @@ struct ServerPicker {
             return false
         }
         defer { if pool.pointee.prefersLastServer { stream.client.socket.pointee.lastServer = stream.pointee.server } }
-        // Servers that refuse connections have the least load, so two of them would use up all retries.
-        if avoided >= 0, stream.pointee.attempts > 1, !pool.pointee.method.isByHash {
-            row = Self.eligibleRow(after: avoided, routes.weights(pool)) ?? row
-        }
-        // Several servers may have died together. With other retry causes, one that accepts may have been tried already.
-        if avoided >= 0, Int32(stream.pointee.attempts) >= max(1, pool.pointee.retries),
-            pool.pointee.method.isIndifferent,
-            pool.pointee.retryOn == .connectionFailure
-        {
-            row = health.lastAcceptingRow(of: pool, avoiding: avoided, routes) ?? row
-        }
+        if avoided >= 0 { row = retryRow(stream, pool, after: avoided, routes) ?? row }
         // A stream that is bound to no server need not wait for a suspect one.
         if pool.pointee.method.isIndifferent, routes.isSuspect(routes.serverNumber(pool, row: row), at: now) {
             row = Self.unsuspectedRow(pool, after: row, avoiding: avoided, routes, now) ?? row
@@ -165,6 +155,17 @@ struct ServerPicker {
         stream.pointee.server = routes.serverNumber(pool, row: row)
         log.notePick(stream, reason)
         return true
+    }
+
+    /// Where a retry goes; nil leaves it to the algorithm, which would prefer dead servers for their low load.
+    private func retryRow(_ stream: StreamPointer, _ pool: PoolPointer, after failed: Int, _ routes: Routes) -> Int? {
+        // With other retry causes, a server that accepts may have been tried already.
+        let isLast: Bool =
+            Int32(stream.pointee.attempts) >= max(1, pool.pointee.retries) && pool.pointee.method.isIndifferent
+            && pool.pointee.retryOn == .connectionFailure
+        if isLast, let row: Int = health.lastAcceptingRow(of: pool, avoiding: failed, routes) { return row }
+        guard stream.pointee.attempts > 1, !pool.pointee.method.isByHash else { return nil }
+        return Self.eligibleRow(after: failed, routes.weights(pool))
     }
 
     @inline(__always)

@@ -1,0 +1,86 @@
+import FoundationEssentials
+import HAProxyConfig
+import LoadBalancerModel
+import Primitives
+import Processes
+import ProxyControl
+import Testing
+
+/// Changes of a server's state in the syslog target.
+@Suite
+struct ServerEventTests {
+    private func configuration(_ receiver: LogReceiver, server: Endpoint) throws -> String {
+        """
+        global
+        log \(receiver.address) local1 notice
+        maxconn 10
+        defaults
+        log global
+        timeout connect 30s
+        timeout client 30s
+        timeout server 30s
+        frontend front
+        bind \(try TestNet.freeEndpoint())
+        default_backend app
+        backend app
+        server s \(server) check inter 200 rise 1 fall 1
+
+        """
+    }
+
+    private func plan(_ text: String) -> [PlannedListener] {
+        ImportedProxies(files: [HAProxyFile(name: "haproxy.cfg", text: text)]).listeners.map { PlannedListener($0) }
+    }
+
+    /// Without the date, the process ID and the check's duration.
+    private func next(_ receiver: LogReceiver) throws -> String {
+        try receiver.next().replacing(#/\w{3} [ \d]\d [\d:]{8} (\w+)\[\d+\]/#) { $0.1 }.replacing(#/\d+ms/#, with: "T")
+    }
+
+    @Test(.enabled(if: Invocation.find("haproxy") != nil, "haproxy is not installed"))
+    func `A server that fails and returns is logged as by HAProxy`() throws {
+        func play(_ start: (String) throws -> AnyObject) throws -> [String] {
+            let (receiver, server) = (try LogReceiver(), try TestNet.freeEndpoint())
+            let running = try start(try configuration(receiver, server: server))
+            defer { _ = try? (running as? ChildProcess)?.stop(.kill) }
+            let down = [try next(receiver), try next(receiver)]
+            let backend = try TestProxy(threads: 1)
+            try backend.apply([PlannedListener(.test(server, []))])
+            return try withExtendedLifetime((running, backend)) { down + [try next(receiver)] }
+        }
+        let directory = try TestAuthority()
+        let expected = try play { text in
+            try text.write(toFile: directory.path("haproxy.cfg"), atomically: false, encoding: .utf8)
+            let program = try #require(Invocation.find("haproxy"))
+            return try ChildProcess(Invocation(program, ["-db", "-f", directory.path("haproxy.cfg")]))
+        }
+        let lines = try play { text in
+            let proxy = try TestProxy(threads: 1)
+            try proxy.apply(plan(text))
+            return proxy
+        }
+        #expect(lines == expected)
+        #expect(lines[1] == "<136>haproxy: backend app has no server available!")
+    }
+
+    @Test
+    func `An operator's drain and maintenance are logged`() throws {
+        let (receiver, origin, proxy) = (try LogReceiver(), try Origin("s"), try TestProxy(threads: 1))
+        var planned = plan(
+            try configuration(receiver, server: origin.endpoint) + "server b \(origin.endpoint) backup\n"
+        )
+        planned[1].listener.servers[0].check = nil
+        try proxy.apply(planned)
+        let left =
+            "0 active and 1 backup servers left. Running on backup. 0 sessions active, 0 requeued, 0 remaining in queue."
+        let steps: [(ServerAdminState, String)] = [
+            (.drain, "enters drain state. \(left)"), (.maint, "is going DOWN for maintenance. \(left)"),
+            (.ready, "is UP/READY (leaving forced maintenance)."),
+        ]
+        for (state, text) in steps {
+            planned[1].listener.servers[0].state = state
+            try proxy.apply(planned)
+            #expect(try next(receiver) == "<141>haproxy: Server app/s \(text)")
+        }
+    }
+}
