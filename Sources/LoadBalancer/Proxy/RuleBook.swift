@@ -18,7 +18,12 @@ final class RuleBook: Sendable {
 
         init(_ listener: Listener, number: Int32, rules: CompiledRules?, isRemoved: Bool = false) {
             isHTTP = listener.mode == .http
-            owner = RuleOwner(number: number, rules: rules, forwardsFor: isHTTP && listener.forwardFor)
+            owner = RuleOwner(
+                number: number,
+                rules: rules,
+                forwardsFor: isHTTP && listener.forwardFor,
+                hasServers: !listener.servers.isEmpty
+            )
             name = Array(listener.name.utf8)
             isRoutable = !isRemoved && listener.takesRoutedRequests
             hasService = listener.hasService

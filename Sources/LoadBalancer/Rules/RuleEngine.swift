@@ -25,6 +25,8 @@ public struct RuleEngine {
     private var decision: Decision = Decision(pool: 0)
     /// The pool that `use_backend` chose.
     private var routed: RuleOwner?
+    /// Whether a rule for the choice of the pool may depend on how a server reads the path.
+    private var isRouteAmbiguous: Bool = false
     /// Whether the rules of the pool may wait, even if those of the listener may not.
     private var poolMayWait: Bool = false
 
@@ -207,6 +209,8 @@ public struct RuleEngine {
         evaluator.sampler.payload = 0..<0
         evaluator.sampler.needsBytes = false
         evaluator.uniqueID = listener.rules?.uniqueID
+        if !evaluator.doubts.isEmpty { evaluator.doubts = PathDoubts() }
+        isRouteAmbiguous = false
         decision = Decision(pool: listener.number)
         choose(listener)
         (evaluator.sampler.mayWait, poolMayWait) = (false, false)
@@ -226,6 +230,12 @@ public struct RuleEngine {
                 run(rules.redirects, of: listener, listener), run(rules.routing, of: listener, listener)
             else { return nil }
             if let named: RuleOwner = routed.take() { pool = named }
+            if isRouteAmbiguous,
+                RouteGuard.isBypassed(rules.routing, of: listener, chosen: pool, fallback: fallback, &evaluator)
+            {
+                decision.outcome = .ambiguousPath
+                return nil
+            }
         }
         choose(pool)
         guard let rules: CompiledRules = pool.rules else { return pool }
@@ -341,11 +351,14 @@ public struct RuleEngine {
 
     /// - Returns: Nil if the list goes on.
     private mutating func run(_ rule: CompiledRule, _ listener: RuleOwner, _ pool: RuleOwner) -> Decision.Outcome? {
-        var applies: Bool? = true
-        if let condition: CompiledCondition = rule.condition { applies = evaluator.holds(condition) }
-        trace?.append(TracedRule(owner: evaluator.sampler.owner, text: rule.text, applies: applies != false))
-        var outcome: Decision.Outcome? = applies == nil ? .ambiguousPath : nil
-        if applies == true {
+        var (applies, isAmbiguous): (Bool, Bool) = (true, false)
+        if let condition: CompiledCondition = rule.condition { (applies, isAmbiguous) = evaluator.holds(condition) }
+        var outcome: Decision.Outcome?
+        if isAmbiguous || applies && (rule.readsVariables || !evaluator.doubts.isEmpty) {
+            outcome = noteAmbiguity(of: rule, applies: applies, byCondition: isAmbiguous)
+        }
+        trace?.append(TracedRule(owner: evaluator.sampler.owner, text: rule.text, applies: applies || outcome != nil))
+        if applies, outcome == nil {
             switch rule.step {
             case .edit(let edit):
                 let result: Decision.Outcome = MessageEditor.apply(edit, &evaluator)
@@ -362,6 +375,21 @@ public struct RuleEngine {
         guard isFailed || (evaluator.sampler.mayWait && evaluator.sampler.needsBytes) else { return outcome }
         (routed, decision.server) = (nil, -1)
         return isFailed ? .failed : .wait
+    }
+
+    /// Refuses the request if the rule restricts access; any other rule follows the path as it was sent.
+    @inline(never)
+    private mutating func noteAmbiguity(of rule: CompiledRule, applies: Bool, byCondition: Bool) -> Decision.Outcome? {
+        guard byCondition || evaluator.isInDoubt(rule.values) else { return nil }
+        switch rule.step {
+        case .end(.usePool): isRouteAmbiguous = true
+        // The request reaches no server, so nothing is bypassed.
+        case .end(.redirect) where applies: break
+        default:
+            if rule.restrictsAccess { return .ambiguousPath }
+            evaluator.doubt(rule.step)
+        }
+        return nil
     }
 
     private mutating func finish(
@@ -396,9 +424,9 @@ public struct RuleEngine {
             return .reply(.redirected)
         case .usePool(let name):
             // As in HAProxy, a computed name that is no pool leads to the default, not to the next rule.
-            let result: (pool: RuleOwner?, isAmbiguous: Bool) = evaluator.pool(name)
-            routed = result.pool
-            return result.isAmbiguous ? .ambiguousPath : .pass
+            routed = evaluator.pool(name)
+            if evaluator.dependsOnReading(name.inputs) { isRouteAmbiguous = true }
+            return .pass
         }
     }
 

@@ -14,6 +14,8 @@ public struct RuleReferences: Hashable, Sendable {
     public internal(set) var needsLevel4: Bool = false
     /// The same for protocol level 5.
     public internal(set) var needsLevel5: Bool = false
+    /// The same for protocol level 6.
+    public internal(set) var needsLevel6: Bool = false
     /// The names in `http_auth` and `http_auth_group`.
     public internal(set) var userLists: [String] = []
     /// The paths of pattern files, maps, error pages and bodies.
@@ -111,6 +113,8 @@ struct ReferenceCollector {
     mutating func requireLevel4() { references.needsLevel4 = true }
 
     mutating func requireLevel5() { references.needsLevel5 = true }
+
+    mutating func requireLevel6() { references.needsLevel6 = true }
 
     mutating func addComputedPool() { references.hasComputedPool = true }
 

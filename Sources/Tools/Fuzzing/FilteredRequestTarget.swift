@@ -104,6 +104,8 @@ private final class NoConnection: RuleHost {
     let hostName: [UInt8] = []
     let processID: Int64 = 0
     let wallClock: Int64 = 0
+
+    func setSource(_ address: HostAddress) {}
     let canCompress: Bool = true
     private let variables: Variables = Variables()
 

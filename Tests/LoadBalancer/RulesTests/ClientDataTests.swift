@@ -10,13 +10,16 @@ struct ClientDataTests {
         "/x/..;/admin", "/x\\..\\admin", "/admin/../x", "/%61dmin/../x", "/x//../admin", "/;a/admin",
     ])
     func `Another spelling of a guarded path is refused`(path: String) throws {
-        let rules = [
-            "http-request deny if { path_beg /admin }", "http-request deny unless { url_beg /admin }",
-            "use_backend p if { base_sub example.org/admin }", "use_backend %[path,map_beg(/m)]",
-        ]
-        for rule in rules {
-            let site = try Site(rule, pools: ["p": ""], files: ["/m": "/admin p\n"])
-            #expect(try site.ask(path).outcome == .ambiguousPath, "\(rule)")
+        for rule in ["http-request deny if { path_beg /admin }", "http-request deny unless { url_beg /admin }"] {
+            #expect(try Site(rule).ask(path).outcome == .ambiguousPath, "\(rule)")
+        }
+        let routes = ["use_backend p if { base_sub example.org/admin }", "use_backend %[path,map_beg(/m)]"]
+        for rule in routes {
+            let site = try Site(rule, pools: ["p": "http-request auth"], files: ["/m": "/admin p\n"])
+            #expect(
+                try site.ask(path).outcome == (path.hasPrefix("/admin") ? .unauthorized : .ambiguousPath),
+                "\(rule)"
+            )
         }
     }
 

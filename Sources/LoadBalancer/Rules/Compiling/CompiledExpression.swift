@@ -90,11 +90,13 @@ final class CompiledCondition: Sendable {
 
     let alternatives: [[Term]]
     let isInverted: Bool
+    let expressions: [CompiledExpression]
     let inputs: ExpressionInputs
 
     init(_ alternatives: [[Term]], isInverted: Bool) {
         self.alternatives = alternatives
         self.isInverted = isInverted
-        inputs = alternatives.joined().flatMap(\.criteria).reduce([]) { $0.union($1.expression.inputs) }
+        expressions = alternatives.joined().flatMap(\.criteria).map(\.expression)
+        inputs = expressions.reduce([]) { $0.union($1.inputs) }
     }
 }

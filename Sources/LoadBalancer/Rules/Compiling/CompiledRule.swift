@@ -63,7 +63,7 @@ final class CompiledRule: Sendable {
         case setStatus(Int, reason: [UInt8])
     }
 
-    /// An action that changes a stick table or a variable; evaluation goes on after it.
+    /// An action that changes a stick table, a variable or the client's address; evaluation goes on after it.
     enum Effect: Sendable {
         /// An empty name stands for the table of the rule's owner.
         case track(Int, key: CompiledExpression, table: [UInt8], countsRequest: Bool)
@@ -71,6 +71,7 @@ final class CompiledRule: Sendable {
         case set(Variable, CompiledExpression)
         case setText(Variable, CompiledFormat)
         case unset(Variable)
+        case setSource(CompiledExpression)
     }
 
     /// An action that ends its list.
@@ -95,8 +96,16 @@ final class CompiledRule: Sendable {
     let text: String
     /// The counters that its condition tests, such as `http_err_rate over 20`.
     let limits: [String]
+    /// Whether it refuses requests, or exempts them from a later rule that does.
+    let restrictsAccess: Bool
+    /// What the value of its action is computed from.
+    let values: [CompiledExpression]
+    let readsVariables: Bool
 
-    init(_ step: Step, condition: CompiledCondition?, id: RuleID, text: String, limits: [String]) {
+    init(_ step: Step, condition: CompiledCondition?, id: RuleID, text: String, limits: [String], restricts: Bool) {
+        restrictsAccess = restricts
+        values = step.expressions
+        readsVariables = values.contains { $0.inputs.contains(.variables) }
         self.limits = limits
         self.step = step
         self.condition = condition

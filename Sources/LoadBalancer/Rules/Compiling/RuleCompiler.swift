@@ -7,13 +7,17 @@ struct RuleCompiler {
     var expressions: ExpressionCompiler
 
     mutating func compile(_ rules: [Rule], isHTTP: Bool = false) throws -> [CompiledRule] {
-        try rules.map { rule in
-            CompiledRule(
-                try compile(rule.action, isHTTPRule: isHTTP),
+        let steps: [CompiledRule.Step] = try rules.map { try compile($0.action, isHTTPRule: isHTTP) }
+        let lastRefusal: Int = steps.lastIndex(where: \.isRefusal) ?? -1
+        return try zip(rules, steps).enumerated().map { index, pair in
+            let (rule, step): (Rule, CompiledRule.Step) = pair
+            return CompiledRule(
+                step,
                 condition: try rule.condition.map { try expressions.compile($0) },
                 id: RuleID(owner: owner, text: rule.text),
                 text: rule.text,
-                limits: (rule.condition?.alternatives ?? []).joined().flatMap(\.criteria).compactMap(Self.limit)
+                limits: (rule.condition?.alternatives ?? []).joined().flatMap(\.criteria).compactMap(Self.limit),
+                restricts: step.isRefusal || step.isAllow && index < lastRefusal
             )
         }
     }
@@ -58,6 +62,7 @@ struct RuleCompiler {
             let name: [UInt8] = Array((table ?? "").utf8)
             return .effect(.track(tracker, key: try expressions.compile(key), table: name, countsRequest: isHTTPRule))
         case .count(let operation, let tracker): return .effect(.count(operation, tracker: tracker))
+        case .setSource(let address): return .effect(.setSource(try expressions.compile(address)))
         case .setVariable(let variable, .none): return .effect(.unset(variable))
         case .setVariable(let variable, .value(let value)):
             return .effect(.set(variable, try expressions.compile(value)))

@@ -27,7 +27,7 @@ public struct Decision: Sendable {
         case reject
         /// A rule needs more of the client's bytes.
         case wait
-        /// A rule's result depends on how a server reads the path.
+        /// Whether the request may pass depends on how a server reads the path.
         case ambiguousPath
         /// What a rule computed is too large, or not valid where it goes.
         case failed

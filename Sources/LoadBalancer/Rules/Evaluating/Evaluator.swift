@@ -14,6 +14,7 @@ struct Evaluator {
     var sampler: Sampler
     /// The listener's `unique-id-format`.
     var uniqueID: CompiledFormat?
+    var doubts: PathDoubts = PathDoubts()
     private var matcher: PatternMatcher = PatternMatcher()
     /// The parts of the formats that are being expanded, innermost last.
     private var parts: [(text: Text, isData: Bool)] = []
@@ -22,27 +23,42 @@ struct Evaluator {
 
     // MARK: Conditions
 
-    /// Whether the condition holds; nil if that depends on how a server reads the path.
-    mutating func holds(_ condition: CompiledCondition) -> Bool? {
+    /// Whether the condition holds for the path as it was sent, and whether that may differ as a server reads it.
+    mutating func holds(_ condition: CompiledCondition) -> (result: Bool, isAmbiguous: Bool) {
         let mark: Int = sampler.arena.end
         defer { sampler.arena.truncate(to: mark) }
         let result: Bool = test(condition)
-        guard dependsOnReading(condition.inputs) else { return result }
+        if !doubts.isEmpty || condition.inputs.contains(.variables), isInDoubt(condition.expressions) {
+            return (result, true)
+        }
+        guard dependsOnReading(condition.inputs) else { return (result, false) }
         defer { sampler.reading = -1 }
         for other in PathReading.all.indices {
             sampler.reading = other
-            if test(condition) != result { return nil }
+            if test(condition) != result { return (result, true) }
         }
-        return result
+        return (result, false)
+    }
+
+    /// Whether a value comes from a rule that would have acted otherwise for another reading of the path.
+    func isInDoubt(_ expressions: [CompiledExpression]) -> Bool {
+        expressions.contains { !doubts.isEmpty && doubts.affect($0) || sampler.readsDoubtfulVariable($0) }
+    }
+
+    /// Records that what a step has changed, or has not, depends on the reading of the path.
+    mutating func doubt(_ step: CompiledRule.Step) {
+        guard let variable: Variable = step.variable else { return doubts.add(step) }
+        sampler.host.variables(ofConnection: variable.scope == .session, creating: true)?.doubtful.insert(variable)
     }
 
     @inline(__always)
-    private func dependsOnReading(_ inputs: ExpressionInputs) -> Bool {
+    func dependsOnReading(_ inputs: ExpressionInputs) -> Bool {
         (inputs.contains(.path) && !PathReading.isPlain(sampler.message.path, in: sampler.arena))
             || (inputs.contains(.variables) && sampler.hasAmbiguousVariables)
     }
 
-    private mutating func test(_ condition: CompiledCondition) -> Bool {
+    /// Whether the condition holds in the current reading.
+    mutating func test(_ condition: CompiledCondition) -> Bool {
         alternatives: for terms in condition.alternatives {
             for term in terms where matches(term.criteria) == term.isNegated { continue alternatives }
             return !condition.isInverted
@@ -125,19 +141,8 @@ struct Evaluator {
         return start..<sampler.arena.end
     }
 
-    /// The pool that a format names, or nil; `isAmbiguous` if that depends on how a server reads the path.
-    mutating func pool(_ format: CompiledFormat) -> (pool: RuleOwner?, isAmbiguous: Bool) {
-        let result: RuleOwner? = lookUp(format)
-        guard dependsOnReading(format.inputs) else { return (result, false) }
-        defer { sampler.reading = -1 }
-        for other in PathReading.all.indices {
-            sampler.reading = other
-            if lookUp(format)?.number != result?.number { return (nil, true) }
-        }
-        return (result, false)
-    }
-
-    private mutating func lookUp(_ format: CompiledFormat) -> RuleOwner? {
+    /// The pool that a format names in the current reading, or nil.
+    mutating func pool(_ format: CompiledFormat) -> RuleOwner? {
         let mark: Int = sampler.arena.end
         defer { sampler.arena.truncate(to: mark) }
         let name: Text = expand(format, .none)
@@ -167,7 +172,7 @@ struct Evaluator {
 
     // MARK: Effects
 
-    /// Changes a stick table or a variable.
+    /// Changes a stick table, a variable or the client's address.
     mutating func apply(_ effect: CompiledRule.Effect) {
         let mark: Int = sampler.arena.end
         defer { sampler.arena.truncate(to: mark) }
@@ -183,6 +188,11 @@ struct Evaluator {
             sampler.host.track(sampler.arena.storage.span.extracting(key), table: table, as: tracker)
             if countsRequest { sampler.host.countRequest() }
         case .count(let operation, let tracker): _ = sampler.host.count(operation, tracker: tracker, table: nil)
+        case .setSource(let expression):
+            // As in HAProxy, a value that is no address changes nothing.
+            if let address: HostAddress = value(of: expression)?.address(in: sampler.arena) {
+                sampler.host.setSource(address)
+            }
         case .unset(let variable):
             sampler.host.variables(ofConnection: variable.scope == .session, creating: false)?.remove(variable)
         case .set(let variable, let expression): set(variable, inputs: expression.inputs) { $0.value(of: expression) }

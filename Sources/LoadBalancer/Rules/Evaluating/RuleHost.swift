@@ -20,9 +20,12 @@ public struct RuleOwner: Sendable {
     public let rules: CompiledRules?
     /// Whether it has `forwardfor`.
     public let forwardsFor: Bool
+    /// False if none is configured, so that a route to it refuses requests.
+    let hasServers: Bool
 
     /// Describes a listener or pool.
-    public init(number: Int32, rules: CompiledRules?, forwardsFor: Bool) {
+    public init(number: Int32, rules: CompiledRules?, forwardsFor: Bool, hasServers: Bool = true) {
+        self.hasServers = hasServers
         self.number = number
         self.rules = rules
         self.forwardsFor = forwardsFor
@@ -65,6 +68,8 @@ public protocol RuleHost: AnyObject {
     /// Milliseconds since 1970.
     var wallClock: Int64 { get }
 
+    /// Replaces the client's address until the request ends, or the connection if there is none yet.
+    func setSource(_ address: HostAddress)
     /// A number that no other request of this process gets.
     func nextRequestNumber() -> UInt32
     /// Random bits for a UUID.

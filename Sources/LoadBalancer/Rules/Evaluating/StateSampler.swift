@@ -55,6 +55,24 @@ extension Sampler {
             && [false, true].contains { host.variables(ofConnection: $0, creating: false)?.dependsOnReading == true }
     }
 
+    func readsDoubtfulVariable(_ expression: CompiledExpression) -> Bool {
+        guard expression.inputs.contains(.variables) else { return false }
+        func isDoubtful(_ variable: Variable) -> Bool {
+            host.variables(ofConnection: variable.scope == .session, creating: false)?.doubtful.contains(variable)
+                == true
+        }
+        if case .variable(let variable, _) = expression.fetch, isDoubtful(variable) { return true }
+        for case .value(let converter) in expression.steps {
+            switch converter {
+            case .comparison(let variable), .concatenation(_, let variable?, _),
+                .arithmetic(_, .variable(let variable)):
+                if isDoubtful(variable) { return true }
+            default: break
+            }
+        }
+        return false
+    }
+
     /// A condition runs once for each reading of the path, and must change a counter only once.
     private func repeatable(_ operation: CounterOperation) -> CounterOperation {
         guard reading >= 0, operation.isChange, let counter: Counter = operation.counter else { return operation }

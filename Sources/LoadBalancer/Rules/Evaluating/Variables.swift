@@ -13,12 +13,15 @@ public final class Variables {
 
     private var entries: [Entry] = []
     private var size: Int = 0
+    /// Those that a rule would have left different for another reading of a path.
+    var doubtful: Set<Variable> = []
 
     /// No variables.
     public init() {}
 
     /// Makes it ready for another request or connection.
     public func removeAll() {
+        if !doubtful.isEmpty { doubtful = [] }
         if size == 0 { return }
         entries.removeAll(keepingCapacity: true)
         size = 0

@@ -11,7 +11,7 @@ final class ImaginedHost: RuleHost {
 
     private let setting: DryRun
     private let cache: PatternCache = PatternCache()
-    let source: ConnectionEnd?
+    private(set) var source: ConnectionEnd?
     let destination: ConnectionEnd?
     var isTLS: Bool = false
     var serverName: [UInt8]?
@@ -42,8 +42,15 @@ final class ImaginedHost: RuleHost {
             userLists: setting.userLists,
             cache: cache
         )
-        return RuleOwner(number: Int32(index), rules: rules, forwardsFor: listener.forwardFor)
+        return RuleOwner(
+            number: Int32(index),
+            rules: rules,
+            forwardsFor: listener.forwardFor,
+            hasServers: !listener.servers.isEmpty
+        )
     }
+
+    func setSource(_ address: HostAddress) { source = ConnectionEnd(address: address, port: Self.clientPort) }
 
     /// The mode of the listener that accepted the request.
     var mode: ListenerMode = .http

@@ -26,7 +26,14 @@ public struct HostAddress: Hashable, Sendable {
 
     private init(bits: UInt128) { self.bits = bits }
 
-    var isV4: Bool { bits >> 32 == Self.mappedPrefix >> 32 }
+    /// Whether it is an IPv4 address, or one that is mapped into IPv6.
+    public var isV4: Bool { bits >> 32 == Self.mappedPrefix >> 32 }
+
+    /// In network order; an IPv4 address has the first four.
+    public var bytes: InlineArray<16, UInt8> {
+        let aligned: UInt128 = isV4 ? bits << 96 : bits
+        return InlineArray { UInt8(truncatingIfNeeded: aligned >> (120 - 8 * $0)) }
+    }
 
     func masked(by mask: [UInt8]) -> HostAddress { HostAddress(bits: bits & Self.mask(mask)) }
 

@@ -1,7 +1,7 @@
 /// One way in which servers interpret a path before they route it.
 ///
 /// The proxy forwards paths unchanged, because object stores sign them and give `//` and `%2F` a meaning. Instead it
-/// refuses a request if a rule's result depends on the reading.
+/// refuses a request if access depends on the reading.
 struct PathReading {
     /// Whether reserved characters such as `%2F` are decoded.
     ///

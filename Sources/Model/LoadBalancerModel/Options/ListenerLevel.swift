@@ -11,8 +11,14 @@ extension Listener {
             if level < 4, AbstractSocket.matches(server.path ?? "") { level = 4 }
             level = Server.options.level(of: server, atLeast: level)
         }
+        if level < 6, setsSource { return 6 }
         if level < 5, hasLevel5Syntax { return 5 }
         return level < 4 && (hasPerNodeTLSPath || hasLevel4Rules) ? 4 : level
+    }
+
+    private var setsSource: Bool {
+        (self[.httpRequest] + self[.tcpRequest]).contains { $0.contains("set-src") }
+            && parsedRules?.references.needsLevel6 == true
     }
 
     private var hasLevel5Syntax: Bool {

@@ -14,7 +14,7 @@ struct ActionParser {
         "set-header", "set-timeout",
     ]
     private static let requestActions: [String] = [
-        "auth", "reject", "replace-path", "set-path", "set-query", "use-service",
+        "auth", "reject", "replace-path", "set-path", "set-query", "set-src", "use-service",
     ]
     private static let responseActions: [String] = ["set-status"]
 
@@ -53,8 +53,14 @@ struct ActionParser {
         switch name {
         case "accept": return .allow
         case "reject": return .reject
-        default: throw Self.unknownAction(name, among: ["accept", "reject"] + Self.stateActions)
+        case "set-src": return try source(&words)
+        default: throw Self.unknownAction(name, among: ["accept", "reject", "set-src"] + Self.stateActions)
         }
+    }
+
+    private mutating func source(_ words: inout Words) throws(RuleError) -> Action {
+        collector.requireLevel6()
+        return .setSource(try expression(try words.require("the address", usage: "set-src EXPRESSION")))
     }
 
     mutating func poolChoice(_ words: inout Words) throws(RuleError) -> Action {
@@ -87,6 +93,7 @@ struct ActionParser {
         case "redirect": return .redirect(try redirect(&words))
         case "auth": return .authenticate(realm: try Self.realm(&words))
         case "set-timeout": return try timeout(&words)
+        case "set-src": return try source(&words)
         case "use-service": return try Self.service(&words)
         case "del-header": return try headerDeletion(&words)
         case "set-path": return .setPath(try targetFormat(try words.value(of: name), of: "the path"))

@@ -44,6 +44,8 @@ public enum Action: Hashable, Sendable {
     case useServer(Format)
     /// `ignore-persist`.
     case ignorePersistence
+    /// `set-src`.
+    case setSource(Expression)
     /// `set-timeout`, in milliseconds.
     case setTimeout(StreamTimeout, Expression)
 }

@@ -61,6 +61,11 @@ extension ProxyEnd {
         }
     }
 
+    fileprivate mutating func mapToV6() {
+        let v4: InlineArray<16, UInt8> = address
+        address = InlineArray { $0 < 10 ? 0 : $0 < 12 ? 0xFF : v4[$0 - 12] }
+    }
+
     func socketAddress(isV6: Bool) -> sockaddr_storage {
         var storage: sockaddr_storage = sockaddr_storage()
         storage.ss_family = sa_family_t(isV6 ? AF_INET6 : AF_INET)
@@ -74,14 +79,28 @@ extension ProxyEnd {
 }
 
 extension UnsafeMutablePointer<Slot> {
-    /// Both addresses of a client's connection: from its PROXY header if it sent one, else from the socket.
+    /// Stores the source address in every form, because the settings that need it may change during the connection.
+    @inline(__always)
+    func setSource(_ address: inout sockaddr_storage) {
+        pointee.clientAddress = ClientAddress(&address)
+        pointee.sourceHash = AddressText.hash(&address)
+        if has(.http) { AddressText.write(&address, into: self) }
+    }
+
+    /// The client's address, and where it connected to: by its PROXY header if it sent one, else by the socket.
     func connectionEnds() -> ProxyHeader {
         var header: ProxyHeader = pointee.announcement
-        guard header.family == .own else { return header }
-        guard let own = ClientAddress(ownEndOf: pointee.fd), own.isKnown else { return header }
-        header.family = pointee.clientAddress.isV6 ? .v6 : .v4
+        if header.family == .own {
+            guard let own = ClientAddress(ownEndOf: pointee.fd), own.isKnown else { return header }
+            (header.family, header.destination) = (own.isV6 ? .v6 : .v4, ProxyEnd(own))
+        }
         header.source = ProxyEnd(pointee.clientAddress)
-        header.destination = ProxyEnd(own)
+        // `set-src` may have changed the family, of which a header has only one.
+        if header.family == .v6, !pointee.clientAddress.isV6 { header.source.mapToV6() }
+        if header.family == .v4, pointee.clientAddress.isV6 {
+            header.family = .v6
+            header.destination.mapToV6()
+        }
         return header
     }
 }

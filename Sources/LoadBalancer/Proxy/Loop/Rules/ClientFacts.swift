@@ -39,6 +39,17 @@ final class ClientFacts: RuleHost {
         return Self.end(ProxyEnd(address), isV6: address.isV6)
     }
 
+    func setSource(_ address: HostAddress) {
+        guard let client: SlotPointer = subject?.client else { return }
+        if client.pointee.stream != nil, let state: RuleState = state(ofConnection: false) {
+            state.connectionSource = state.connectionSource ?? client.pointee.clientAddress
+        }
+        var end: ProxyEnd = ProxyEnd(port: client.pointee.clientAddress.port)
+        end.address = address.bytes
+        var storage: sockaddr_storage = end.socketAddress(isV6: !address.isV4)
+        client.setSource(&storage)
+    }
+
     var destination: ConnectionEnd? {
         if ends == nil { ends = subject?.client.connectionEnds() }
         guard let ends, ends.family != .own else { return nil }

@@ -1,4 +1,6 @@
+import CLinux
 import ProxyControl
+import ProxyProtocol
 import RuleLanguage
 import Rules
 
@@ -35,6 +37,11 @@ extension Loop {
     mutating func endRuleState(of stream: StreamPointer) {
         stream.client.addToTrackers(stream.pointee.bytesIn, to: .bytesIn, now: now)
         stream.client.addToTrackers(stream.pointee.bytesOut, to: .bytesOut, now: now)
+        if let source: ClientAddress = stream.pointee.ruleState?.takeUnretainedValue().connectionSource.take() {
+            var storage: sockaddr_storage = ProxyEnd(source).socketAddress(isV6: source.isV6)
+            if !source.isKnown { storage.ss_family = sa_family_t(AF_UNIX) }
+            stream.client.setSource(&storage)
+        }
         rules.release(&stream.pointee.ruleState, now: now)
     }
 }

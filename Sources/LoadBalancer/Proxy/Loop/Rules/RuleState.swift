@@ -21,6 +21,8 @@ final class RuleState {
     var countedRequests: UInt8 = 0
     /// For a stream: the value of `server-sni` with a zero byte; empty for none.
     var serverName: [CChar] = []
+    /// For a stream: the client's address before `set-src`.
+    var connectionSource: ClientAddress?
 
     /// Releases the entries, and makes it ready for reuse.
     func reset(now: Int64) {

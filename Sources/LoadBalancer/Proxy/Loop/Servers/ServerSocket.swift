@@ -60,8 +60,10 @@ enum ServerSocket {
         return haven_tls_set_server_name(session, UnsafeRawPointer(base).assumingMemoryBound(to: CChar.self)) == 1
     }
 
-    /// Whether an open connection to the stream's server has the server name that the stream needs.
+    /// Whether an open connection to the stream's server has the source and the server name that the stream needs.
     static func suits(_ socket: SlotPointer, _ stream: StreamPointer, _ routes: Routes) -> Bool {
+        let namesSource: Bool = routes.server(of: stream).pointee.header != nil
+        if namesSource, socket.pointee.clientAddress != stream.client.pointee.clientAddress { return false }
         guard routes.server(of: stream).pointee.computesName, let session: OpaquePointer = socket.pointee.tls else {
             return true
         }
