@@ -27,6 +27,7 @@ static int wire_read(BIO *bio, char *buffer, int size) {
     do count = recv(wire->fd, buffer, (size_t)size, MSG_DONTWAIT);
     while (count < 0 && errno == EINTR);
     if (count > 0) {
+        wire->state |= HAVEN_WIRE_OWES_ACK;
         if (count < size && !(wire->state & HAVEN_WIRE_ENDS)) wire->state &= ~HAVEN_WIRE_READABLE;
         return (int)count;
     }
@@ -45,6 +46,7 @@ static int wire_write(BIO *bio, const char *buffer, int size) {
     int flags = MSG_DONTWAIT | MSG_NOSIGNAL | (wire->state & HAVEN_WIRE_MORE ? MSG_MORE : 0);
     do count = send(wire->fd, buffer, (size_t)size, flags);
     while (count < 0 && errno == EINTR);
+    if (count > 0) wire->state = (wire->state | HAVEN_WIRE_DELAYS_ACKS) & ~HAVEN_WIRE_OWES_ACK;
     if (count < 0 && errno == EAGAIN) {
         wire->state |= HAVEN_WIRE_WRITES;
         BIO_set_retry_write(bio);

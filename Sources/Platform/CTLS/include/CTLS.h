@@ -25,6 +25,10 @@ struct haven_wire {
 #define HAVEN_WIRE_WRITES 4u
 /* More follows what is written now, so that the kernel keeps an unfinished segment back for it. */
 #define HAVEN_WIRE_MORE 8u
+/* The socket was written to, after which the kernel may delay its ACKs. */
+#define HAVEN_WIRE_DELAYS_ACKS 16u
+/* The TLS session has read since its last write, so no segment has carried the ACK. */
+#define HAVEN_WIRE_OWES_ACK 32u
 
 /* A session over the wire, which must outlive it; NULL when memory is short. */
 SSL *haven_tls_open(SSL_CTX *context, struct haven_wire *wire, int accepts);

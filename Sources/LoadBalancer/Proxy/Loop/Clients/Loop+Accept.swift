@@ -54,7 +54,8 @@ extension Loop {
         counters.add(.accepted, listener: number)
         counters.add(.open, listener: number, 1)
         counters.traffic.noteAccepted(listener: number, now: now)
-        setSource(client, &address)
+        if routes.frontend(number).pointee.isHTTP { client.set(.http) }
+        client.setSource(&address)
         // The session is created at once, because the bind may change while the PROXY header is awaited.
         if bind.pointee.isEncrypted {
             // A bind whose certificates are unusable must not fall back to clear text.
@@ -67,17 +68,6 @@ extension Loop {
         client.pointee.awaitProxyHeader()
         wheel.set(client, now + routes.frontend(number).pointee.request)
         readProxyHeader(client)
-    }
-
-    /// Stores the source address in every form, because the settings that need it may change during the connection.
-    @inline(__always)
-    private mutating func setSource(_ client: SlotPointer, _ address: inout sockaddr_storage) {
-        client.pointee.clientAddress = ClientAddress(&address)
-        client.pointee.sourceHash = AddressText.hash(&address)
-        if routes.frontend(of: client).pointee.isHTTP {
-            client.set(.http)
-            AddressText.write(&address, into: client)
-        }
     }
 
     // MARK: PROXY header
@@ -98,7 +88,7 @@ extension Loop {
             client.pointee.announcement = header
             if header.family != .own {
                 var address: sockaddr_storage = header.source.socketAddress(isV6: header.family == .v6)
-                setSource(client, &address)
+                client.setSource(&address)
             }
             secure(client)
         }
@@ -129,8 +119,12 @@ extension Loop {
         case 1:
             counters.traffic.noteHandshake(session, listener: client.pointee.listener, now: now)
             if client.has(.http), client.hasNegotiatedHTTP2 { client.set(.http2) }
+            // Without a session ticket, nothing answers the client's last handshake message.
+            if !client.mayRead { client.acknowledge() }
             startClient(client)
-        case -Int(EAGAIN): poller.register(client)
+        case -Int(EAGAIN):
+            client.acknowledge()
+            poller.register(client)
         default:
             log.noteFailedHandshake(client: client, isTimeout: false, now: now)
             logFailedHandshake(client, isTimeout: false)

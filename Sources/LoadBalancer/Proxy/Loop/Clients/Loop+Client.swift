@@ -72,6 +72,8 @@ extension Loop {
             }
             if parseRequest(client, target, held + count, isBuffered: held > 0) { return }
         }
+        // Part of a TLS record shows nothing of the head yet.
+        if client.has(.headStarted) || client.pointee.layer != nil { client.acknowledge() }
         poller.registerInput(client)
     }
 

@@ -21,7 +21,7 @@ extension Loop {
         let fd: Int32 = upstream.pointee.fd
         _ = haven_setsockopt_int(fd, Int32(IPPROTO_TCP), TCP_NODELAY, 1)
         if server.pointee.family != AF_UNIX { server.pointee.probes.apply(toNew: fd) }
-        let hasFirstBytes: Bool = stream.pointee.held.base != nil
+        let hasFirstBytes: Bool = stream.pointee.held.base != nil && !server.pointee.hasPreface
         // The first bytes can carry the last ACK of the TCP handshake.
         if hasFirstBytes { _ = haven_setsockopt_int(fd, Int32(IPPROTO_TCP), TCP_QUICKACK, 0) }
         let result: Int = ServerSocket.connect(fd, to: server, for: stream.client, routes)
@@ -29,7 +29,7 @@ extension Loop {
         let timeout: Int64 = attemptTimeout(stream)
         wheel.set(upstream, now + timeout)
         // A connection within this host is open by now, so sending at once saves an iteration.
-        if hasFirstBytes, !server.pointee.hasPreface { return sendHeld(stream, upstream) }
+        if hasFirstBytes { return sendHeld(stream, upstream) }
         poller.register(upstream)
         if result == 0 { serveConnecting(stream, upstream) }
     }
@@ -54,6 +54,7 @@ extension Loop {
         upstream.pointee.fd = Int32(result)
         upstream.pointee.server = stream.pointee.server
         upstream.pointee.way = server.pointee.way
+        if server.pointee.header != nil { upstream.pointee.clientAddress = stream.client.pointee.clientAddress }
         upstream.pointee.started = now
         upstream.pointee.beginConnecting()
         attach(upstream, to: stream)
@@ -119,7 +120,9 @@ extension Loop {
             haven_tls_note_resumed(session)
             counters.traffic.noteHandshake(session, for: stream, now: now)
             connected(stream, upstream)
-        case -Int(EAGAIN): poller.register(upstream)
+        case -Int(EAGAIN):
+            upstream.acknowledge()
+            poller.register(upstream)
         default:
             log.noteFailedHandshake(server: upstream, for: stream, now: now)
             failAttempt(stream, .handshakeFailed)

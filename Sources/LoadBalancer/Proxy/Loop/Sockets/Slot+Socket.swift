@@ -20,12 +20,28 @@ extension UnsafeMutablePointer<Slot> {
     @inline(__always)
     func transmit(_ bytes: BytePointer, _ count: Int, isCorked: Bool = false) -> Int {
         guard let session = pointee.layer else {
+            noteWrite()
             return haven_send(pointee.fd, bytes, count, isCorked ? Int32(MSG_MORE) : 0)
         }
         if has(.channel) { return ChannelPointer(session).transmit(bytes, count) }
         if isCorked { pointee.wire.state |= HAVEN_WIRE_MORE }
         defer { pointee.wire.state &= ~HAVEN_WIRE_MORE }
         return Self.writeRecords(session, bytes, count)
+    }
+
+    @inline(__always)
+    func noteWrite() { pointee.wire.state |= HAVEN_WIRE_DELAYS_ACKS }
+
+    /// Sends the ACK for what was read, because the rest of a message is still to come.
+    ///
+    /// Linux delays ACKs by 40 ms on a socket that takes turns with its peer, and a peer without `TCP_NODELAY` holds its
+    /// next small write back until then. One call lasts until the next write.
+    func acknowledge() {
+        let socket: SlotPointer = socket
+        let needed: UInt32 = HAVEN_WIRE_DELAYS_ACKS | (socket.pointee.layer == nil ? 0 : HAVEN_WIRE_OWES_ACK)
+        guard socket.pointee.wire.state & needed == needed else { return }
+        socket.pointee.wire.state &= ~needed
+        _ = haven_setsockopt_int(socket.pointee.fd, Int32(IPPROTO_TCP), TCP_QUICKACK, 1)
     }
 
     /// Each TLS record takes a write of its own.

@@ -89,6 +89,8 @@ struct Slot {
         ///
         /// Its `fd` belongs to the connection, and serves only to ask for addresses.
         static let channel: Flags = Flags(rawValue: 1 << 21)
+        /// Server of a tunnel: has sent no data yet.
+        static let unanswered: Flags = Flags(rawValue: 1 << 22)
         /// Listener or client: has `proto h1`.
         static let http1Only: Flags = Flags(rawValue: 1 << 28)
     }
@@ -165,6 +167,8 @@ struct Slot {
     /// Client: the entries and variables that last as long as the connection, once a rule needs them.
     var ruleState: Unmanaged<RuleState>?
     /// Client: the source address.
+    ///
+    /// Server: the one in its PROXY header.
     var clientAddress: ClientAddress = ClientAddress()
     /// Client: the hash of the source address, for `balance source`.
     var sourceHash: UInt32 = 0

@@ -365,6 +365,7 @@ struct Transport {
             }
             guard moved > 0 else { return .sinkFailed }
             source.pointee.pipeCount -= Int64(moved)
+            sink.noteWrite()
             (source.pointee.sentLast, sink.pointee.sentLast) = (true, false)
         }
         pipes.reclaim(from: source)

@@ -52,6 +52,7 @@ extension Loop {
         case .blocked, .yielded:
             // Only the side that is being waited for can time out.
             if upstream.pointee.output.isEmpty && client.pointee.pipeCount == 0 {
+                client.acknowledge()
                 upstream.pointee.deadline = .max
                 wheel.set(client, now + routes.clientTimeout(of: stream))
             } else {

@@ -39,7 +39,7 @@ extension Loop {
         let client: SlotPointer = stream.client
         // The client may be waiting for an interim response that its socket did not take.
         if !client.pointee.output.isEmpty, transport.flush(client) == .sinkFailed { return closeClient(client) }
-        readResponse(stream, upstream)
+        if upstream.has(.readable), !readResponse(stream, upstream) { upstream.acknowledge() }
     }
 
     /// Counts an invalid response against the server, and answers 502.
@@ -50,7 +50,8 @@ extension Loop {
 
     // MARK: Heads
 
-    private mutating func readResponse(_ stream: StreamPointer, _ upstream: SlotPointer) {
+    /// Returns false if the final head is still to come.
+    private mutating func readResponse(_ stream: StreamPointer, _ upstream: SlotPointer) -> Bool {
         while upstream.has(.readable) {
             let held: Int = Int(upstream.pointee.input.end)
             let wanted: Int =
@@ -59,17 +60,19 @@ extension Loop {
                 : upstream.pointee.forecast.firstRead
             let target: BytePointer = upstream.pointee.input.base ?? transport.readArea
             let count: Int = upstream.receive(into: target + held, wanted)
-            if count == -Int(EAGAIN) { return upstream.clear(.readable) }
-            if count == -Int(EINTR) { continue }
+            if count == -Int(EAGAIN) { upstream.clear(.readable) }
+            if count == -Int(EAGAIN) || count == -Int(EINTR) { continue }
             guard count > 0 else {
                 log.noteFailedRead(server: upstream, result: count, now: now)
-                return handleLostResponse(stream, upstream, reason: upstream.reason(forReadResult: count))
+                handleLostResponse(stream, upstream, reason: upstream.reason(forReadResult: count))
+                return true
             }
             upstream.noteRead(count: count, wanted: wanted)
             upstream.pointee.fullReads = 0
             if held > 0 { upstream.pointee.input.end += Int32(count) }
-            if parseResponse(stream, upstream, target, held + count) { return }
+            if parseResponse(stream, upstream, target, held + count) { return true }
         }
+        return false
     }
 
     /// Returns false if the final head is still to come.
@@ -245,6 +248,7 @@ extension Loop {
         case .sourceFailed where stream.pointee.responseBody.endsWithError: finishResponse(stream, upstream)
         case .blocked, .yielded:
             if client.pointee.output.isEmpty && upstream.pointee.pipeCount == 0 {
+                upstream.acknowledge()
                 wheel.set(upstream, now + routes.serverTimeout(of: stream))
                 if stream.has(.requestDone) { client.pointee.deadline = .max }
             } else {

@@ -30,6 +30,7 @@ extension Loop {
         activate(upstream, for: stream)
         // A TLS session may have buffered data that came with the handshake, which epoll does not report.
         if upstream.pointee.tls != nil { upstream.set(.readable) }
+        upstream.set(.unanswered)
         poller.registerInput(upstream)
         serveTunnel(stream)
     }
@@ -131,8 +132,13 @@ extension Loop {
     private mutating func relayToClient(_ stream: StreamPointer, _ upstream: SlotPointer) -> Bool {
         let client: SlotPointer = stream.client
         if client.has(.shut) { return true }
+        let isFirstAnswer: Bool = upstream.has([.unanswered, .readable])
         switch pump(&stream.pointee.responseBody, from: upstream, to: client) {
-        case .blocked, .yielded: break
+        case .blocked, .yielded:
+            // A direct client would not delay its first ACK. Later messages have no known end, and each would cost one.
+            guard isFirstAnswer else { break }
+            upstream.acknowledge()
+            if upstream.pointee.sentLast { upstream.clear(.unanswered) }
         case .ended: Self.relayEnd(from: upstream, to: client)
         case .sourceFailed where stream.has(.stopped):
             client.set(.shut)
