@@ -15,6 +15,7 @@ struct LoadBalancerBenchmark {
     private var haproxy: String?
     private var baseline: String?
     private var includesNginx: Bool = true
+    private var includesSingleRequests: Bool = true
 
     /// Latencies at the far end vary more than sums of time.
     private static let leastPacedRuns = 7
@@ -25,8 +26,10 @@ struct LoadBalancerBenchmark {
             guard let value = rest.popFirst() else { return nil }
             switch option {
             case "--workloads":
-                guard let some = Workload.named(value) else { return nil }
-                workloads = some
+                let names: [Substring] = value.split(separator: ",")
+                let others: [Substring] = names.filter { $0 != SingleRequestBenchmark.workload }
+                guard let some = Workload.named(others.joined(separator: ",")) else { return nil }
+                (workloads, includesSingleRequests) = (some, others != names)
             case "--runs":
                 guard let count = Int(value), (1...100).contains(count) else { return nil }
                 runs = count
@@ -58,10 +61,14 @@ struct LoadBalancerBenchmark {
         var rows: [Row] = []
         for workload in workloads { rows += try measure(workload, bench) }
         let report = Report(rows: rows, seconds: seconds, haproxyVersion: version)
-        print(report.table)
-        try report.save(to: "bench-results")
-        print(report.shortfalls ?? "no goal is missed by more than the noise of the turns")
-        return report.isGood
+        if !rows.isEmpty { print(report.table) }
+        let single: (table: String, isGood: Bool) =
+            includesSingleRequests ? try SingleRequestBenchmark(bench).run() : ("", true)
+        print(single.table)
+        try report.save(to: "bench-results", appending: single.table)
+        let missed: [String] = [report.shortfalls, single.isGood ? nil : "missed: single requests"].compactMap(\.self)
+        print(missed.isEmpty ? "no goal is missed by more than the noise of the turns" : missed.joined(separator: "\n"))
+        return missed.isEmpty
     }
 
     private func measure(_ workload: Workload, _ bench: TestBed) throws -> [Row] {

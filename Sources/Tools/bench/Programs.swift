@@ -89,6 +89,13 @@ struct Programs {
         }
     }
 
+    /// Keeps this process off the proxy's processor.
+    func pinThisProcess() throws {
+        let invocation: Invocation = Invocation(taskset, ["-pc", "\(Self.processors.rest)", "\(getpid())"])
+        let result = try ChildProcess.run(invocation, timeout: .seconds(10))
+        guard result.isSuccess else { throw BenchmarkError("taskset: \(result.errors.text)") }
+    }
+
     /// A call on one processor, before all others.
     func pinned(_ processor: Int, _ program: String, _ arguments: [String]) -> Invocation {
         let isFirst = putsClientsFirst && processor == Self.processors.rest

@@ -63,9 +63,6 @@ struct Report {
     /// The most memory of an idle connection that was promised, in bytes.
     private static let idleLimit = 1536.0
 
-    /// Whether no goal is missed by more than chance.
-    var isGood: Bool { shortfalls == nil }
-
     /// A figure of each turn divided by another system's in the same round, which ran under the same outside load.
     private func ratios(_ row: Row, to system: System, _ figure: (Sample) -> Double) -> [Double] {
         zip(row.samples, self.row(of: system, beside: row)?.samples ?? []).filter { figure($1) > 0 }
@@ -173,7 +170,7 @@ struct Report {
     }
 
     /// Keeps the table and the figures.
-    func save(to directory: String) throws {
+    func save(to directory: String, appending more: String) throws {
         if mkdir(directory, 0o755) != 0, haven_errno() != EEXIST {
             throw SystemError(call: "mkdir", subject: directory, code: haven_errno())
         }
@@ -203,7 +200,7 @@ struct Report {
         encoder.keyEncodingStrategy = .convertToSnakeCase
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys]
         let json = [UInt8](try encoder.encode(figures))
-        for (name, bytes) in [("lb.md", Array(table.utf8)), ("lb.json", json)] {
+        for (name, bytes) in [("lb.md", Array("\(table)\n\(more)".utf8)), ("lb.json", json)] {
             try Descriptor.open("\(directory)/\(name)", O_WRONLY | O_CREAT | O_TRUNC, mode: 0o644).writeAll(bytes)
         }
     }

@@ -12,6 +12,8 @@ final class TestBed {
     private let proxy: String
     /// Where configurations, files and results are.
     let directory: String
+    /// With its key, in PEM.
+    let certificate: String
     private let origin: ChildProcess
 
     init(programs: Programs, proxy: String) throws {
@@ -31,6 +33,7 @@ final class TestBed {
             try write(String(repeating: "x", count: size - 1) + TestClient.end, to: "files/\(name)")
         }
         let certificate = try Self.makeCertificate(programs, in: directory)
+        self.certificate = certificate
         try write(Configurations.origin(directory), to: "origin.conf")
         try write(Configurations.haproxy(directory), to: "haproxy.cfg")
         try write(Configurations.nginx(directory, withStreams: programs.nginxHasStreams), to: "nginx.conf")
@@ -63,13 +66,21 @@ final class TestBed {
         user: String = "nobody"
     ) -> (program: String, arguments: [String]) {
         let name: String = workload.rules?.rawValue ?? (workload.isLogged ? "log" : workload.usesHTTP2 ? "h2" : "plan")
-        let plan: String = "\(directory)/\(name).json"
-        let options: [String] = ["--standalone", plan, "--threads", "1", "--user", user]
+        let file: String = system == .haproxy ? "haproxy.cfg" : system == .nginx ? "nginx.conf" : "\(name).json"
+        return command(system, configuration: "\(directory)/\(file)", user: user)
+    }
+
+    func command(
+        _ system: System,
+        configuration: String,
+        user: String = "nobody"
+    ) -> (program: String, arguments: [String]) {
+        let options: [String] = ["--standalone", configuration, "--threads", "1", "--user", user]
         return switch system {
         case .haven: (proxy, options)
         case .baseline: (programs.baseline ?? proxy, options)
-        case .haproxy: (programs.haproxy, ["-db", "-f", "\(directory)/haproxy.cfg"])
-        case .nginx: (programs.nginx, ["-c", "\(directory)/nginx.conf", "-p", directory])
+        case .haproxy: (programs.haproxy, ["-db", "-f", configuration])
+        case .nginx: (programs.nginx, ["-c", configuration, "-p", directory])
         }
     }
 

@@ -23,6 +23,19 @@ final class TestClient {
         try repeatedly(session.handshake)
     }
 
+    /// The server's end of the next connection to a listening socket; `context` encrypts.
+    init(acceptingFrom listening: Int32, context: OpaquePointer?) throws {
+        guard haven_poll_one(listening, Int16(POLLIN), Self.patience) > 0,
+            let (accepted, _) = try StreamSocket.accept(from: listening)
+        else { throw Self.broken }
+        socket = Descriptor(owning: accepted)
+        guard let context else { return }
+        guard let session = TLSSession(context: context, socket: accepted) else { throw Self.broken }
+        SSL_set_accept_state(session.pointer)
+        self.session = session
+        try repeatedly(session.handshake)
+    }
+
     /// What encrypted clients need; they believe any certificate.
     static func makeContext() throws -> OpaquePointer {
         guard let context = SSL_CTX_new(TLS_client_method()) else { throw BenchmarkError("no memory for TLS") }
@@ -61,7 +74,17 @@ final class TestClient {
 
     private static var broken: BenchmarkError { BenchmarkError("a connection broke, or an answer did not come") }
 
-    private func send(_ request: [UInt8]) throws {
+    /// Reads until these bytes have come.
+    func skip(past end: [UInt8], using buffer: inout [UInt8]) throws {
+        var seen: [UInt8] = []
+        while !seen.contains(end) {
+            let count: Int = try receive(into: &buffer)
+            guard count > 0 else { throw Self.broken }
+            seen += buffer[..<count]
+        }
+    }
+
+    func send(_ request: [UInt8]) throws {
         if let session {
             try repeatedly { session.write(request, request.count) }
         } else if haven_send(socket.number, request, request.count, 0) != request.count {
