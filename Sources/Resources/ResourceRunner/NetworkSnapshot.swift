@@ -79,7 +79,7 @@ struct NetworkSnapshot {
             $0.prefix < binding.address.prefix && !allVirtual.contains($0.address)
         }
         var settings: AddressSettings = AddressSettings()
-        settings.label = options.label.map { "\(binding.link.name):\($0)" }
+        settings.label = options.wholeLabel ?? options.label.map { "\(binding.link.name):\($0)" }
         settings.broadcast = options.broadcast ?? .highest
         settings.preferredLifetime = options.preferredLifetime ?? 0
         settings.hasPrefixRoute = !(options.noPrefixRoute ?? isCovered)

@@ -20,7 +20,8 @@ struct ConversionTests {
         #expect(result.addresses.prefix(3) == ["10.0.0.30/24 eth2", "fd00::30/128 eth1", "10.0.0.31/32 eth1"])
         #expect(first?.label == "api" && first?.broadcast == .highest && first?.noPrefixRoute == true)
         #expect(first?.arpRefreshCount == 2 && second?.noDAD == false && second?.preferredLifetime == .max)
-        #expect(result.listed(.missing) == ["8 peer of 10.0.0.31", "8 label of 10.0.0.31", "9 api.example.org"])
+        #expect(result.listed(.missing) == ["8 peer of 10.0.0.31", "9 api.example.org"])
+        #expect(result.virtualIPs[2].options?.wholeLabel == "api" && result.virtualIPs[2].options?.label == nil)
         #expect(result.listed(.fault) == ["10 resource \"VI-224.0.0.9\""])
         #expect(result.groups.first?.resources.prefix(2) == ["VI-10.0.0.30", "VI-fd00__30"])
     }

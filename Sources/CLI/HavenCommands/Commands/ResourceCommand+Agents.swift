@@ -74,6 +74,7 @@ extension ResourceCommand {
                 .init(name: "cidr_netmask", summary: "Prefix length or dotted netmask; by default the subnet's"),
                 .init(name: "nic", summary: "The interface, or INTERFACE:LABEL; by default the one on the subnet"),
                 .init(name: "iflabel", summary: "IPv4: the label is INTERFACE:IFLABEL"),
+                .init(name: "label", summary: "IPv4: the whole label, instead of iflabel"),
                 .init(name: "broadcast", summary: "IPv4: the broadcast address, + (highest) or - (lowest)"),
                 .init(name: "preferred_lft", summary: "IPv6: the preferred lifetime in seconds, or forever"),
                 .init(name: "noprefixroute", summary: "If true, no route is added for the subnet"),

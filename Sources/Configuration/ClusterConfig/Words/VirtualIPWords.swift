@@ -70,7 +70,7 @@ enum VirtualIPWords {
             ("preferred_lft", lifetime), ("noprefixroute", options?.noPrefixRoute?.description),
             ("nodad", options?.noDAD?.description), ("arp_interval", options?.arpInterval?.count.description),
             ("arp_count", options?.arpCount?.description), ("arp_count_refresh", options?.arpRefreshCount?.description),
-            ("arp_bg", options?.arpBackground?.description),
+            ("arp_bg", options?.arpBackground?.description), ("label", options?.wholeLabel),
         ]
         return values.compactMap { name, value in value.map { Setting(name: name, value: $0) } }
     }

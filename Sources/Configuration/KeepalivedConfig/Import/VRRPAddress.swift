@@ -44,11 +44,14 @@ struct VRRPAddress {
     private mutating func setLabel(_ label: String, _ report: inout Report) {
         let prefix: String = "\(virtualIP.interface ?? ""):"
         if label == virtualIP.interface { return }
-        if label.hasPrefix(prefix), virtualIP.address.family == .v4 {
-            return set("iflabel", String(label.dropFirst(prefix.count)), as: "label", &report)
+        guard virtualIP.address.family == .v4 else {
+            return report.add(.note, origin, "label of \(virtualIP.address)", "Linux labels only IPv4 addresses")
         }
-        let reason: String = "only an IPv4 address has a label, and it begins with \"\(prefix)\""
-        report.add(.missing, origin, "label of \(virtualIP.address)", reason)
+        let suffix: Substring = label.hasPrefix(prefix) ? label.dropFirst(prefix.count) : ""
+        if suffix.isEmpty || suffix.utf8.contains(where: { $0 == 0x2F || $0 <= 0x20 || $0 > 0x7E }) {
+            return set("label", label, as: "label", &report)
+        }
+        set("iflabel", String(suffix), as: "label", &report)
     }
 
     private mutating func set(_ parameter: String, _ value: String, as option: String, _ report: inout Report) {

@@ -121,7 +121,8 @@ extension CIBImport {
         // IPaddr2 ignores the parameters of the other address family.
         let ignored: [String] = address.family == .v4 ? ["nodad", "preferred_lft"] : ["broadcast", "iflabel"]
         let given: [Pair] = pairs.filter { $0.name != "ip" && !$0.value.isEmpty }
-        for name in VirtualIP.parameterNames where !ignored.contains(name) {
+        let known: [String] = VirtualIP.parameterNames.filter { $0 != "label" }
+        for name in known where !ignored.contains(name) {
             guard let pair: Pair = given.last(where: { $0.name == name }) else { continue }
             do throws(VirtualIPParameterError) { try specification.set(parameter: name, to: pair.value) } catch {
                 let reason: String = name == "cidr_netmask" ? "it is not a netmask" : "it is not \(error.expected)"
@@ -134,7 +135,7 @@ extension CIBImport {
             switch pair.name {
             case _ where ignored.contains(pair.name):
                 findings.note(pair.line, what, "it has no effect for this address family")
-            case _ where VirtualIP.parameterNames.contains(pair.name): break
+            case _ where known.contains(pair.name): break
             case _ where Self.switches.contains(pair.name) && !Options.isTrue(pair.value): break
             case _ where Self.announcing.contains(pair.name): needless.append((pair.name, pair.line))
             default:

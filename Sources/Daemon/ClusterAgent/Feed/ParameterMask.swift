@@ -73,7 +73,8 @@ private struct Values {
         case .ocf(let agent): add(agent.parameters)
         case .virtualIP(let address):
             plain.formUnion(
-                [address.address.description, address.interface, address.options?.label].compactMap(\.self)
+                [address.address.description, address.interface, address.options?.label ?? address.options?.wholeLabel]
+                    .compactMap(\.self)
             )
         case .process(let process):
             add(process.environment)

@@ -33,6 +33,7 @@ extension Resource {
     fileprivate func level(atLeast floor: UInt8) -> UInt8 {
         let own: UInt8 =
             switch kind {
+            case .virtualIP(let address) where address.options?.wholeLabel != nil: 6
             case .virtualIP(let address) where address.options != nil: 3
             case .systemd: 2
             default: utilization == nil ? 1 : 2

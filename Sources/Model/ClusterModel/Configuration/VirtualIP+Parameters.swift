@@ -14,7 +14,7 @@ extension VirtualIP {
     /// Set them in this order: as in IPaddr2, a label in `nic` overrides `iflabel`.
     public static let parameterNames: [String] = [
         "cidr_netmask", "iflabel", "nic", "broadcast", "preferred_lft", "noprefixroute", "nodad", "arp_interval",
-        "arp_count", "arp_count_refresh", "arp_bg",
+        "arp_count", "arp_count_refresh", "arp_bg", "label",
     ]
 
     /// An address without `cidr_netmask`.
@@ -40,6 +40,7 @@ extension VirtualIP {
             interface = String(parts[0])
             if parts.count == 2, !parts[1].isEmpty { changed.label = String(parts[1]) }
         case "iflabel": changed.label = text
+        case "label": changed.wholeLabel = text
         case "broadcast": changed.broadcast = try Self.broadcast(text)
         // IPaddr2's defaults of its IPv6 parameters are valid for IPv4 too.
         case "preferred_lft" where isIPv4 && text == "forever", "nodad" where isIPv4 && Bool(word: text) == false: break

@@ -11,6 +11,8 @@ public struct VirtualIPOptions: Hashable, Codable, Sendable {
     public var detectsPrefix: Bool?
     /// `iflabel`: what follows the interface name and a colon in the label of an IPv4 address.
     public var label: String?
+    /// `label`: the whole label of an IPv4 address, which need not begin with the interface name (protocol level 6).
+    public var wholeLabel: String?
     /// `broadcast`.
     public var broadcast: BroadcastAddress?
     /// `preferred_lft` of an IPv6 address, in seconds.

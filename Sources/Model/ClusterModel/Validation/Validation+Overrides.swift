@@ -67,7 +67,10 @@ extension Findings {
         let misplaced: [(name: String, isSet: Bool)] =
             isIPv4
             ? [("preferred_lft", options.preferredLifetime != nil), ("nodad", options.noDAD != nil)]
-            : [("iflabel", options.label != nil), ("broadcast", options.broadcast != nil)]
+            : [
+                ("iflabel", options.label != nil), ("label", options.wholeLabel != nil),
+                ("broadcast", options.broadcast != nil),
+            ]
         for option in misplaced where option.isSet {
             let text: String = "\(option.name) applies only to \(isIPv4 ? "IPv6" : "IPv4") addresses"
             add(place.at(option.name), text, remedy: "remove it")
@@ -80,6 +83,7 @@ extension Findings {
             )
         }
         if let label: String = options.label { checkLabel(label, on: address.interface, place.at("iflabel")) }
+        if let label: String = options.wholeLabel { checkWholeLabel(label, beside: options.label, place.at("label")) }
         if let interval: Milliseconds = options.arpInterval {
             checkRange(interval, ConfigurationLimits.arpInterval, "arp_interval", place.at("arp_interval"))
         }
@@ -89,6 +93,14 @@ extension Findings {
         if let count: Int = options.arpRefreshCount {
             let range: ClosedRange<Int> = 0...ConfigurationLimits.arpCount.upperBound
             checkRange(count, range, "arp_count_refresh", place.at("arp_count_refresh"))
+        }
+    }
+
+    private mutating func checkWholeLabel(_ label: String, beside suffix: String?, _ place: ConfigurationPlace) {
+        if suffix != nil { add(place, "label and iflabel are mutually exclusive", remedy: "remove one of them") }
+        let limit: Int = ConfigurationLimits.addressLabel
+        if !(1...limit).contains(label.utf8.count) || label.utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) {
+            add(place, "label must have 1 to \(limit) bytes, and no control characters")
         }
     }
 
