@@ -152,6 +152,15 @@ struct DocumentTests {
     }
 
     @Test
+    func `A huge value is refused with its place, and not repeated`() {
+        let huge = String(repeating: "a b ", count: 10_000)
+        let found = errors("listeners:\n  - name: a\n    servers:\n      - \(huge)\n")
+        #expect(found.count == 1 && found[0].contains("4:9") && found[0].contains("longer than 32768 bytes"))
+        #expect(found[0].utf8.count < 200)
+        #expect(errors("files:\n  - path: /page\n    content: \(huge)\n").allSatisfy { !$0.contains("32768") })
+    }
+
+    @Test
     func `A secret stands in a file of its own`() throws {
         let device = "stonith: [{name: d, agent: fence_x, nodes: {n1: 7}, "
         let plain = errors(minimal + device + "secrets: {password: hunter2}}]")

@@ -10,7 +10,7 @@ import Testing
 @Suite
 struct LogTests {
     @Test
-    func `Debian's global targets reach the listeners, without the one for notices`() throws {
+    func `Debian's global targets reach the listeners, and those for syslog the pools`() throws {
         let imported = try importSections(
             """
             global
@@ -28,13 +28,28 @@ struct LogTests {
              bind :81
              log global
              no log
+            frontend front
+             bind :82
+             log global
+             log /dev/stdout format raw local0
+             default_backend app
+            backend app
+             log global
+             log stderr local0
+             server s unix@/run/app.sock
+             server t abns@app
             """
         )
         let options = imported.options(of: "web")
-        #expect(options["log"] == "/dev/log local0; /var/lib/haproxy/run/other.sock len 2048 local2")
+        let other = "/var/lib/haproxy/run/other.sock len 2048 local2"
+        #expect(options["log"] == "/dev/log local0; /dev/log local1 notice; \(other)")
+        #expect(imported.options(of: "app")["log"] == options["log"])
+        #expect(imported.options(of: "front")["log"] == "/dev/log local0; \(other); stdout format raw local0")
+        #expect(imported["app"]?.servers[0].path == "/var/lib/haproxy/run/app.sock")
+        #expect(imported["app"]?.servers[1].path?.contains("haproxy") == false)
         #expect([options["log-tag"], options["httplog"], options["dontlognull"]] == ["haproxy", "true", "true"])
         #expect(imported["quiet"]?.accessLog == nil)
-        #expect(imported.lines(.missing) == [] && imported.lines(.note) == [3, 4, 5])
+        #expect(imported.lines(.missing) == [] && Set(imported.lines(.note)) == [4, 5, 18, 24])
     }
 
     @Test(arguments: [

@@ -15,7 +15,7 @@ struct RestrictionTests {
         "http-response deny if { res.body -m sub x }", "tcp-response content reject", #"reqdeny ^GET\ /admin"#,
         "http-request set-header X-Role %[ssl_f_s_dn]\n http-request deny unless { hdr(x-role) admin }",
         "http-request normalize-uri path-merge-slashes\n acl a path_beg /admin\n http-request deny if a",
-        "http-request set-src hdr(x-real-ip)\n http-request deny if { src 10.0.0.1 }",
+        "http-request set-src-port hdr(x-port)\n http-request deny if { src_port 1 }",
         "option http-restrict-req-hdr-names reject", "server a 192.0.2.2:80 ssl ca-file relative.pem",
     ])
     func `A backend whose restriction cannot be kept is left out with what routes to it`(lines: String) throws {

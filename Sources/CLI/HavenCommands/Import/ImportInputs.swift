@@ -23,8 +23,10 @@ struct InputText {
         TextLines.split(text).map { line in
             let start: ArraySlice<UInt8> = line.drop { $0 <= 0x20 }
             let isComment: Bool = start.first == UInt8(ascii: "#") || start.first == UInt8(ascii: "!")
-            let setting: String = isComment ? "" : String(decoding: start, as: UTF8.self)
-            return setting.firstRange(of: " #").map { String(setting[..<$0.lowerBound]) } ?? setting
+            let comment: Int? = start.indices.dropLast().first {
+                start[$0] == 0x20 && start[$0 + 1] == UInt8(ascii: "#")
+            }
+            return isComment ? "" : String(decoding: start[..<(comment ?? start.endIndex)], as: UTF8.self)
         }
     }
 }
@@ -170,6 +172,8 @@ struct ImportInputs {
 
     /// The text, after reporting the settings with replaced bytes or no-break spaces.
     private mutating func checked(_ input: InputText, _ file: String) -> String {
+        // Both characters that are looked for take several bytes.
+        if input.text.utf8.allSatisfy({ $0 < 0x80 }) { return input.text }
         let spaced: [Int] = zip(1..., input.settings).filter { $1.unicodeScalars.contains("\u{A0}") }.map(\.0)
         if !spaced.isEmpty {
             findings.append(

@@ -88,7 +88,9 @@ struct SyncRun {
     private func sync(on node: NodeName) throws(CommandFailure) {
         let (current, version): (ClusterConfiguration, ConfigurationVersion) = try VersionClient(session).revealed()
         var source: SyncSource = try files.source(on: node, session.host, current: current)
-        if try session.status().level ?? 0 < 5 { try reduceToLevel4(&source.configuration) }
+        let level: UInt8 = try session.status().level ?? 0
+        if level < 6 { try stopUnlessAccepted(source.configuration.reduceToLevel5(), as: "protocol-level") }
+        if level < 5 { try reduceToLevel4(&source.configuration) }
         let plan: SyncPlan
         do throws(EditError) {
             plan = try SyncPlan(source, author: node, current: current, version: version)

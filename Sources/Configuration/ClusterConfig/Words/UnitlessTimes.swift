@@ -38,7 +38,7 @@ public enum UnitlessTimes {
     }
 
     private static func problems(in text: String) -> [(text: String, remedy: String)] {
-        let words: [Substring] = text.split { $0.isWhitespace || "=;,()".contains($0) }
+        let words: [Substring] = text.utf8.split(whereSeparator: isSeparator).map { Substring($0) }
         return words.indices.dropFirst().compactMap { index in
             guard let number: Int = Int(words[index]), looksLikeSeconds(number) else { return nil }
             var name: String = String(words[index - 1])
@@ -51,6 +51,13 @@ public enum UnitlessTimes {
                 guard isOfTable || options.contains(name) else { return nil }
             }
             return ("\(name) \(number) has no unit, so it means \(number) ms", "write \(number)s or \(number)ms")
+        }
+    }
+
+    private static func isSeparator(_ byte: UInt8) -> Bool {
+        switch Unicode.Scalar(byte) {
+        case "=", ";", ",", "(", ")": true
+        default: byte <= 0x20
         }
     }
 

@@ -43,8 +43,8 @@ struct GlobalSettings {
     ])
 
     private var directives: [String: [Directive]] = [:]
-    /// The directory of `chroot`, below which HAProxy finds its log sockets.
-    private(set) var chroot: String?
+    /// The directory of `chroot`, below which HAProxy finds the sockets of servers and log targets.
+    private var chroot: String?
     /// The `errorfile` lines of each `http-errors` section.
     private(set) var errorFiles: [String: [Directive]] = [:]
     /// The lines of each `resolvers` section.
@@ -144,5 +144,13 @@ struct GlobalSettings {
 
     private func list(_ section: Section, _ kind: ImportFinding.Kind, _ reason: String, _ report: inout Report) {
         report.add(kind, lines: section.lines, element: section.header.redaction.label, reason)
+    }
+}
+
+extension GlobalSettings {
+    /// Where a socket that HAProxy connects to really is; nil if `chroot` makes no difference.
+    func outsideChroot(_ path: String) -> String? {
+        guard let root: String = chroot, root != "/", path.hasPrefix("/") else { return nil }
+        return (root.hasSuffix("/") ? String(root.dropLast()) : root) + path
     }
 }

@@ -105,7 +105,7 @@ struct ProxyConversion {
         }
         for (position, server) in draft.listener.servers.enumerated() {
             guard let track: TrackedServer = server.track,
-                let owner: Int = topology.names.firstIndex(of: track.listener), omissions[owner] != nil
+                let owner: Int = topology.positions[track.listener], omissions[owner] != nil
             else { continue }
             draft.listener.servers[position].track = nil
             draft.report.add(.missing, draft.serverOrigins[position], "the tracked server is left out", "add check")

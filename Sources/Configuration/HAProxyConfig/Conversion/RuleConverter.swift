@@ -77,7 +77,7 @@ struct RuleConverter {
         } else if rule[2] == "capture" || rule[2] == "set-log-level" {
             draft.report.add(.missing, rule, ProxyKeywords.logging)
         } else if rule[2] == "silent-drop" {
-            substitute([rule.value, "reject"] + Self.condition(of: rule), for: rule, \.tcpRequest)
+            substitute([rule.value, "reject"] + rule.condition, for: rule, \.tcpRequest)
         } else {
             keepOrDrop(rule, \.tcpRequest)
         }
@@ -89,7 +89,7 @@ struct RuleConverter {
         switch rule.value {
         case "capture", "set-log-level": draft.report.add(.missing, rule, ProxyKeywords.logging)
         case "silent-drop":
-            substitute([list == \.httpRequest ? "reject" : "deny"] + Self.condition(of: rule), for: rule, list)
+            substitute([list == \.httpRequest ? "reject" : "deny"] + rule.condition, for: rule, list)
         case "tarpit":
             let hasStatus: Bool = rule.words.contains("deny_status") || rule.words.contains("status")
             substitute(["deny"] + (hasStatus ? [] : ["deny_status", "500"]) + rule.words.dropFirst(2), for: rule, list)
@@ -104,7 +104,7 @@ struct RuleConverter {
     }
 
     private func noteResponseHeaderTest(in rule: Directive) {
-        let words: [String] = Self.condition(of: rule).flatMap { word in
+        let words: [String] = rule.condition.flatMap { word in
             (acls[word.drop { $0 == "!" }] ?? []).flatMap { (try? RuleText.words($0))?.dropFirst().prefix(1) ?? [] } + [
                 word
             ]
@@ -189,12 +189,9 @@ struct RuleConverter {
     ///
     /// A rule tells that apart from a pool that lost its servers.
     private mutating func convertPlaceholder() {
-        let topology: Topology = draft.context.topology
-        let routes: [Directive] = topology.sources[draft.index].flatMap(topology.routes)
-            .filter { $0.value == draft.proxy.name }
         guard draft.isHTTP, !draft.proxy.isFrontend, rules == ListenerRules(),
             ["server", "server-template", "stats"].allSatisfy({ draft.proxy[$0].isEmpty }),
-            !routes.isEmpty, routes.allSatisfy({ !Self.condition(of: $0).isEmpty })
+            draft.context.topology.isConditional[draft.index] == true
         else { return }
         rules.httpRequest = ["return status 503 default-errorfiles if { nbsrv eq 0 }"]
         draft.report.add(.note, draft.proxy.header, "it has no servers, so a rule gives HAProxy's answer, 503")
@@ -306,7 +303,7 @@ struct RuleConverter {
             for name in parsed.references.userLists where !lists.contains(where: { $0.name == name }) {
                 return .failure(Explanation("there is no userlist \(name)", "import all of HAProxy's files together"))
             }
-            for name in parsed.references.pools where !draft.context.topology.names.contains(name) {
+            for name in parsed.references.pools where draft.context.topology.positions[name] == nil {
                 return .failure(Explanation("there is no backend \(name)", "import all of HAProxy's files together"))
             }
             if let problem: Explanation = missingTable(in: parsed.references) { return .failure(problem) }
@@ -318,7 +315,7 @@ struct RuleConverter {
 
     private func missingTable(in references: RuleReferences) -> Explanation? {
         let topology: Topology = draft.context.topology
-        let named: [Int] = references.tables.compactMap(topology.names.firstIndex)
+        let named: [Int] = references.tables.compactMap { topology.positions[$0] }
         let lacking: Int? = (named + (references.usesOwnTable ? [draft.index] : [])).first { index in
             topology.proxies[index]["stick-table"].last.flatMap { CounterTableLine($0) } == nil
         }
@@ -329,15 +326,11 @@ struct RuleConverter {
 
     private func note(_ references: RuleReferences) {
         draft.files += references.files
-        draft.dependencies.formUnion(references.pools.compactMap(draft.context.topology.names.firstIndex))
+        draft.dependencies.formUnion(references.pools.compactMap { draft.context.topology.positions[$0] })
     }
 
     private var renaming: RuleRenaming { RuleRenaming(topology: draft.context.topology, owner: draft.index) }
 
     /// The stored form of a line.
     private func text(_ words: [String]) -> String { RuleText.line(renaming.apply(to: words)) }
-
-    private static func condition(of rule: Directive) -> ArraySlice<String> {
-        rule.words.drop { $0 != "if" && $0 != "unless" }
-    }
 }

@@ -72,7 +72,13 @@ struct ServerConverter {
 
     private func server(_ name: String, at address: String, _ directive: Directive) -> Server? {
         do throws(Explanation) {
-            return try server(name, at: address)
+            var server: Server = try server(name, at: address)
+            if let outside: String = server.path.flatMap(draft.context.globals.outsideChroot) {
+                server.path = outside
+                let reason: String = "outside of HAProxy's chroot the socket is \(outside)"
+                draft.report.add(.note, directive, reason, "let the user haven-proxy write to it")
+            }
+            return server
         } catch {
             draft.report.add(.missing, directive, error)
             return nil

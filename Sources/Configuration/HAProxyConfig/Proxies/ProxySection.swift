@@ -13,6 +13,8 @@ struct ProxySection {
     ///
     /// An enabled `listen` section without `bind` is only a backend.
     let isFrontend: Bool
+    /// The positions in `directives` of each keyword; a frontend's lines are consulted for each of its backends.
+    private let positions: [String: [Int]]
 
     var name: String { section.name }
     var header: Directive { section.header }
@@ -51,6 +53,7 @@ struct ProxySection {
         }
         self.section = section
         directives = defaults.directives(beside: own) + own
+        positions = Dictionary(grouping: directives.indices) { [directives] in directives[$0].keyword }
         defect = section.header.defect ?? defaults.defect
         mode = directives.last { $0[0] == "mode" }?.value == "http" ? .http : .tcp
         isDisabled = directives.last { $0[0] == "disabled" || $0[0] == "enabled" }?[0] == "disabled"
@@ -58,7 +61,7 @@ struct ProxySection {
     }
 
     /// The lines with a keyword.
-    subscript(keyword: String) -> [Directive] { directives.filter { $0.keyword == keyword } }
+    subscript(keyword: String) -> [Directive] { positions[keyword]?.map { directives[$0] } ?? [] }
 }
 
 /// The lines of a `defaults` section and of those that it inherits from.

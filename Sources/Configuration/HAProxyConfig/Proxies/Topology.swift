@@ -17,6 +17,10 @@ struct Topology {
     /// Why the routes of a proxy cannot be carried over.
     private(set) var obstacles: [Int: Obstacle] = [:]
     private var backends: [String: Int] = [:]
+    /// For each backend that routes name, whether all of them have a condition.
+    private(set) var isConditional: [Int: Bool] = [:]
+    /// The position of each of `names`.
+    private(set) var positions: [String: Int] = [:]
 
     init(_ proxies: [ProxySection], files: FileCache) {
         self.proxies = proxies
@@ -27,6 +31,7 @@ struct Topology {
         targets = Array(repeating: [], count: proxies.count)
         sources = targets
         assignNames()
+        positions = Dictionary(zip(names, names.indices)) { first, _ in first }
         var maps: Set<String> = []
         for index in proxies.indices where proxies[index].isFrontend {
             for route in routes(of: index) {
@@ -46,7 +51,7 @@ struct Topology {
     func backend(named name: String) -> Int? { backends[name] }
 
     /// The `use_backend` lines of a proxy, and the `default_backend` that counts.
-    func routes(of index: Int) -> [Directive] {
+    private func routes(of index: Int) -> [Directive] {
         proxies[index]["use_backend"] + proxies[index]["default_backend"].suffix(1)
     }
 
@@ -71,7 +76,10 @@ struct Topology {
     private mutating func follow(_ route: Directive, from index: Int, files: FileCache) {
         switch BackendChoice(route.value) {
         case .name(let name):
-            if let target: Int = backends[name] { return targets[index].append(target) }
+            if let target: Int = backends[name] {
+                isConditional[target] = isConditional[target] != false && !route.condition.isEmpty
+                return targets[index].append(target)
+            }
             block(index, route, "there is no backend \(name)", "import all of HAProxy's files together")
         case .map(let path, let fallback):
             let values: [String] = BackendChoice.values(ofMap: files[path] ?? "") + [fallback].compactMap(\.self)

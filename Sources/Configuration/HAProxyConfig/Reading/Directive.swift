@@ -12,9 +12,6 @@ struct SourceLine: Hashable, Comparable {
 
 /// A line that is neither empty nor a comment.
 struct Directive {
-    /// Keywords whose second word selects the setting.
-    private static let families: Set<String> = ["option", "timeout", "monitor"]
-
     let line: SourceLine
     /// Never empty.
     ///
@@ -42,13 +39,19 @@ struct Directive {
     }
 
     /// Such as `balance` or `timeout client`.
-    var keyword: String { Self.families.contains(words[0]) ? words.prefix(2).joined(separator: " ") : words[0] }
+    var keyword: String { isOfFamily && words.count > 1 ? words[0] + " " + words[1] : words[0] }
+
+    /// Whether its second word selects the setting.
+    private var isOfFamily: Bool { words[0] == "option" || words[0] == "timeout" || words[0] == "monitor" }
 
     /// The words after the keyword.
-    var arguments: [String] { Array(words.dropFirst(Self.families.contains(words[0]) ? 2 : 1)) }
+    var arguments: [String] { Array(words.dropFirst(isOfFamily ? 2 : 1)) }
 
     /// The first argument; empty if there is none.
-    var value: String { self[Self.families.contains(words[0]) ? 2 : 1] }
+    var value: String { self[isOfFamily ? 2 : 1] }
+
+    /// The words from `if` or `unless` on.
+    var condition: ArraySlice<String> { words.drop { $0 != "if" && $0 != "unless" } }
 
     /// The word at an index; empty past the end.
     subscript(index: Int) -> String { index < words.count ? words[index] : "" }

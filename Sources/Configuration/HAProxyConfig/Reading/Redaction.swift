@@ -22,31 +22,35 @@ struct Redaction {
     /// What announces a credential, beside the names that `Secret` knows.
     private static let markers: [String] = ["basic ", "bearer ", "cook", "-key", "_key"]
 
-    /// The start of the line.
-    let label: String
-    /// Whether messages must not quote words of the line.
-    private let isSensitive: Bool
+    /// Few lines get a finding, so nothing is derived in advance.
+    private let line: LineSplitter.Result
 
-    init(_ line: LineSplitter.Result) {
-        let keyword: String = line.words[0]
-        let isSetting: Bool = Self.settings.contains(keyword) || SectionKind(rawValue: keyword) != nil
+    init(_ line: LineSplitter.Result) { self.line = line }
+
+    private var keyword: String { line.words[0] }
+    private var isSetting: Bool { Self.settings.contains(keyword) || SectionKind(rawValue: keyword) != nil }
+
+    /// The start of the line.
+    var label: String {
         let limit: Int = isSetting ? line.words.count : Self.shownWords[keyword] ?? 1
         // After a broken quote, one word may hold the rest of the line.
         let count: Int = line.defect != nil ? 1 : line.hasVariables ? min(limit, 2) : limit
-        label = line.words.prefix(count).joined(separator: " ") + (count < line.words.count ? " …" : "")
+        return line.words.prefix(count).joined(separator: " ") + (count < line.words.count ? " …" : "")
+    }
+
+    /// Whether messages must not quote words of the line.
+    private var isSensitive: Bool {
+        if isSetting || ["server", "default-server", "bind"].contains(keyword) { return false }
         let text: String = line.words.dropFirst().joined(separator: " ").lowercased()
-        let isFreeText: Bool = !isSetting && !["server", "default-server", "bind"].contains(keyword)
-        isSensitive =
-            isFreeText
-            && (line.hasVariables || line.words.contains("send") || line.words.contains("httpchk")
-                || Redactor().redact(text) != text || Self.markers.contains { text.contains($0) }
-                || text.split { !$0.isLetter }.contains { Secret.isNamedInResource(String($0)) })
+        return line.hasVariables || line.words.contains("send") || line.words.contains("httpchk")
+            || Redactor().redact(text) != text || Self.markers.contains { text.contains($0) }
+            || text.split { !$0.isLetter }.contains { Secret.isNamedInResource(String($0)) }
     }
 
     /// A message of a parser, without the words that it quotes if they may be secret.
     func apply(to message: String) -> String {
-        guard isSensitive, let first: String.Index = message.firstIndex(of: "\""),
-            let last: String.Index = message.lastIndex(of: "\""), first < last
+        guard let first: String.Index = message.firstIndex(of: "\""),
+            let last: String.Index = message.lastIndex(of: "\""), first < last, isSensitive
         else { return message }
         return "\(message[...first])…\(message[last...])"
     }

@@ -1,4 +1,5 @@
 import Bytes
+import ConfigurationSchema
 import ImportReport
 import LoadBalancerModel
 
@@ -45,7 +46,8 @@ struct SectionReader {
     private mutating func read(_ file: HAProxyFile, index: Int) {
         isInSection = false
         environment[".FILE"] = file.name
-        for (offset, bytes) in TextLines.split(file.text).enumerated() where !isRefused {
+        for (offset, bytes) in TextLines.split(file.text).enumerated() {
+            if isRefused { break }
             environment[".LINE"] = "\(offset + 1)"
             let split: LineSplitter.Result = LineSplitter.split(bytes, environment: environment)
             if split.words.isEmpty {
@@ -102,7 +104,8 @@ struct SectionReader {
 
     private mutating func open(_ section: Section) {
         if sections.count == ImportLimits.sections {
-            return refuse(section.header, "there are more than \(ImportLimits.sections) sections")
+            let capacity: String = "a cluster has at most \(ConfigurationLimits.listeners) listeners and pools"
+            return refuse(section.header, "\(capacity), and there are more than \(ImportLimits.sections) sections")
         }
         sections.append(section)
         isInSection = true

@@ -99,7 +99,10 @@ public struct ClusterConfiguration: Hashable, Codable, Sendable {
     }
 
     /// The listener of that name.
-    public func listener(named name: String) -> Listener? { listeners.first { $0.name == name } }
+    public func listener(named name: String) -> Listener? {
+        // By index, because a closure would get a copy of each listener.
+        listeners.indices.first { listeners[$0].name == name }.map { listeners[$0] }
+    }
 }
 
 /// A machine with an agent.

@@ -76,8 +76,8 @@ extension LogTarget {
         let remedy: String = "use /dev/log, HOST[:PORT] for UDP, journal or file@PATH"
         switch address {
         case "journal", "journald": return .journal
-        case "stdout", "fd@1": return .standardOutput
-        case "stderr", "fd@2": return .standardError
+        case "stdout", "fd@1", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1": return .standardOutput
+        case "stderr", "fd@2", "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2": return .standardError
         case "global": throw WordProblem("log", "there are no global log targets", remedy: remedy)
         case _ where address.hasPrefix("/"): return .socket(path: address)
         default: break

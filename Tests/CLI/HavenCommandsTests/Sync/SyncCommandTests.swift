@@ -253,4 +253,18 @@ struct SyncCommandTests {
         site.level = 5
         #expect(site.sync().code == 0 && level() == 5)
     }
+
+    @Test
+    func `Below protocol level 6, set-src is a loss, and cannot be left out where a rule tests the address`() {
+        func rules() -> [String]? { site.configuration.listener(named: "api")?[.httpRequest] }
+        site.level = 5
+        site.deploy(SyncedSite.template + " http-request set-src hdr(x-client)\n")
+        #expect(site.sync().errors.contains("--accept-loss protocol-level"))
+        #expect(site.sync(1, "--accept-losses h.cfg").code == 0 && rules() == [])
+        site.level = 6
+        #expect(site.sync().code == 0 && rules() == ["set-src hdr(x-client)"])
+        var guarded = site.configuration
+        guarded.listeners[0][.httpRequest].append("deny if { src 10.0.0.1 }")
+        #expect(guarded.reduceToLevel5() == [] && guarded.listeners.contains { $0.level(atLeast: 5) == 6 })
+    }
 }
