@@ -93,6 +93,8 @@ struct ScriptTests {
         ("pidof keepalived | xargs kill", "loss"), ("systemctl restart keepalived", "loss"),
         ("#!/usr/bin/python3\nos.system('systemctl stop keepalived')", "loss"),
         ("# killall keepalived\necho stop keepalived\npkill nginx 2>/var/log/keepalived.log", "weight"),
+        ("FILE=/run/keepalived.pid\npid=$(cat $FILE)\nkill -9 \"${pid}\"", "loss"),
+        ("LOG=/var/log/keepalived\nsystemctl restart nginx >> $LOG", "weight"),
         ("killall -0 keepalived\nsystemctl stop nginx >>/etc/keepalived/log", "weight"),
     ])
     func `A script that stops keepalived becomes a veto, or is a loss`(script: String, expected: String) throws {
@@ -104,5 +106,19 @@ struct ScriptTests {
         let check = try #require(result.checks.first)
         #expect((result.listed(.missing).isEmpty ? check.failOn?.rawValue ?? "weight" : "loss") == expected)
         #expect((check.weight == nil) == (check.failOn != nil))
+    }
+
+    @Test(arguments: ["/usr/local/bin/alive", "/usr/bin/alive 3306", "/bin/bash /opt/alive", "/opt/shell-alive"])
+    func `A script that kills keepalived is found under any path`(command: String) throws {
+        func imported(_ script: String) throws -> NodeCheck? {
+            try ImportedVirtualIPs(
+                files: [KeepalivedFile(name: "f", text: file(command, "weight 5"), node: "n1")],
+                scripts: { path, _, _ in path.hasSuffix("alive") ? [KeepalivedFile(name: path, text: script)] : [] }
+            ).checks.first
+        }
+        let script = "#!/bin/bash\nss -Hltn | grep -q . && exit 0\nkill \"$(cat /run/keepalived.pid)\"\n"
+        let check = try #require(try imported(script))
+        #expect(check.failOn == .keepalivedStop && check.weight == nil)
+        #expect(try imported("\u{7F}ELF\0\n" + script)?.weight == 500)
     }
 }

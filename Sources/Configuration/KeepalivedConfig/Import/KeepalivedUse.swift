@@ -32,7 +32,7 @@ enum KeepalivedUse {
         if stops {
             self = .stops(setsExitCode: commands.contains { $0.first == "exit" && $0.count > 1 && $0[1] != "0" })
         } else {
-            self = (file + traced).contains(where: Self.controlsKeepalived) ? .controls : .unrelated
+            self = Self.controlsKeepalived(file + traced) ? .controls : .unrelated
         }
     }
 
@@ -43,10 +43,26 @@ enum KeepalivedUse {
         }.filter { !printers.contains($0.first ?? "") }
     }
 
-    private static func controlsKeepalived(_ line: Substring) -> Bool {
-        let words: [Substring] = commands(line).joined().flatMap { $0.split(whereSeparator: "\"'`()[],".contains) }
-        let names: Set<Substring> = Set(words.compactMap { $0.split(separator: "/").last })
-        return !names.isDisjoint(with: ["keepalived", "keepalived.service", "keepalived.pid"])
-            && !names.isDisjoint(with: verbs) && !names.contains("-0")
+    /// A variable that was set from keepalived's name or PID file stands for it.
+    private static func controlsKeepalived(_ lines: [Substring]) -> Bool {
+        func names(_ words: some Sequence<Substring>) -> [Substring] {
+            words.flatMap { $0.split(whereSeparator: "\"'`()[],=${}".contains) }.compactMap {
+                $0.split(separator: "/").last
+            }
+        }
+        var variables: Set<Substring> = []
+        for simple in lines.map(commands) {
+            let all: Set<Substring> = Set(names(simple.joined()))
+            let isNamed: Bool = !all.isDisjoint(with: ["keepalived", "keepalived.service", "keepalived.pid"])
+            let operands: [Substring] = simple.flatMap { words in
+                names(words.prefix { !$0.contains(">") }).drop { !verbs.contains($0) }
+            }
+            if isNamed && !all.isDisjoint(with: verbs) || !variables.isDisjoint(with: operands), !all.contains("-0") {
+                return true
+            }
+            guard isNamed || !all.isDisjoint(with: variables) else { continue }
+            variables.formUnion(simple.joined().filter { $0.contains("=") }.map { $0.prefix { $0 != "=" } })
+        }
+        return false
     }
 }

@@ -53,6 +53,10 @@ struct MailSettings {
         if senders.contains(where: { $0.options != first.options }) {
             report.add(.warning, origin, element, "other nodes have another server or sender; all now use these")
         }
+        if first.isEnabled, first.options[MailAlert.senderKey] == nil || first.options[MailAlert.heloKey] == nil {
+            let reason: String = "from and helo default to the node's name, where keepalived used the host's full name"
+            report.add(.note, origin, element, reason, "check with haven alert test that the relay accepts that")
+        }
         let state: String = first.isEnabled ? "" : ", which is disabled because no instance has smtp_alert"
         report.add(.note, origin, element, "they are now the alert \(alert.name)\(state)")
         return alert

@@ -173,7 +173,7 @@ struct ScriptBuilder {
                     remedy
                 )
             } else {
-                if replacesHAProxy, command.content == nil {
+                if replacesHAProxy, command.siteContent == nil {
                     report.add(
                         .warning,
                         line.origin,

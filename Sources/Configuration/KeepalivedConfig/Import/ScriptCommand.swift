@@ -22,12 +22,21 @@ struct ScriptCommand {
     ]
     /// These test a port or socket, which Haven's proxy serves too.
     private static let clients: Set<Substring> = ["curl", "wget", "nc", "ncat", "socat", "ping", "tcp"]
+    /// These run the script that their first absolute argument names.
+    private static let launchers: [String] = [
+        "sh", "bash", "dash", "python", "perl", "ruby", "php", "env", "timeout", "sudo", "nice",
+    ]
 
     let words: [String]
     /// The argument that names the script.
     let path: String?
     /// The script's text, if it could be read.
     let content: String?
+
+    /// The text of a script that is the site's own by its name; a packaged tool may mention HAProxy in passing.
+    var siteContent: String? {
+        path.map { $0.hasSuffix(".sh") || $0 == words[0] && $0.hasPrefix("/etc/") } == true ? content : nil
+    }
 
     init?(_ line: Statement, main: String, read: KeepalivedIncludes, report: inout Report) {
         let text: String = line.arguments.first ?? ""
@@ -49,11 +58,16 @@ struct ScriptCommand {
             return nil
         }
         self.words = words
-        // Other paths are likely to be binaries.
-        path = words.first {
-            $0.hasPrefix("/") && ($0.hasSuffix(".sh") || $0 == words[0] && $0.hasPrefix("/etc/"))
-        }
-        content = path.flatMap { read($0, line.origin.file, main).first?.text }
+        let program: Substring =
+            words[0].split(separator: "/").last?.prefix { $0.isLetter || $0 == "-" || $0 == "_" } ?? ""
+        let isLauncher: Bool = Self.launchers.contains(String(program)) && !words[0].hasSuffix(".sh")
+        let candidates: [String] =
+            words.filter { $0.hasPrefix("/") && $0.hasSuffix(".sh") && !$0.contains(" ") }
+            + words.dropFirst(isLauncher ? 1 : 0).prefix(isLauncher ? words.count : 1).filter { $0.hasPrefix("/") }
+        let script: (path: String, text: String)? = candidates.compactMap { path in
+            read(path, line.origin.file, main).first.flatMap { $0.text.utf8.contains(0) ? nil : (path, $0.text) }
+        }.first
+        (path, content) = (script?.path, script?.text)
     }
 
     /// Judges by the command line and the script's text, or by names if the text is not available.
@@ -61,7 +75,7 @@ struct ScriptCommand {
         let line: [Substring] = Self.terms(words.joined(separator: " "))
         let program: Substring = words[0].split(separator: "/").last ?? ""
         if Self.concernsProcess(line) { return Self.processTools.contains(program) ? .only : .partly }
-        if let content {
+        if let content: String = siteContent {
             let code: [Substring] = content.split(whereSeparator: \.isNewline).map { $0.prefix { $0 != "#" } }
             return Self.concernsProcess(line + Self.terms(code.joined(separator: " "))) ? .partly : .unrelated
         }
