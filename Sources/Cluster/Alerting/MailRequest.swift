@@ -11,6 +11,17 @@ public struct MailRequest: Sendable {
     /// The header and the body, for its standard input.
     public let message: String
 
+    /// The arguments with which `curl` lists its protocols.
+    public static let versionArguments: [String] = ["-q", "--version"]
+
+    /// Why `curl` cannot send mail, from its output for `versionArguments`; that is nil if it did not run.
+    public static func fault(ofCurl version: String?) -> String? {
+        guard let version else { return "mail alerts need curl; install it" }
+        let protocols: Substring? = version.split(separator: "\n").first { $0.hasPrefix("Protocols:") }
+        if protocols?.split(separator: " ").contains("smtp") == true { return nil }
+        return "mail alerts need a curl with SMTP; replace curl-minimal and libcurl-minimal with the full packages"
+    }
+
     /// Describes the mail; nil if the route has no recipient.
     ///
     /// `date` has the format of RFC 5322.

@@ -110,6 +110,24 @@ final class AlertCourier {
         runs[number]?.floodLimit = Self.floodLimit
     }
 
+    /// Finds out whether `curl` can send mail; `completion` gets the reason why not, and is called as for `deliver`.
+    func checkMail(of route: AlertRoute, completion: @escaping (String?) -> Void) {
+        guard var invocation: Invocation = try? curl(MailRequest.versionArguments, reading: "") else {
+            loop.schedule(at: Clock.monotonic()) { completion(MailRequest.fault(ofCurl: nil)) }
+            return
+        }
+        invocation.identity = geteuid() == 0 ? Self.account(route.meta.user)?.identity : nil
+        (invocation.directory, invocation.output) = ("/", .capture(limit: Self.keptOutput))
+        lastRun += 1
+        let number: UInt64 = lastRun
+        runs[number] = ProgramRun.start(invocation, on: loop, deadline: Clock.monotonic() + route.timeout) {
+            [self] end in
+            runs[number] = nil
+            guard case .ended(_, let output, _) = end else { return completion("curl --version did not run") }
+            completion(MailRequest.fault(ofCurl: output.text))
+        }
+    }
+
     /// Kills what still runs, because no timeout would after the agent's exit.
     func cancelAll() { for run in runs.values { run.cancel() } }
 

@@ -6,11 +6,14 @@ import Synchronization
 /// The state of this node's deliveries, readable from any thread.
 final class AlertStatistics: Sendable {
     private let shared: Mutex<(recipients: [AlertRecipientView], warnings: [String])> = Mutex(([], []))
+    private let mailFault: Mutex<String?> = Mutex(nil)
 
     /// The counters of each enabled recipient.
     var recipients: [AlertRecipientView] { shared.withLock { $0.recipients } }
-    /// One line for `haven status` about each recipient whose last delivery failed.
-    var warnings: [String] { shared.withLock { $0.warnings } }
+    /// One line for `haven status` about each recipient whose last delivery failed, and one if no mail can be sent.
+    var warnings: [String] { shared.withLock { $0.warnings } + [mailFault.withLock { $0 }].compactMap(\.self) }
+
+    func publish(mailFault fault: String?) { mailFault.withLock { $0 = fault } }
 
     func publish(_ lanes: [AlertLane]) {
         let recipients: [AlertRecipientView] = lanes.map { lane in

@@ -48,6 +48,8 @@ final class AlertWorker {
     private static let replayWait: Duration = .seconds(5)
     /// The most events that wait for that.
     private static let mostHeld: Int = 1024
+    /// Between two checks of a `curl` that cannot send mail.
+    private static let mailRecheck: Duration = .seconds(30)
 
     private let context: Context
     private var startup: Startup?
@@ -56,6 +58,7 @@ final class AlertWorker {
     private var core: AlertCore
     private var configuration: ClusterConfiguration = ClusterConfiguration(name: "", nodes: [])
     private var timer: EventLoop.Token?
+    private var isCheckingMail: Bool = false
 
     init(_ context: Context, node: NodeCore?, loop: EventLoop) {
         self.context = context
@@ -89,8 +92,10 @@ final class AlertWorker {
 
     private func configure(_ next: ClusterConfiguration, since: Instant) {
         let (ended, isFirst): (Startup?, Bool) = (exchange(&startup, with: nil), configuration.alerts == nil)
+        let alerts: [Alert]? = configuration.alerts
         configuration = next
         feed(.configuration(next, since: ended?.time ?? since))
+        if next.alerts != alerts, !isCheckingMail { checkMail() }
         guard isFirst, next.alerts != nil else { return }
         let held: [TimelineArrival] = (ended?.held ?? []).map { arrival, time in
             TimelineArrival(
@@ -103,6 +108,18 @@ final class AlertWorker {
         feed(.history(context.timeline.recent().events.filter { !ids.contains($0.id) }))
         feed(.events(held))
         feed(.problems(context.timeline.openProblems))
+    }
+
+    /// Otherwise the first failover would show that no mail can be sent.
+    private func checkMail() {
+        let route: AlertRoute? = core.lanes.map(\.route).first { $0.path == MailAlert.path }
+        isCheckingMail = route != nil
+        guard let route else { return context.statistics.publish(mailFault: nil) }
+        courier.checkMail(of: route) { [self] fault in
+            context.statistics.publish(mailFault: fault)
+            isCheckingMail = fault != nil
+            if isCheckingMail { loop.schedule(at: Clock.monotonic() + Self.mailRecheck) { [self] in checkMail() } }
+        }
     }
 
     private func hold(_ arrivals: [TimelineArrival]) {
