@@ -526,7 +526,7 @@ targets += group(
         shell(
             "HavenCommands",
             [
-                "AdminAPI", "AdminIO", "Balancing", "BuildVersion", "ByteRegex", "Bytes", "CLinux", "CTLS",
+                "AdminAPI", "AdminIO", "Alerting", "Balancing", "BuildVersion", "ByteRegex", "Bytes", "CLinux", "CTLS",
                 "Certificates",
                 "ClusterConfig", "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Consensus", "Cryptography",
                 "FenceRunner",
@@ -539,7 +539,7 @@ targets += group(
         tests(
             "HavenCommandsTests",
             [
-                "AdminAPI", "AdminIO", "CLinux", "ClusterConfig", "ClusterModel", "ConfigurationSchema",
+                "AdminAPI", "AdminIO", "Alerting", "CLinux", "ClusterConfig", "ClusterModel", "ConfigurationSchema",
                 "HavenCommands", "ImportReport", "Lab",
                 "LinuxIO", "LoadBalancerModel", "Placement", "Primitives", "Processes", "ReplicatedState",
                 "RequestCore", "RuleLanguage", "TestSupport", "Timeline", argumentParser,

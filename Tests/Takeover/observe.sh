@@ -30,7 +30,7 @@ programs() {
 echo "$1"
 for unit in havend corosync pacemaker keepalived haproxy; do
   systemctl -q is-enabled $unit 2>/dev/null && echo $unit:enabled
-  [ $unit != haproxy ] && systemctl -q is-active $unit && echo $unit:active
+  [ $unit != haproxy ] && [ "$(systemctl show --value -p MainPID $unit)" != 0 ] && echo $unit:active
 done
 ss -Hltnp src "$2" | grep -oE 'haproxy|haven-proxy' | sort -u
 END

@@ -37,6 +37,11 @@ struct TakeoverCommand: AgentCommand {
     @Option(help: "The cluster name (default: Pacemaker's, or haven).")
     var name: String?
 
+    @Option(
+        help: ArgumentHelp("Run an action of keepalived's unit on this node, as systemd does.", valueName: "action")
+    )
+    var keepalived: KeepalivedStandIn.Action?
+
     /// The command runs itself with this flag on each node.
     @Flag(help: .private)
     var nodeRequest: Bool = false
@@ -48,6 +53,9 @@ struct TakeoverCommand: AgentCommand {
     var rsh: [String] = []
 
     func validate() throws {
+        if keepalived != nil, undo || check || name != nil || !nodes.isEmpty {
+            throw ValidationError("--keepalived applies to this node, and takes only --accept-losses")
+        }
         if undo, name != nil || !nodes.isEmpty {
             throw ValidationError("--undo applies to the whole recorded takeover; leave out --name and the nodes")
         }
@@ -56,6 +64,7 @@ struct TakeoverCommand: AgentCommand {
     func run(_ session: Session) throws(CommandFailure) {
         do {
             if nodeRequest { return try NodeHandler.serve(session) }
+            if let keepalived { return try KeepalivedStandIn.run(keepalived, acceptsLosses: acceptLosses, session) }
             let flags: [Obstacle.Kind: Bool] = [.loss: acceptLosses, .failure: acceptFailures, .move: acceptMoves]
             let runner: TakeoverRunner = TakeoverRunner(
                 session: session,
@@ -69,6 +78,8 @@ struct TakeoverCommand: AgentCommand {
         }
     }
 }
+
+extension KeepalivedStandIn.Action: ExpressibleByArgument {}
 
 extension CommandFailure {
     /// The error itself, or a failure with its description.

@@ -26,9 +26,10 @@ struct ScriptRun {
         }
     }
 
-    func run(_ session: Session) throws(CommandFailure) {
-        (command as? any TimeArguments)?.warnOfUnitlessTimes(session)
-        if let file: String = settings.file { return try stage(in: file, session) }
+    func run(_ given: Session) throws(CommandFailure) {
+        (command as? any TimeArguments)?.warnOfUnitlessTimes(given)
+        if let file: String = settings.file { return try stage(in: file, given) }
+        let session: Session = command is SyncCommand || command is TakeoverCommand ? given : SyncedEdits.warning(given)
         guard let limit: Duration = settings.wait else { return try runRepeatably(session) }
         let wait: SettlementWait = try SettlementWait(limit: limit, command: command, session)
         try runRepeatably(wait.recording)

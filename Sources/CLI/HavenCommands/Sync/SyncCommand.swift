@@ -32,6 +32,9 @@ struct SyncCommand: AgentCommand {
     @Flag(help: "Proceed even if the files look incomplete, lack a certificate, or are older than another node's.")
     var force: Bool = false
 
+    @Flag(help: "Change nothing if the files and their variables are those of this node's last sync.")
+    var ifChanged: Bool = false
+
     @OptionGroup var options: ActionOptions
 
     @Argument(

@@ -13,6 +13,7 @@ struct SyncFiles {
     let imported: CombinedImport
     /// The directories without a `*.cfg` file, and the files without a byte.
     let empty: [String]
+    private let environment: [String: String]
 
     init(_ paths: [String], host: HostAccess) throws(CommandFailure) {
         let inputs: ImportInputs = try ImportInputs(paths, host: host)
@@ -20,7 +21,7 @@ struct SyncFiles {
             throw CommandFailure(.usage, "\(other): not a haproxy.cfg; convert it with haven import")
         }
         imported = try CombinedImport(inputs, files: ReferencedFiles(host: host, root: nil))
-        empty = inputs.empty
+        (empty, environment) = (inputs.empty, host.environment)
     }
 
     /// The findings, without those that ask for the inputs of a whole import.
@@ -58,8 +59,24 @@ struct SyncFiles {
 
     /// Changes whenever one of the files does, including maps and error pages.
     func digest() throws(CommandFailure) -> String {
-        let texts: [String] =
-            imported.inputs.haproxy.map(\.text) + (imported.configuration.ruleFiles ?? []).map(\.content)
+        try Self.digest(imported.inputs.haproxy.map(\.text) + (imported.configuration.ruleFiles ?? []).map(\.content))
+    }
+
+    /// Changes with the value of an environment variable that the files use.
+    func variablesDigest() throws(CommandFailure) -> String {
+        let words: Set<ArraySlice<UInt8>> = Set(
+            imported.inputs.haproxy.flatMap { file in
+                Array(file.text.utf8).split {
+                    $0 != 0x5F && !(0x30...0x39).contains($0) && !(0x61...0x7A).contains($0 | 0x20)
+                }
+            }
+        )
+        return try Self.digest(
+            environment.filter { words.contains(ArraySlice($0.key.utf8)) }.map { "\($0)=\($1)" }.sorted()
+        )
+    }
+
+    private static func digest(_ texts: [String]) throws(CommandFailure) -> String {
         do {
             return Hex.encode(try SHA256.digest(texts.joined(separator: "\0").utf8))
         } catch {

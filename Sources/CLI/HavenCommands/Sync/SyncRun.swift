@@ -25,6 +25,10 @@ struct SyncRun {
         do throws(CommandFailure) {
             node = try reachCluster()
         } catch {
+            if error.code == .unreachable, try isSkipped, let own: NodeName = try? session.status().localNode {
+                try checkCertificates(on: own)
+                return session.print("nothing changes")
+            }
             guard command.check, error.code == .unreachable else { throw error }
             if files.imported.inputs.haproxyNodes.count < 2 { try checkCertificates(on: "") }
             session.printError("warning: the files were not compared with the cluster: \(error.message)")
@@ -38,6 +42,14 @@ struct SyncRun {
             } catch {
                 guard error.cause == .staleVersion, attempt < Self.mostAttempts else { throw error }
             }
+        }
+    }
+
+    /// Whether `--if-changed` applies.
+    private var isSkipped: Bool {
+        get throws(CommandFailure) {
+            guard command.ifChanged, let last: SyncReceipt = SyncReceipt.read(session) else { return false }
+            return try last == SyncReceipt(files, serial: last.serial)
         }
     }
 
@@ -102,13 +114,21 @@ struct SyncRun {
             try stopUnlessAccepted([loss], as: "older-files")
             return session.print("nothing changes")
         }
+        if try isSkipped, current.sync != nil {
+            for difference in ConfigurationDifference.between(current, plan.configuration) {
+                session.printError("warning: not applied, because the files have not changed: \(difference)")
+            }
+            session.print("nothing changes")
+            if !command.check { try verifyListeners(current.sync?.listeners ?? []) }
+            return
+        }
         try check(plan, from: source, current, version, on: node)
         if !command.check {
             if plan.configuration != current {
                 let edit: AdminRequest = .edit(.replaceAll(plan.configuration), expected: version)
                 for note in try session.perform(edit) { session.printError("note: \(note)") }
             }
-            SyncReceipt(digest: digest, serial: plan.configuration.sync?.serial ?? 0, empty: files.empty).write(session)
+            try SyncReceipt(files, serial: plan.configuration.sync?.serial ?? 0).write(session)
         }
         report(plan, current)
         if !command.check { try verifyListeners(plan.configuration.sync?.listeners ?? []) }

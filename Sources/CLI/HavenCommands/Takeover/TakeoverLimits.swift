@@ -17,6 +17,12 @@ enum TakeoverLimits {
     static let drain: Duration = .seconds(30)
     /// How long a client that Haven's proxy accepted last may take to send its request.
     static let firstRequest: Duration = .seconds(5)
+    /// How long a stop of keepalived's unit waits for the addresses to move.
+    static let vacating: Duration = .seconds(60)
+    /// The whole dialogue with a mail relay.
+    static let relay: Duration = .seconds(10)
+    /// Between two attempts of a change that waits for a quorum.
+    static let retry: Duration = .seconds(1)
     /// Between two tests of a condition.
     static let pollInterval: Duration = .milliseconds(200)
     /// Bytes of a program's output, a file or a node's reply.
@@ -30,12 +36,16 @@ enum TakeoverLimits {
 /// Bounded waits for a condition.
 enum Polling {
     /// Calls `pending` until it returns nothing or the time is over, and returns its last result.
-    static func remainder(after limit: Duration, _ pending: () throws -> [String]) rethrows -> [String] {
+    static func remainder(
+        after limit: Duration,
+        every interval: Duration = TakeoverLimits.pollInterval,
+        _ pending: () throws -> [String]
+    ) rethrows -> [String] {
         let deadline: Instant = Clock.monotonic() + limit
         while true {
             let left: [String] = try pending()
             if left.isEmpty || Clock.monotonic() >= deadline { return left }
-            Pause.until(Clock.monotonic() + TakeoverLimits.pollInterval)
+            Pause.until(Clock.monotonic() + interval)
         }
     }
 

@@ -121,7 +121,7 @@ struct TakeoverPlanTests {
         )
         invocation.environment = ["UNIT": "new"]
         let result = try ChildProcess.run(invocation, timeout: .seconds(60))
-        #expect(result.output.text == "sync|a b.cfg|conf.d|it's\n$x|new||")
+        #expect(result.output.text == "sync|--if-changed|a b.cfg|conf.d|it's\n$x|new||")
         #expect(result.exit == .exited(code: 3))
     }
 }

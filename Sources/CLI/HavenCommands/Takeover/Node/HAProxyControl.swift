@@ -26,6 +26,7 @@ struct HAProxyControl {
     }
 
     static func start(_ service: SystemService) throws {
+        if try service.hasExited { try service.start() }
         try service.allowRestart()
         if try isListening { return }
         func pending() throws -> [String] { try isListening ? [] : ["HAProxy does not listen; check \(service.unit)"] }
@@ -35,7 +36,7 @@ struct HAProxyControl {
         {
             return
         }
-        try service.control("restart")
+        try service.controlAlone("restart")
         try Polling.wait(TakeoverLimits.reaction, pending)
     }
 

@@ -35,7 +35,7 @@ enum KeepalivedControl {
         try service.control("disable")
         guard try isRunning else { return }
         // The daemons that its scripts have started are in its control group.
-        try service.forbidRestart(adding: "KillMode=process\nExecStop=\nExecStopPost=\n")
+        try service.forbidRestart(adding: SystemService.inertStop + "SuccessExitStatus=SIGKILL\n")
         let processes: [RunningProcess] = try processes(of: service)
         // Otherwise the VRRP process could notice the death of its parent, and stop in order.
         for process in processes { Glibc.kill(process.id, SIGSTOP) }
@@ -43,10 +43,6 @@ enum KeepalivedControl {
         try Polling.wait(TakeoverLimits.reaction) {
             try isRunning || processes.contains { $0.link("exe") != nil } ? ["keepalived still runs after SIGKILL"] : []
         }
-        try service.control("stop")
-        // This fails if systemd has unloaded the unit already.
-        try? service.control("reset-failed")
-        try service.allowRestart()
     }
 
     /// Its children go by their program file, because `process_names` renames them; the main process is the last.

@@ -32,6 +32,7 @@ enum NodeHandler {
             return try RunningProcess.sockets(of: "haven-proxy").count {
                 numbers.contains($0.local.port) && !ParkedBinds.contains($0.local)
             }
+        case .formerFiles(let base, let node): return try FormerFiles(on: node, base: base, session.host)
         case .change(let change):
             // The change of an interrupted takeover may still be running.
             let lock: Int32 = try Descriptor.open(lockPath, O_RDWR | O_CREAT, mode: 0o600).release()
@@ -53,6 +54,7 @@ enum NodeHandler {
             try PortPin.clear(ports)
             try TakeoverMarks(.standard).setSharingPorts(false)
         case .prepareSync(let script, let serial): try RetiredUnit.prepare(script, serial: serial, session)
+        case .prepareKeepalived(let record): try record.write(KeepalivedRecord.path, session)
         case .retire(let services): for service in services { try RetiredUnit(service).retire() }
         case .restore(let services): for service in services { try RetiredUnit(service).restore() }
         case .recordNotified(let records):
@@ -69,7 +71,12 @@ enum NodeHandler {
             try KeepalivedControl.startOnHolder(SystemService(unit: unit), of: addresses)
         case .removeFromLoopback(let addresses): try KeepalivedControl.removeFromLoopback(addresses)
         case .start(let unit): try SystemService(unit: unit).start()
-        case .stop(let unit): try SystemService(unit: unit).control("stop")
+        case .stop(let units): for unit in units { try SystemService(unit: unit).controlAlone("stop") }
+        case .stopIfExited(let unit): try SystemService(unit: unit).stopIfExited()
+        case .startOthers(let units, let ifEnabled):
+            for service in units.map(SystemService.init) where try service.property("LoadState") == "loaded" {
+                if try !ifEnabled || service.property("UnitFileState") == "enabled" { try service.control("start") }
+            }
         case .setEnabled(let isEnabled, let units):
             for unit in units { try SystemService(unit: unit).control(isEnabled ? "enable" : "disable") }
         case .disableHaven:

@@ -16,6 +16,8 @@ enum NodeRequest: Codable {
     case haproxyState(sockets: [String])
     /// Answered by the number of client connections that Haven's proxy has.
     case proxyConnections([SharedPort])
+    /// Answered by `FormerFiles`.
+    case formerFiles(base: ClusterConfiguration, node: NodeName)
     /// Answered by `true`.
     case change(NodeChange)
 
@@ -38,7 +40,8 @@ enum NodeChange: Codable {
     case startHAProxy(unit: String)
     case sendToHAProxy([String], sockets: [String])
     /// `serial` is that of the cluster's `SyncRecord`.
-    case prepareSync(SyncScript, serial: UInt64)
+    case prepareSync(StoredUnit<SyncScript>, serial: UInt64)
+    case prepareKeepalived(StoredUnit<KeepalivedRecord>)
     case retire([FormerService])
     case restore([FormerService])
     /// Records by script for which state keepalived has run its notify commands.
@@ -48,7 +51,12 @@ enum NodeChange: Codable {
     case startKeepalivedOnHolder(unit: String, Set<IPAddress>)
     case removeFromLoopback(Set<IPAddress>)
     case start(unit: String)
-    case stop(unit: String)
+    /// The units that require them keep running.
+    case stop(units: [String])
+    /// Ends a stand-in in which the undo has started no program.
+    case stopIfExited(unit: String)
+    /// Starts those that exist; with `ifEnabled`, only those that start at boot.
+    case startOthers(units: [String], ifEnabled: Bool)
     case setEnabled(Bool, units: [String])
     /// Disables the agent at boot, and waits until it has stopped.
     case disableHaven

@@ -39,6 +39,7 @@ final class NodeSurveyor {
             case .haproxy: try readHAProxy(process)
             }
         }
+        survey.renewals = CertbotRenewal.all(on: host)
         for name in Self.corosyncClients where try !RunningProcess.all(named: name).isEmpty {
             survey.faults.append("\(name) runs and needs Corosync, which a takeover stops; migrate with haven import")
         }
@@ -60,10 +61,44 @@ final class NodeSurveyor {
         }
         guard try service.property("LoadState") == "loaded" else { return nil }
         let isEnabled: Bool = try service.property("UnitFileState") == "enabled"
+        let unit: UnitSurvey = try readUnit(service, of: program)
+        survey.units[service.unit] = unit
         survey.services.append(
-            FormerService(program: program, unit: service.unit, wasRunning: main != nil, wasEnabled: isEnabled)
+            FormerService(
+                program: program,
+                unit: service.unit,
+                wasRunning: main != nil,
+                wasEnabled: isEnabled,
+                dependents: unit.dependents
+            )
         )
         return main
+    }
+
+    private func readUnit(_ service: SystemService, of program: FormerProgram) throws -> UnitSurvey {
+        func active(_ units: [String]) throws -> [String] {
+            try units.filter { try SystemService(unit: $0).property("ActiveState") == "active" }
+        }
+        let helpers: [String] = program == .corosync ? UnitSurvey.corosyncHelpers : []
+        let dependents: [String] = try service.units("RequiredBy", "RequisiteOf", "BoundBy", "ConsistsOf") + helpers
+        return UnitSurvey(
+            commands: try service.commands(of: program),
+            needed: try service.units("Requires", "Wants", "BindsTo"),
+            dependents: try active(Set(dependents).sorted()),
+            bound: try active(service.units("BoundBy"))
+        )
+    }
+
+    /// keepalived's default for the sender's domain and the greeting of its mail.
+    private static func fullName(of hostName: String) -> String? {
+        var (hints, list): (addrinfo, UnsafeMutablePointer<addrinfo>?) = (addrinfo(), nil)
+        hints.ai_flags = AI_CANONNAME
+        var name: String = hostName
+        if getaddrinfo(hostName, nil, &hints, &list) == 0 {
+            name = list?.pointee.ai_canonname.map { String(cString: $0) } ?? hostName
+            freeaddrinfo(list)
+        }
+        return name.contains(".") && MailAlert.isHostName(name) ? name : nil
     }
 
     private func readKeepalived(_ process: RunningProcess) throws {
@@ -75,6 +110,9 @@ final class NodeSurveyor {
             ?? String(hostName.prefix { $0 != "." && !$0.isNewline })
         (survey.keepalivedInput, survey.keepalivedID) = (path, id)
         let result: CombinedImport = try recordImport(of: ["local@\(id)=\(path)"], environment: [:])
+        if result.configuration.alerts != nil {
+            survey.fullName = Self.fullName(of: String(hostName.prefix { !$0.isNewline }))
+        }
         let source: IPAddress? = result.peers.first?.address
         for entry in try InterfaceAddress.all(scope: "global")
         where !entry.isOnLoopback && !result.vrrpAddresses.contains(entry.address) {
@@ -98,18 +136,13 @@ final class NodeSurveyor {
 
     /// Imports files, and keeps everything that the import reads.
     private func recordImport(of arguments: [String], environment: [String: String]) throws -> CombinedImport {
-        var recorder: HostAccess = host
-        recorder.environment = environment
-        recorder.read = { [self] path throws(CommandFailure) in
-            let bytes: [UInt8] = try host.read(path)
-            survey.files[path] = bytes
-            return bytes
-        }
-        recorder.entries = { [self] path in
-            survey.directories[path] = host.entries(path)
-            return survey.directories[path]
-        }
-        let inputs: ImportInputs = try ImportInputs(arguments, host: recorder)
-        return try CombinedImport(inputs, files: ReferencedFiles(host: recorder, root: nil))
+        var source: HostAccess = host
+        source.environment = environment
+        let recorder: FileRecorder = FileRecorder(source)
+        let inputs: ImportInputs = try ImportInputs(arguments, host: recorder.host)
+        let result: CombinedImport = try CombinedImport(inputs, files: ReferencedFiles(host: recorder.host, root: nil))
+        survey.files.merge(recorder.files) { $1 }
+        survey.directories.merge(recorder.directories) { $1 }
+        return result
     }
 }

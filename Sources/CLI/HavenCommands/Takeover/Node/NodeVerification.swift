@@ -1,3 +1,4 @@
+import Alerting
 import CLinux
 import ClusterModel
 import FenceRunner
@@ -14,6 +15,8 @@ struct NodeVerification: Codable {
     private(set) var faults: [String] = []
     /// What would fail at a later failover or fence.
     private(set) var failures: [String] = []
+    /// What may have failed under the former programs too.
+    private(set) var warnings: [String] = []
 
     init(_ shared: ClusterConfiguration, node: NodeName, _ host: HostAccess) throws {
         var configuration: ClusterConfiguration = shared
@@ -32,8 +35,17 @@ struct NodeVerification: Codable {
         for case let path? in (configuration.alerts ?? []).map(\.agentFile) where access(path, X_OK) != 0 {
             failures.append("the alert agent \(path) is not installed")
         }
-        let sendsMail: Bool = (configuration.alerts ?? []).contains { $0.isMail && $0.settings.meta.enabled != false }
-        if sendsMail, Invocation.find("curl") == nil { failures.append("mail alerts need curl; install it") }
+        let mails: [Alert] = (configuration.alerts ?? []).filter { $0.isMail && $0.settings.meta.enabled != false }
+        if !mails.isEmpty {
+            let version: String? = try? SystemProgram.run("curl", MailRequest.versionArguments)
+            if let fault: String = MailRequest.fault(ofCurl: version) { failures.append(fault) }
+        }
+        for alert in mails {
+            guard let refusal: String = RelayProbe.refusal(of: alert, from: node, host) else { continue }
+            warnings.append(
+                "mail cannot be sent: \(refusal); afterwards run haven alert update \(alert.name), and haven alert test"
+            )
+        }
         // A node never fences itself, and often cannot reach its own BMC.
         failures += try Self.check(
             configuration.fenceDevices.filter { $0.disabled == nil && Array($0.targets.keys) != [node] }

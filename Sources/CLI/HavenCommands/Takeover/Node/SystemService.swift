@@ -29,6 +29,9 @@ enum SystemProgram {
 
 /// A systemd service of this node.
 struct SystemService {
+    /// The settings with which a stop runs no command and ends no other process.
+    static let inertStop: String = "KillMode=process\nExecStop=\nExecStopPost=\n"
+
     let unit: String
 
     private var directory: String { "/run/systemd/system/\(unit).d" }
@@ -41,15 +44,43 @@ struct SystemService {
         return String(output.prefix { !$0.isNewline })
     }
 
-    /// Keeps systemd from restarting the service when its process ends, until the next boot.
+    func units(_ properties: String...) throws -> [String] {
+        Set(try properties.flatMap { try property($0).split(separator: " ").map(String.init) }).sorted()
+    }
+
+    /// What `systemctl is-system-running` prints.
+    static func systemState() throws -> String {
+        String(try SystemProgram.run("systemctl", ["show", "--value", "--property=SystemState"]).dropLast())
+    }
+
+    /// Whether it is active without a process.
+    var hasExited: Bool { get throws { try property("SubState") == "exited" } }
+
+    /// Whether its present stop is a part of a restart.
+    var isRestarting: Bool {
+        get throws {
+            let job: String = try SystemProgram.run("systemctl", ["list-jobs", "--no-legend", "--full", "--", unit])
+            return job.split(whereSeparator: \.isWhitespace).contains("restart")
+        }
+    }
+
+    /// Its commands without those of a takeover's drop-ins.
+    func commands(of program: FormerProgram) throws -> UnitCommands {
+        let paths: [String] =
+            try [property("FragmentPath")] + property("DropInPaths").split(separator: " ").map(String.init)
+        let texts: [String] = paths.filter { $0 != dropIn && !$0.hasSuffix(RetiredUnit.dropInName) }.map {
+            String(decoding: readRegularFile($0, limit: TakeoverLimits.outputBytes) ?? [], as: UTF8.self)
+        }
+        return UnitCommands(texts, of: program)
+    }
+
+    /// Keeps the unit active when its process ends, so that systemd neither restarts it nor stops its dependents.
     ///
-    /// Notifications are ignored too: after `STOPPING=1`, systemd would kill the process at `TimeoutStopSec`.
+    /// It holds until the next boot. Notifications are ignored too: after `STOPPING=1`, systemd would kill the process
+    /// at `TimeoutStopSec`.
     func forbidRestart(adding settings: String = "") throws {
-        let isForking: Bool = try property("Type") == "forking"
-        let text: String = "[Service]\nRestart=no\nNotifyAccess=none\n" + (isForking ? "" : "Type=simple\n") + settings
-        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-        try text.write(toFile: dropIn, atomically: true, encoding: .utf8)
-        try SystemProgram.run("systemctl", ["daemon-reload"])
+        let type: String = try property("Type") == "forking" ? "" : "Type=simple\n"
+        try override("Restart=no\nRemainAfterExit=yes\nNotifyAccess=none\n" + type + settings)
     }
 
     func allowRestart() throws {
@@ -58,8 +89,30 @@ struct SystemService {
         try SystemProgram.run("systemctl", ["daemon-reload"])
     }
 
+    /// Starts the program, also in a unit that is active without it.
     func start() throws {
+        if try hasExited {
+            // There is nothing to clean up, and the daemons that keepalived's scripts have started must stay.
+            try override(Self.inertStop + "RuntimeDirectoryPreserve=yes\n")
+            try controlAlone("restart")
+        }
         try allowRestart()
         try control("start")
+    }
+
+    func stopIfExited() throws {
+        guard try hasExited else { return }
+        try override(Self.inertStop)
+        try controlAlone("stop")
+        try allowRestart()
+    }
+
+    /// Stops or restarts it, but not the units that require it.
+    func controlAlone(_ verb: String) throws { try control(verb, "--job-mode=ignore-requirements") }
+
+    private func override(_ settings: String) throws {
+        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+        try ("[Service]\n" + settings).write(toFile: dropIn, atomically: true, encoding: .utf8)
+        try SystemProgram.run("systemctl", ["daemon-reload"])
     }
 }

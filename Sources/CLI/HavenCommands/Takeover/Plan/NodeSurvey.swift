@@ -18,6 +18,15 @@ struct FormerService: Codable, Hashable {
     var unit: String
     var wasRunning: Bool
     var wasEnabled: Bool
+    /// The units that ran and depend on it; nil in the journal of an earlier release.
+    var dependents: [String]?
+
+    /// Corosync's own clients that ran; they are retired with it.
+    var helpers: [FormerService] {
+        (dependents ?? []).filter(UnitSurvey.corosyncHelpers.contains).map {
+            FormerService(program: .corosync, unit: $0, wasRunning: true, wasEnabled: false)
+        }
+    }
 }
 
 /// A port on which HAProxy and Haven both listen during the handover.
@@ -37,6 +46,11 @@ struct NodeSurvey: Codable {
     var isHavenNode: Bool = false
     var addresses: Set<IPAddress> = []
     var services: [FormerService] = []
+    /// By unit.
+    var units: [String: UnitSurvey] = [:]
+    var renewals: [CertbotRenewal] = []
+    /// The canonical name of the host; nil if it has no domain.
+    var fullName: String?
     /// Why this node cannot be taken over.
     var faults: [String] = []
     /// Pacemaker's live configuration, as paths in `files`.

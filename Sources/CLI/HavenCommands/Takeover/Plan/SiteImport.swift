@@ -17,6 +17,8 @@ struct SiteImport {
     private(set) var obstacles: [Obstacle] = []
     /// Notes and warnings.
     private(set) var remarks: [String] = []
+    /// The nodes whose haproxy.cfg differs from the one that counts.
+    private(set) var deviating: Set<NodeName> = []
     private let surveys: [NodeName: NodeSurvey]
     /// The nodes on which HAProxy runs; the files of the first one count.
     private let balancers: [NodeName]
@@ -52,6 +54,7 @@ struct SiteImport {
             haproxyLosses = results.flatMap(\.result.findings).filter { $0.kind == .missing }
             merge([(first, imported)] + results.dropFirst())
         }
+        qualifyMail(names.lazy.compactMap { surveys[$0]?.fullName }.first)
         checkBinds()
         checkProxyState()
         checkAddresses()
@@ -72,6 +75,34 @@ struct SiteImport {
     func syncScript(for node: NodeName) -> SyncScript? {
         let model: NodeName? = balancers.contains(node) ? node : balancers.first
         return model.flatMap { surveys[$0] }.map { SyncScript($0, losses: haproxyLosses) }
+    }
+
+    /// What the stand-in for keepalived's unit needs on a node; nil if keepalived runs nowhere.
+    func keepalivedRecord(for node: NodeName) throws -> KeepalivedRecord? {
+        let peers: [NodeName] = surveys.filter { $1.keepalivedInput != nil }.keys.sorted()
+        guard !peers.isEmpty, let survey: NodeSurvey = surveys[node] else { return nil }
+        var files: KeepalivedFiles = .unused
+        if let path: String = survey.keepalivedInput {
+            let host: HostAccess = HostAccess(files: survey.files, directories: survey.directories)
+            files = try KeepalivedFiles(path: path, id: survey.keepalivedID).read(on: host, node: node)
+        }
+        return KeepalivedRecord(
+            node: node,
+            peers: peers,
+            replacesHAProxy: !balancers.isEmpty,
+            original: files,
+            applied: files
+        )
+    }
+
+    /// Relays may refuse a bare node name, and keepalived used the host's full name.
+    private mutating func qualifyMail(_ name: String?) {
+        guard let name, let index: Int = configuration.alerts?.lastIndex(where: \.isMail) else { return }
+        for (key, value) in [(MailAlert.heloKey, name), (MailAlert.senderKey, "root@\(name)")]
+        where configuration.alerts?[index].settings.options[key] == nil {
+            configuration.alerts?[index].settings.options[key] = value
+            remarks.append("keepalived: note: the mail of all nodes has \(key)=\(value)")
+        }
     }
 
     /// The surveyed files as one file system, in which a path is `NODE:PATH`.
@@ -112,6 +143,7 @@ struct SiteImport {
         let merged: NodeVariants = NodeVariants(results.map { ($0.node, $0.result.configuration) })
         let reference: NodeName = results[0].node
         (configuration, ownAddresses) = (merged.configuration, merged.ownAddresses)
+        deviating = Set(merged.differences.map(\.node))
         obstacles += merged.differences.map {
             let text: String = "HAProxy differs from \(reference) in \($0.subject); all nodes get that of \(reference)"
             return Obstacle(.loss, at: $0.node, text)

@@ -4,6 +4,8 @@ import ImportReport
 struct SyncScript: Codable {
     /// While this exists, a start only activates the unit.
     static let activationMark: String = "/run/haven-takeover.activate"
+    /// Where a node stores this value, with which an undo reads the files.
+    static let recordPath: String = TakeoverContext.directory + "/haproxy.json"
     private static let startedMark: String = "/run/haven-takeover.started"
     /// What systemd and HAProxy's master set for one run of the service.
     private static let transientPrefixes: [String] = [
@@ -31,7 +33,7 @@ struct SyncScript: Codable {
         let variables: [String] = environment.filter { Self.isKept($0.key) }.sorted { $0.key < $1.key }.map {
             "[ \"${\($0)+set}\" ] || export \($0)=\(Self.quoted($1))"
         }
-        let command: [String] = (options + paths).map(Self.quoted)
+        let command: [String] = (["--if-changed"] + options + paths).map(Self.quoted)
         return """
             # HAProxy's unit runs this instead of HAProxy; haven takeover --undo removes it.
             if [ "$1" = start ]; then

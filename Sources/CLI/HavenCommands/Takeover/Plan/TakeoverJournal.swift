@@ -7,7 +7,8 @@ import Primitives
 enum TakeoverStep: String, Codable {
     case setUp, releasePacemaker, configure, releaseKeepalived, adopt, handOverPorts, retire
     case restoreUnits
-    case returnPorts, releaseHaven, startPacemaker, stopHaven, resumePacemaker, startKeepalived, enable, removeHaven
+    case returnPorts, releaseHaven, startPacemaker, stopHaven, resumePacemaker, startKeepalived, enable
+    case startDependents, removeHaven
 
     var title: String {
         switch self {
@@ -26,6 +27,7 @@ enum TakeoverStep: String, Codable {
         case .resumePacemaker: "End Pacemaker's maintenance mode"
         case .startKeepalived: "Start keepalived, first on the nodes that hold an address"
         case .enable: "Enable the former programs at boot"
+        case .startDependents: "Start the units that depend on the former programs"
         case .removeHaven: "Remove the Haven cluster"
         }
     }
@@ -35,7 +37,7 @@ enum TakeoverStep: String, Codable {
         (.restoreUnits, [.configure]),
         (.returnPorts, [.configure]), (.releaseHaven, [.adopt]), (.startPacemaker, [.releasePacemaker, .adopt]),
         (.enable, [.configure]), (.stopHaven, [.configure]), (.resumePacemaker, [.releasePacemaker]),
-        (.startKeepalived, [.releaseKeepalived]),
+        (.startKeepalived, [.releaseKeepalived]), (.startDependents, [.adopt]),
         (.removeHaven, [.setUp]),
     ]
 }
@@ -92,11 +94,16 @@ struct TakeoverJournal: Codable {
 
     func has(_ program: FormerProgram) -> Bool { !nodes(running: program).isEmpty }
 
+    private var hasDependents: Bool {
+        let all: [FormerService] = Array(services.values.joined())
+        return !Set(all.flatMap { $0.dependents ?? [] }).isSubset(of: all.map(\.unit) + UnitSurvey.corosyncHelpers)
+    }
+
     /// All steps in the current direction, including the finished ones.
     var steps: [TakeoverStep] {
         if isUndoing {
             return TakeoverStep.reversals.filter { begun.isSuperset(of: $0.after) }.map(\.step)
-                .filter { $0 != .returnPorts || has(.haproxy) }
+                .filter { $0 != .returnPorts || has(.haproxy) }.filter { $0 != .startDependents || hasDependents }
         }
         let all: [(step: TakeoverStep, needs: FormerProgram?)] = [
             (.setUp, nil), (.releasePacemaker, .pacemaker), (.configure, nil), (.releaseKeepalived, .keepalived),

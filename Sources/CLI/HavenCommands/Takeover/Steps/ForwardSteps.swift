@@ -55,6 +55,7 @@ struct ForwardSteps {
         try context.change(.pacemaker) { _ in .carryOverEnvironment }
         try apply(configuration, result.imported)
         try prepareSyncs(result)
+        try prepareKeepalived(result)
         context.journal.loaded = try session.configuration().0
         if journal.has(.haproxy) { try PortHandover(context: context).waitForProxies() }
     }
@@ -69,10 +70,23 @@ struct ForwardSteps {
         let serial: UInt64 = current.sync?.serial ?? 1
         _ = try session.perform(.edit(.replaceAll(current), expected: version))
         try context.site.change { node in
-            guard journal.service(.haproxy, on: node) != nil else { return nil }
-            // The other nodes' files count as older, so that a reload of a stale one cannot undo the reference.
-            return result.syncScript(for: node).map { .prepareSync($0, serial: node == author ? serial : serial - 1) }
+            guard let unit: String = journal.service(.haproxy, on: node)?.unit else { return nil }
+            // Files that differ count as older, so that a sync of a stale one cannot undo the reference.
+            let isStale: Bool =
+                result.deviating.contains(node) || journal.service(.haproxy, on: node)?.wasRunning != true
+            return result.syncScript(for: node).map {
+                .prepareSync(StoredUnit(unit: unit, value: $0), serial: isStale ? serial - 1 : serial)
+            }
         }
+    }
+
+    private func prepareKeepalived(_ result: SiteImport) throws {
+        var records: [NodeName: StoredUnit<KeepalivedRecord>] = [:]
+        for node in journal.nodes.map(\.name) {
+            guard let unit: String = journal.service(.keepalived, on: node)?.unit else { continue }
+            records[node] = try result.keepalivedRecord(for: node).map { StoredUnit(unit: unit, value: $0) }
+        }
+        try context.site.change { records[$0].map { .prepareKeepalived($0) } }
     }
 
     /// Applies the cluster file that `haven import` would write, without putting it or its secrets on disk.
@@ -179,7 +193,7 @@ struct ForwardSteps {
     func retire() throws {
         try context.setEnabled(false)
         if journal.has(.pacemaker) { try stopPacemaker() }
-        try context.site.change { .retire(journal.replacedServices(on: $0)) }
+        try context.site.change { .retire(journal.replacedServices(on: $0).flatMap { [$0] + $0.helpers }) }
     }
 
     /// In maintenance mode, Pacemaker leaves its resources running when it stops.
@@ -187,8 +201,10 @@ struct ForwardSteps {
         // This node goes last, so that a repeated step can still verify the maintenance mode.
         if try SystemService(unit: localPacemaker).property("ActiveState") == "active" { try releasedPacemaker() }
         let others: [NodeName] = journal.nodes.map(\.name).filter { $0 != journal.localNode }
-        for nodes in [others, [journal.localNode]] { try context.change(.pacemaker, on: nodes) { .stop(unit: $0) } }
-        try context.change(.corosync) { .stop(unit: $0) }
+        for nodes in [others, [journal.localNode]] { try context.change(.pacemaker, on: nodes) { .stop(units: [$0]) } }
+        try context.site.change { node in
+            journal.service(.corosync, on: node).map { .stop(units: ($0.helpers + [$0]).map(\.unit)) }
+        }
     }
 
     private var localPacemaker: String { journal.service(.pacemaker, on: journal.localNode)?.unit ?? "pacemaker" }

@@ -86,6 +86,7 @@ struct PortHandover {
             try context.edit(.replaceAll(configuration))
         }
         for line in try connections(after: TakeoverLimits.drain) { context.report(line) }
+        try context.change(.haproxy, on: journal.nodes.map(\.name)) { .stopIfExited(unit: $0) }
         try context.site.change { _ in .unpinPorts(journal.ports) }
     }
 

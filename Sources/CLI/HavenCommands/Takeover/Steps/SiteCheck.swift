@@ -35,6 +35,10 @@ struct SiteCheck {
             let faults: [String] = Self.faults(of: node, survey, own: own) + checks.faults
             obstacles += faults.map { Obstacle(.fault, at: node.name, $0) }
             obstacles += checks.failures.map { Obstacle(.failure, at: node.name, $0) }
+            remarks += checks.warnings.map { "\(node.name): warning: \($0)" }
+            checkUnits(of: node.name, survey)
+            obstacles += survey.renewals.compactMap { $0.loss(beside: configuration.listeners) }
+                .map { Obstacle(.loss, at: node.name, $0) }
         }
         let needsQuorum: Bool =
             configuration.properties.lastNodeServes != true || !configuration.resources.allSatisfy(\.isAddress)
@@ -88,6 +92,14 @@ struct SiteCheck {
         return faults
             + node.addresses.filter { !survey.addresses.contains($0) }
             .map { "it does not have the address \($0); name it as \(node.name)=ADDRESS" }
+    }
+
+    private mutating func checkUnits(of node: NodeName, _ survey: NodeSurvey) {
+        for service in journal.replacedServices(on: node) where journal.has(service.program) {
+            guard let (losses, warnings) = survey.units[service.unit]?.effects(on: service) else { continue }
+            obstacles += losses.map { Obstacle(.loss, at: node, $0) }
+            remarks += warnings.map { "\(node): warning: \($0)" }
+        }
     }
 
     private mutating func checkPacemaker() throws {

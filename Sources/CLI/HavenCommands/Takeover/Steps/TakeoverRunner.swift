@@ -69,8 +69,8 @@ struct TakeoverRunner {
             && !journal.begun.contains(.removeHaven)
         if needsCluster, !session.host.isFile(AgentPaths.standard.identity) {
             let remedy: String =
-                "delete \(TakeoverContext.directory), and /etc/systemd/system/*/\(RetiredUnit.dropInName) on every node; "
-                + "then run systemctl daemon-reload and restart the former programs"
+                "on every node, delete \(TakeoverContext.directory), and */\(RetiredUnit.dropInName) and "
+                + "\(KeepalivedStandIn.followerUnit) in /etc/systemd/system; then run systemctl daemon-reload and restart the former programs"
             throw CommandFailure(.failed, "the Haven cluster of the recorded takeover no longer exists; \(remedy)")
         }
         return journal
@@ -126,7 +126,8 @@ struct TakeoverRunner {
         case .adopt: try forward.adopt()
         case .handOverPorts: try PortHandover(context: context).toHaven()
         case .retire: try forward.retire()
-        case .restoreUnits: try context.site.change { .restore(context.journal.services[$0] ?? []) }
+        case .restoreUnits:
+            try context.site.change { .restore((context.journal.services[$0] ?? []).flatMap { [$0] + $0.helpers }) }
         case .returnPorts: try PortHandover(context: context).toHAProxy()
         case .releaseHaven: try back.releaseHaven()
         case .startPacemaker: try back.startPacemaker()
@@ -134,6 +135,7 @@ struct TakeoverRunner {
         case .resumePacemaker: try PacemakerControl.setMaintenance(false)
         case .startKeepalived: try back.startKeepalived()
         case .enable: try context.setEnabled(true)
+        case .startDependents: try back.startDependents()
         case .removeHaven: try context.site.change { _ in .destroyHaven }
         }
     }

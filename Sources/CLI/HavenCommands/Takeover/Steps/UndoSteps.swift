@@ -18,7 +18,10 @@ struct UndoSteps {
         let failures: [String] =
             status.nodes.filter { $0.state != .online }.map { "node \($0.name) is \($0.state)" }
             + status.resources.filter { $0.state == .failed }.map { "\($0.name) has failed: \($0.reason)" }
-        return Obstacle.changes(from: loaded, to: try session.configuration().0)
+        let current: ClusterConfiguration = try session.configuration().0
+        let base: ClusterConfiguration = FormerFiles.base(loaded: loaded, current: current)
+        let files: [NodeName: FormerFiles] = try context.site.ask { .formerFiles(base: base, node: $0) }
+        return FormerFiles.losses(files, loaded: loaded, current: current)
             + failures.map { Obstacle(.failure, at: "Haven", $0) }
     }
 
@@ -30,6 +33,15 @@ struct UndoSteps {
     /// Its CIB still has the maintenance mode of the takeover, so it probes and does nothing else.
     func startPacemaker() throws {
         try context.change(.corosync) { .start(unit: $0) }
+        try context.site.change { node in
+            guard let corosync: FormerService = journal.service(.corosync, on: node), corosync.wasRunning else {
+                return nil
+            }
+            // An earlier release did not record which of them ran.
+            return corosync.dependents == nil
+                ? .startOthers(units: UnitSurvey.corosyncHelpers, ifEnabled: true)
+                : .startOthers(units: corosync.helpers.map(\.unit), ifEnabled: false)
+        }
         try context.change(.pacemaker) { .start(unit: $0) }
         try Polling.wait(TakeoverLimits.settling) {
             let status: PacemakerStatus = try PacemakerControl.status()
@@ -73,5 +85,22 @@ struct UndoSteps {
         }
         try context.site.change { _ in .removeFromLoopback(held) }
         try context.change(.keepalived) { .start(unit: $0) }
+    }
+
+    /// Starts the units that have stopped with a former program or its stand-in.
+    func startDependents() throws {
+        var managed: Set<String> = Set(journal.services.values.joined().map(\.unit))
+        for case .systemd(let unit) in journal.loaded?.resources.map(\.kind) ?? [] {
+            managed.formUnion([unit.name, unit.name + ".service"])
+        }
+        // One that is not enabled may follow keepalived's notify scripts to another node.
+        for isManager in [true, false] {
+            try context.site.change { node in
+                let units: [String] = (journal.services[node] ?? [])
+                    .filter { [.pacemaker, .corosync].contains($0.program) == isManager }
+                    .flatMap { $0.dependents ?? [] }.filter { !managed.contains($0) }
+                return units.isEmpty ? nil : .startOthers(units: units, ifEnabled: !isManager)
+            }
+        }
     }
 }
