@@ -9,14 +9,29 @@ from functools import partial
 from endure.faults import bmc_outage, dropped, hidden_executable
 from endure.lab import Lab, SetupError, wait_for
 
-from .plan import Event
-from .sites import HOLDER
+from .plan import DEGRADED, Event
+from .sites import HOLDER, VIP
 from .stacks import COMMAND_TIMEOUT, Stack
 from .stage import Stage
 
 # Seconds for which a starved process is stopped, and then runs: a tenth of a processor at most.
 STARVATION: tuple[float, float] = (0.36, 0.04)
 FIREWALL: str = "flush ruleset; table inet filter { chain input { type filter hook input priority 0; }; }"
+
+# For each program: an edit of its file, and a command that succeeds once that is in effect on the holder.
+EDITS: dict[str, tuple[str, str]] = {
+    "keepalived": (
+        f"sed -i 's|^{VIP}/24|&\\n10.99.0.41/24|' /etc/keepalived/keepalived.conf",
+        "ip -o address show to 10.99.0.41 | grep -q .",
+    ),
+    "haproxy": (
+        "printf 'listen added\\n bind 127.0.0.1:9099\\n monitor-uri /\\n' >>/etc/haproxy/haproxy.cfg",
+        "ss -Hltn sport = :9099 | grep -q .",
+    ),
+}
+# Seconds in which a command that has succeeded must take effect, and from a power cut to an edit.
+EFFECT_TIMEOUT: int = 10
+EDIT_DELAY: float = 10
 
 
 class Injection:
@@ -30,6 +45,8 @@ class Injection:
         self.missed: list[str] = []
         # The boots that it has caused on other hosts than its targets.
         self.boots: dict[str, str] = {}
+        # Whether a reload was refused, or an operator's command had no effect.
+        self.has_failed: bool = False
 
     def run(self) -> None:
         name, hosts = self._event.fault.name, self._event.hosts
@@ -37,6 +54,8 @@ class Injection:
             self._lab.power("off", self._lab.hosts)
             self._lab.power("on", self._lab.others(*hosts))
             self.boots = {host: self._lab.boot_id(host) for host in self._lab.others(*hosts)}
+        if name.startswith("routine/edit-"):
+            return self._edit(name.removeprefix("routine/edit-").removesuffix(DEGRADED), name.endswith(DEGRADED))
         inject = {
             "power": self._power,
             "network": self._network,
@@ -112,32 +131,56 @@ class Injection:
             begin = f"cp {agent} /opt && printf '{wrapper}' >/opt/wrapper && chmod 755 /opt/wrapper && {hide}"
             # In the background, because the failed stop can get the host fenced before the command returns.
             self._hold(host, f"{begin} && {{ timeout 3 sh -c '{self._stack.standby}' & }}", restore)
-            self._end_standby(host)
+            self._end_standby(host, self._stack.unstandby)
         else:
             self._signal(host, program, {"dies": "killed", "hangs": "paused"}[kind])
 
     def _routine(self, kind: str, host: str) -> None:
         if kind == "standby":
             with self._lasting():
-                self._operate(host, self._stack.standby)
-            self._end_standby(host)
+                if self._operate(host, self._stack.habit("standby")) and self._lab.others(*self._event.hosts):
+                    self._expect(host, f"! ip -o address show to {VIP} | grep -q .")
+            self._end_standby(host, self._stack.habit("unstandby"))
         elif kind == "upgrade":
-            self._operate(host, self._stack.upgrade)
+            self._operate(host, self._stack.habit("upgrade"))
         elif kind == "firewall-reload":
             self._hold(host, f"nft '{FIREWALL}'", "true")
         else:
             self._operate(host, f"systemctl restart {kind.removeprefix('restart-')}")
 
-    def _operate(self, host: str, command: str) -> None:
+    def _edit(self, program: str, is_degraded: bool) -> None:
+        hosts, (edit, effect) = self._event.hosts, EDITS[program]
+        dead = self._lab.others(*hosts)[-1:] if is_degraded else []
+        with self._lasting():
+            if dead:
+                self._lab.power("off", dead)
+                time.sleep(EDIT_DELAY)
+            for host in hosts:
+                self.has_failed |= not self._operate(host, f"{edit} && systemctl reload {program}")
+            if HOLDER in hosts:
+                self._expect(HOLDER, effect)
+        if dead:
+            self._lab.power("on", dead)
+            self.boots = {host: self._lab.boot_id(host) for host in dead}
+
+    def _operate(self, host: str, command: str) -> bool:
         """A stack may refuse a command."""
         result = self._lab.on(host, command, COMMAND_TIMEOUT)
         self._lab.append("commands.log", f"{host} {command} -> {result.returncode} {result.stderr.strip()!r}")
+        return result.returncode == 0
 
-    def _end_standby(self, host: str) -> None:
+    def _succeeds(self, host: str, command: str, seconds: int) -> bool:
         with suppress(SetupError):
-            wait_for(
-                "the end of the standby", lambda: self._lab.on(host, self._stack.unstandby, 10).returncode == 0, 20
-            )
+            return wait_for(command, lambda: self._lab.on(host, command, 10).returncode == 0, seconds)
+        return False
+
+    def _expect(self, host: str, command: str) -> None:
+        if not self._succeeds(host, command, EFFECT_TIMEOUT):
+            self._lab.append("commands.log", f"{host} {command} -> still fails after {EFFECT_TIMEOUT} s")
+            self.has_failed = True
+
+    def _end_standby(self, host: str, command: str) -> None:
+        self._succeeds(host, command, 20)
 
     def _kill(self, host: str, program: str, signal: str) -> str:
         """The command to signal a program. A service need not run on every node."""

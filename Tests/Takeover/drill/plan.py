@@ -2,7 +2,7 @@
 
 import itertools
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from random import Random
 
 from .sites import HOLDER, Site
@@ -12,6 +12,8 @@ IDLE_LEADER: str = "ctl2"
 OVERLAP_DELAY: float = 5
 # In a sample, every so many cells of a site have two events.
 OVERLAP_EVERY: int = 3
+# The suffix of a routine event during which a node that is not its target is off.
+DEGRADED: str = "-degraded"
 
 
 @dataclass(frozen=True)
@@ -26,6 +28,12 @@ class Fault:
 
 def restart(program: str) -> Fault:
     return Fault(f"routine/restart-{program}", lambda site: program in site.programs, 0, is_mild=True)
+
+
+def edits(program: str) -> tuple[Fault, Fault]:
+    """An edit of its file with a reload; the second while another node is off."""
+    edit = Fault(f"routine/edit-{program}", lambda site: program in site.programs, 0, is_mild=True)
+    return edit, replace(edit, name=edit.name + DEGRADED, seconds=20)
 
 
 FAULTS: tuple[Fault, ...] = (
@@ -58,6 +66,8 @@ FAULTS: tuple[Fault, ...] = (
     Fault("routine/upgrade", seconds=0, is_mild=True),
     Fault("routine/firewall-reload", seconds=0, is_mild=True),
     *map(restart, ("keepalived", "haproxy", "corosync", "pacemaker")),
+    *edits("keepalived"),
+    *edits("haproxy"),
 )
 
 
@@ -96,7 +106,7 @@ def targets(hosts: tuple[str, ...]) -> dict[str, tuple[str, ...]]:
 def events(site: Site) -> list[Event]:
     product = (Event(f, *target) for f in FAULTS if f.applies(site) for target in targets(site.hosts).items())
     # If no node returns early, a blackout is power/off@all.
-    return [event for event in product if event.name != "power/blackout@all"]
+    return [event for event in product if event.name != "power/blackout@all" and not event.name.endswith(f"{DEGRADED}@all")]
 
 
 def can_overlap(first: Event, second: Event) -> bool:
@@ -105,6 +115,7 @@ def can_overlap(first: Event, second: Event) -> bool:
         first.fault.seconds > OVERLAP_DELAY
         and not set(first.hosts) & set(second.hosts)
         and "power/blackout" not in (first.fault.name, second.fault.name)
+        and not any(event.fault.name.endswith(DEGRADED) for event in (first, second))
     )
 
 

@@ -28,10 +28,19 @@ class Stack(ABC):
         self.site: Site = site
 
     @property
-    def upgrade(self) -> str:
-        """What the manual and the packages do for a new version, on one node."""
+    def restart(self) -> str:
+        """What the packages do for a new version."""
         reload = "; systemctl try-reload-or-restart haproxy" if self.site.has_proxy else ""
-        return f"{self.standby}; systemctl try-restart {self.daemon}{reload}; {self._again(self.unstandby)}"
+        return f"systemctl try-restart {self.daemon}{reload}"
+
+    @property
+    def upgrade(self) -> str:
+        """What the manual does for a new version, on one node."""
+        return f"{self.standby}; {self.restart}; {self._again(self.unstandby)}"
+
+    def habit(self, name: str) -> str:
+        """The operator's command for `standby`, `unstandby` or `upgrade`."""
+        return str(getattr(self, name))
 
     @staticmethod
     def _again(command: str) -> str:
@@ -115,9 +124,14 @@ class Haven(Stack):
     unstandby: str = "haven node unstandby $(hostname) --wait"
     change: str = "haven node attribute $(hostname) note=$$"
 
-    @property
-    def upgrade(self) -> str:
-        return f"{self.standby}; systemctl restart havend; haven cluster start $(hostname) --wait; {self.unstandby}"
+    def habit(self, name: str) -> str:
+        """The old command, untranslated. Only its failure makes the operator look up Haven's."""
+        old = old_stack(self.lab, self.site)
+        if name != "upgrade":
+            return f"{{ {old.habit(name)}; }} || {super().habit(name)}"
+        # The old packages still get upgrades, and so does Haven.
+        restart = f"{old.restart}; systemctl restart havend; haven cluster start $(hostname) --wait"
+        return f"{self.habit('standby')}; {restart}; {self._again(self.habit('unstandby'))}"
 
     def take_over(self) -> None:
         nodes = "" if self.site.has_pacemaker else " ".join(self.lab.hosts)

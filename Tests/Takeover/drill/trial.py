@@ -172,6 +172,9 @@ def run_cell(stage: Stage, cell: Cell) -> Harm:
     is_ok = not haven or haven.is_ok()
     prediction = haven.predict(*covered) if haven and covered else None
     harm = replace(observation.measure(disturb), false_warning=not is_ok)
+    # In an overlap, the other event may leave no node to move to, or no quorum.
+    if len(injections) == 1 and injections[0].has_failed:
+        harm = replace(harm, operator=True)
     if haven and covered:
         outcome = observation.has_continued(cell.events[0].fault.seconds)
         harm = replace(harm, predicted=True, mispredicted=prediction != outcome)
