@@ -49,14 +49,11 @@ struct ServiceLoss {
         func ids(where test: (QuorumView.Voter) -> Bool) -> [NodeID] {
             voters.indices.filter { test(voters[$0]) }.map { NodeID(UInt8($0 + 1)) }
         }
-        let isKept: Bool = PartitionQuorum.outlasts(
-            ids { nodes.contains($0.node) },
-            voters: ids { _ in true },
-            present: ids { !absent.contains($0) },
-            dead: ids { $0.isProvenDead == true }
-        )
+        let (leaving, dead): ([NodeID], [NodeID]) = (ids { nodes.contains($0.node) }, ids { $0.isProvenDead == true })
+        let (all, present): ([NodeID], [NodeID]) = (ids { _ in true }, ids { !absent.contains($0) })
+        if PartitionQuorum.outlasts(leaving, voters: all, present: present, dead: dead) { return nil }
         let missing: String = absent.map(\.node).joined(separator: ", ")
-        return isKept ? nil : "would cause a loss of quorum" + (absent.isEmpty ? "" : " (already down: \(missing))")
+        return "would cause a loss of quorum" + (absent.isEmpty ? "" : " (already down: \(missing))")
     }
 
     /// What the leader's forecast has no fit node for; without a leader or another node, all that runs.
@@ -75,19 +72,15 @@ struct ServiceLoss {
     }
 
     private func forecast(for serving: [ResourceView], _ session: Session) -> String? {
-        var moves: [FailoverView.Move] = Set(serving.compactMap(\.node)).sorted().flatMap {
+        let moves: [FailoverView.Move] = Set(serving.compactMap(\.node)).sorted().flatMap {
             (try? session.query(.failoverCheck(node: $0)))?.moves ?? []
         }
-        let shortfall: String? = moves.filter { $0.to.map(nodes.contains) == false }.compactMap(\.shortfall).first
         // Each answer is about one node, and may rely on another one that goes too.
-        if moves.contains(where: { $0.to.map(nodes.contains) == true }),
-            let joint: Forecast = try? session.query(.forecast(Supposition(standby: nodes)))
-        {
-            moves.removeAll { move in !joint.moves.contains { $0.resource == move.resource && $0.to == nil } }
-        } else {
-            moves.removeAll { $0.to != nil }
-        }
-        return Self.wouldStop(moves.map(\.resource).filter(Set(serving.map(\.name)).contains))
+        let joint: Forecast? = nodes.count > 1 ? try? session.query(.forecast(Supposition(standby: nodes))) : nil
+        let placeless: [ResourceName]? = joint?.moves.filter { $0.to == nil }.map(\.resource)
+        let stranded: [FailoverView.Move] = moves.filter { $0.to == nil || placeless?.contains($0.resource) == true }
+        let shortfall: String? = moves.filter { $0.to.map(nodes.contains) == false }.compactMap(\.shortfall).first
+        return Self.wouldStop(stranded.map(\.resource).filter(Set(serving.map(\.name)).contains))
             ?? shortfall.map { "would fail clients, because \($0)" }
     }
 

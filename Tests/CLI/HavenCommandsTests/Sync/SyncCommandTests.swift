@@ -4,6 +4,8 @@ import Primitives
 import RuleLanguage
 import Testing
 
+@testable import HavenCommands
+
 /// `haven lb sync` as one node sees it.
 @Suite
 struct SyncCommandTests {
