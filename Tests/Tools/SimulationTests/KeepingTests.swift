@@ -98,6 +98,23 @@ struct KeepingTests {
         #expect(try site.serves(on: owner, for: 5) && owner != site.others[0])
     }
 
+    @Test(arguments: [true, false])
+    func `A learner probes for a rival while an address lingers on it, and claims nothing`(lingers: Bool) throws {
+        let site = try Site.unfenced(nodes: 2, lastNode: true)
+        var facts = ClaimFacts(
+            node: site.holder,
+            state: site.cluster.state,
+            wallTime: WallTime(seconds: 0),
+            local: LocalPresence(NodeExecutor(node: site.holder, incarnation: 1, session: Random128(high: 1, low: 1))),
+            circumstances: NodeCircumstances()
+        )
+        (facts.isLearner, facts.isLingering) = (true, lingers)
+        var (claims, effects) = (AddressClaims(), [NodeEffect]())
+        _ = claims.review(facts, now: .zero + .seconds(1), into: &effects)
+        #expect(effects.contains { if case .probeAddresses = $0 { true } else { false } } == lingers)
+        #expect(claims.published.addresses.isEmpty)
+    }
+
     @Test
     func `An address that is tied to a resource which requires fencing is not taken`() throws {
         var site = try Site(nodes: 2) {

@@ -160,8 +160,10 @@ struct AddressClaims: Sendable {
     ) -> Set<ResourceName> {
         let configuration: ClusterConfiguration = facts.state.configuration
         peer = .unknown
-        guard configuration.properties.lastNodeServes == true, !facts.isLearner, needsProbes(facts) else { return [] }
-        deadline = network.probe(configuration, now: now, into: &effects)
+        guard configuration.properties.lastNodeServes == true, needsProbes(facts) else { return [] }
+        // A learner claims nothing, but an address that lingers on it must yield like any other.
+        if !facts.isLearner || facts.isLingering { deadline = network.probe(configuration, now: now, into: &effects) }
+        if facts.isLearner { return [] }
         let waited: Duration = now - (outage?.since ?? now)
         if waited >= CoreTimes.replayWait, !exchange(&usesStoredState, with: true) { effects.append(.changed) }
         // The new branch waits out the kill delay for the peer's resources, which counts towards the wait.
