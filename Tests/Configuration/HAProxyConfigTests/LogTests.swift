@@ -10,7 +10,7 @@ import Testing
 @Suite
 struct LogTests {
     @Test
-    func `Debian's global targets reach the listeners, and those for syslog the pools`() throws {
+    func `Debian's global targets reach the listeners`() throws {
         let imported = try importSections(
             """
             global
@@ -43,13 +43,13 @@ struct LogTests {
         let options = imported.options(of: "web")
         let other = "/var/lib/haproxy/run/other.sock len 2048 local2"
         #expect(options["log"] == "/dev/log local0; /dev/log local1 notice; \(other)")
-        #expect(imported.options(of: "app")["log"] == options["log"])
-        #expect(imported.options(of: "front")["log"] == "/dev/log local0; \(other); stdout format raw local0")
+        #expect(imported["app"]?.accessLog == nil)
+        #expect(imported.options(of: "front")["log"] == "\(options["log"] ?? ""); stdout format raw local0")
         #expect(imported["app"]?.servers[0].path == "/var/lib/haproxy/run/app.sock")
         #expect(imported["app"]?.servers[1].path?.contains("haproxy") == false)
         #expect([options["log-tag"], options["httplog"], options["dontlognull"]] == ["haproxy", "true", "true"])
         #expect(imported["quiet"]?.accessLog == nil)
-        #expect(imported.lines(.missing) == [] && Set(imported.lines(.note)) == [4, 5, 18, 24])
+        #expect(imported.lines(.missing) == [] && Set(imported.lines(.note)) == [4, 5, 18, 22, 23, 24])
     }
 
     @Test(arguments: [

@@ -22,6 +22,9 @@ struct ServerEventTests {
         frontend front
         bind \(try TestNet.freeEndpoint())
         default_backend app
+        frontend second
+        bind \(try TestNet.freeEndpoint())
+        default_backend app
         backend app
         server s \(server) check inter 200 rise 1 fall 1
 
@@ -29,7 +32,11 @@ struct ServerEventTests {
     }
 
     private func plan(_ text: String) -> [PlannedListener] {
-        ImportedProxies(files: [HAProxyFile(name: "haproxy.cfg", text: text)]).listeners.map { PlannedListener($0) }
+        ImportedProxies(files: [HAProxyFile(name: "haproxy.cfg", text: text)]).listeners.map { listener in
+            var planned = PlannedListener(listener)
+            if !listener.isPool { planned.pools = ["app"] }
+            return planned
+        }
     }
 
     /// Without the date, the process ID and the check's duration.
@@ -69,7 +76,7 @@ struct ServerEventTests {
         var planned = plan(
             try configuration(receiver, server: origin.endpoint) + "server b \(origin.endpoint) backup\n"
         )
-        planned[1].listener.servers[0].check = nil
+        planned[2].listener.servers[0].check = nil
         try proxy.apply(planned)
         let left =
             "0 active and 1 backup servers left. Running on backup. 0 sessions active, 0 requeued, 0 remaining in queue."
@@ -78,7 +85,7 @@ struct ServerEventTests {
             (.ready, "is UP/READY (leaving forced maintenance)."),
         ]
         for (state, text) in steps {
-            planned[1].listener.servers[0].state = state
+            planned[2].listener.servers[0].state = state
             try proxy.apply(planned)
             #expect(try next(receiver) == "<141>haproxy: Server app/s \(text)")
         }

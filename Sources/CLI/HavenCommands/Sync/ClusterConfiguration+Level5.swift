@@ -11,9 +11,7 @@ extension ClusterConfiguration {
             let requestLevel: LogTarget.Level = listeners[index].accessLog?.separatesErrors == true ? .err : .info
             listeners[index].logTargets.removeAll { !$0.accepts(requestLevel) }
             if listeners[index].logTargets.isEmpty { listeners[index].accessLog?.tag = nil }
-            if listeners[index].isPool || listeners[index].accessLog == AccessLogSettings() {
-                listeners[index].accessLog = nil
-            }
+            if listeners[index].accessLog == AccessLogSettings() { listeners[index].accessLog = nil }
         }
         let affected: [Int] = listeners.indices.filter { listeners[$0].level(atLeast: 5) > 5 }
         if affected.isEmpty || listeners.contains(where: \.decidesBySource) { return [] }

@@ -22,11 +22,10 @@ struct LogConverter {
 
     func convert() {
         guard draft.proxy.isFrontend else {
-            for line in lines where !line.isInherited && !["log", "log-tag"].contains(line.keyword) {
-                draft.report.add(.note, line, "the listener logs the requests")
+            for line in lines where !line.isInherited {
+                draft.report.add(.note, line, "the listener logs the requests and the changes of servers")
             }
-            for line in lines where ["log", "log-tag"].contains(line.keyword) { draft.report.carry(line) }
-            return convertTargets()
+            return
         }
         for line in lines { draft.report.carry(line) }
         for name in Self.switches {
@@ -38,14 +37,11 @@ struct LogConverter {
         convertFormat(hasAllCaptures: hasAllCaptures)
     }
 
-    /// A backend's events are in the journal too, so a target that they cannot have is no loss.
-    private var lossKind: ImportFinding.Kind { draft.proxy.isFrontend ? .missing : .note }
-
     private func last(_ keyword: String) -> Directive? { lines.last { $0.keyword == keyword } }
 
     /// Lists a line whose words are uncertain, such as one with an unknown variable.
     private func isUsable(_ line: Directive) -> Bool {
-        if let defect: Explanation = line.defect { draft.report.add(lossKind, line, defect) }
+        if let defect: Explanation = line.defect { draft.report.add(.missing, line, defect) }
         return line.defect == nil
     }
 
@@ -59,7 +55,7 @@ struct LogConverter {
                 sources = []
             } else if line.value != "global" {
                 sources.append(line)
-            } else if globals.isEmpty, draft.proxy.isFrontend {
+            } else if globals.isEmpty {
                 draft.report.add(.note, line, "the global section has no log line, so nothing is logged")
             } else {
                 sources += globals
@@ -82,15 +78,12 @@ struct LogConverter {
         do throws(WordProblem) {
             target = try LogTarget(words: line.arguments)
         } catch {
-            draft.report.add(lossKind, line, error.text, error.remedy)
+            draft.report.add(.missing, line, error.text, error.remedy)
             return nil
         }
         let level: LogTarget.Level = draft.listener.accessLog?.separatesErrors == true ? .err : .info
-        let getsRequests: Bool = draft.proxy.isFrontend && target.accepts(level)
-        guard getsRequests || draft.proxy.isBackend && target.destination.isSyslog else {
-            if !target.destination.isSyslog, !target.accepts(level) {
-                draft.report.add(.note, line, "requests are below its level, and changes of servers are in the journal")
-            }
+        guard target.accepts(level) || target.destination.isSyslog else {
+            draft.report.add(.note, line, "requests are below its level, and changes of servers are in the journal")
             return nil
         }
         if target.header == nil, let line: Directive = draft.global("log-send-hostname") {

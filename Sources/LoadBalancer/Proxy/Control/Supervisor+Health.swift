@@ -143,7 +143,8 @@ extension Supervisor {
                 Journal.write(line, priority: status == .down ? .warning : .notice)
             }
             if listeners[listener].noteAvailability(), !isLeaving {
-                logs.write(ServerEvent.outage(of: listeners[listener].planned.listener), of: listeners[listener].id)
+                let pool: LiveListener = listeners[listener]
+                logs.write(ServerEvent.outage(of: pool.planned.listener), for: logging(pool))
             }
             listeners[listener].followActiveServer()
             guard isBack else { continue }

@@ -18,14 +18,25 @@ extension Supervisor {
 
     /// `server` has its new condition, and still shows its former status.
     func logChange(of server: LiveServer, in pool: LiveListener) {
-        guard logs.hasLog(pool.id) else { return }
+        let readers: [Int32] = logging(pool)
+        if readers.isEmpty { return }
         let event: ServerEvent = ServerEvent(
             server: server,
             former: server.shown,
             sessions: threads.total { $0.value(.open, server: server.id) },
             queued: pool.isLimited ? threads.places.waiting(at: pool.id) : 0
         )
-        logs.write(event.line(in: pool), of: pool.id)
+        logs.write(event.line(in: pool), for: readers)
+    }
+
+    /// The listeners whose logs get the events of `pool`: itself, and those that route to it.
+    func logging(_ pool: LiveListener) -> [Int32] {
+        let name: String = pool.planned.listener.name
+        return listeners.indices.compactMap { (index: Int) -> Int32? in
+            let number: Int32 = listeners[index].id
+            guard logs.hasLog(number) else { return nil }
+            return number == pool.id || listeners[index].planned.pools?.contains(name) == true ? number : nil
+        }
     }
 
     /// Stops producing lines that no target and no operator reads.

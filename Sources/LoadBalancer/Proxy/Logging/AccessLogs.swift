@@ -61,12 +61,21 @@ final class AccessLogs {
         }
     }
 
-    /// Sends an event to the syslog targets of a listener or pool.
+    /// Sends an event to the syslog targets of these listeners, once to each target.
     ///
     /// Other targets and JSON logs are read as one request per line, and the journal has its own line.
-    func write(_ line: @autoclosure () -> ServerEvent.Line, of number: Int32) {
-        guard let log: ListenerLog = logs[number], log.settings.format != AccessLogSettings.json else { return }
-        let (level, text): ServerEvent.Line = line()
+    func write(_ line: ServerEvent.Line, for numbers: [Int32]) {
+        var served: [LogTarget] = []
+        for number in numbers {
+            guard let log: ListenerLog = logs[number], log.settings.format != AccessLogSettings.json else { continue }
+            let targets: [LogTarget] = (log.settings.targets ?? []).filter { !served.contains($0) }
+            if !targets.isEmpty { write(line, to: targets, of: log, number: number) }
+            served += targets
+        }
+    }
+
+    private func write(_ line: ServerEvent.Line, to targets: [LogTarget], of log: ListenerLog, number: Int32) {
+        let (level, text): ServerEvent.Line = line
         let origin: MessageHeader.Origin = MessageHeader.Origin(tag: log.settings.tag, listener: log.name)
         let time: Int64 = haven_clock(CLOCK_REALTIME) / 1000
         let calendar: LogCalendar = LogCalendar()
@@ -80,7 +89,7 @@ final class AccessLogs {
             _ = allocations[allocations.count - 1].initialize(fromContentsOf: text.utf8)
             return ByteView(allocations[allocations.count - 1])
         }
-        for target in log.settings.targets ?? [] where target.destination.isSyslog && target.accepts(level) {
+        for target in targets where target.destination.isSyslog && target.accepts(level) {
             let header: MessageHeader = MessageHeader(target, level: level, origin, keep: keep)
             let limit: Int = min(target.length ?? LogLimits.syslogBytes, LogLimits.lineBytes)
             let record: LineRing.Record = LineRing.Record(time: time, listener: number, pool: number, status: 0)

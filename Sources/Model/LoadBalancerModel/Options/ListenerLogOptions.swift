@@ -29,7 +29,7 @@ enum ListenerLogOptions {
             Where the access log goes: syslog, the journal or a file.
             Each request, or connection in TCP mode, is one line. A target that cannot keep up loses lines, which
             `haven lb status` counts; it never delays a request. Unless the format is JSON, syslog targets also get changes
-            of the servers' states, which is all that a pool logs. Up to \(AccessLogLimits.targets) targets:
+            of the servers' states, also in the listener's pools. Up to \(AccessLogLimits.targets) targets:
 
             - `/dev/log` or another path: a syslog daemon's Unix datagram socket.
             - `HOST[:PORT]`: a syslog server over UDP, by default on port 514.
