@@ -185,6 +185,7 @@ enum ClusterFilePage {
                 """,
                 "arp_count_refresh": "The number of announcements at each monitor, 0 to 1000.",
                 "arp_bg": "`false` makes a start wait until its last announcement is due.",
+                "label": "IPv4: the whole label, at most 15 bytes, instead of `iflabel`. Needs protocol level 6.",
                 "native": """
                 `false` runs the distribution's `ocf:heartbeat:IPaddr2` with any of its parameters. The address then
                 moves from a lost node only after fencing, is not drained, and is no virtual IP to the load balancer.

@@ -109,7 +109,8 @@ struct RandomConfiguration {
         case "IPaddr2" where chance():
             ["ip=10.8.0.\(index + 1)"]
                 + subset([
-                    "cidr_netmask=24", "nic=eth0", pick(["iflabel=a", "label=eth0:b"]), "broadcast=" + pick(["+", "-", "10.8.0.255"]),
+                    "cidr_netmask=24", "nic=eth0", "broadcast=" + pick(["+", "-", "10.8.0.255"]),
+                    pick(["iflabel=a", "label=eth0:b"]),
                     "arp_interval=100", "arp_count=3", "arp_count_refresh=1", "arp_bg=false",
                 ])
         case "IPaddr2":
