@@ -49,7 +49,7 @@ struct LogTests {
         #expect(imported["app"]?.servers[1].path?.contains("haproxy") == false)
         #expect([options["log-tag"], options["httplog"], options["dontlognull"]] == ["haproxy", "true", "true"])
         #expect(imported["quiet"]?.accessLog == nil)
-        #expect(imported.lines(.missing) == [] && Set(imported.lines(.note)) == [4, 5, 18, 22, 23, 24])
+        #expect(imported.lines(.missing) == [] && Set(imported.lines(.note)) == [4, 5, 19, 22, 23, 24])
     }
 
     @Test(arguments: [

@@ -74,7 +74,7 @@ struct ServerEventTests {
     func `An operator's drain and maintenance are logged`() throws {
         let (receiver, origin, proxy) = (try LogReceiver(), try Origin("s"), try TestProxy(threads: 1))
         var planned = plan(
-            try configuration(receiver, server: origin.endpoint) + "server b \(origin.endpoint) backup\n"
+            try configuration(receiver, server: origin.endpoint) + "server b \(try TestNet.freeEndpoint()) backup\n"
         )
         planned[2].listener.servers[0].check = nil
         try proxy.apply(planned)
@@ -87,7 +87,8 @@ struct ServerEventTests {
         for (state, text) in steps {
             planned[2].listener.servers[0].state = state
             try proxy.apply(planned)
-            #expect(try next(receiver) == "<141>haproxy: Server app/s \(text)")
+            let line = try next(receiver)
+            #expect(line == "<141>haproxy: Server app/s \(text)")
         }
     }
 }

@@ -40,10 +40,10 @@ struct AmbiguousPathTests {
     }
 
     @Test(arguments: [
-        ("http-request auth", true), ("http-request deny unless { src 192.0.2.0/30 }", true),
+        ("http-request auth", true), ("http-request deny if { src 192.0.2.0/30 }", true),
         ("http-request deny if { path_beg /api/ } || { path_end .css }", true),
         ("http-request set-var(txn.a) bool(1)\nhttp-request deny if { var(txn.a) -m found }", true),
-        ("http-request deny if { src 192.0.2.0/30 }", false), ("http-request set-header A b", false),
+        ("http-request deny unless { src 192.0.2.0/30 }", false), ("http-request set-header A b", false),
         ("http-request allow if { method GET }\nhttp-request deny", false),
     ])
     func `A route is refused only if it avoids a pool that would refuse`(pool: String, refuses: Bool) throws {
