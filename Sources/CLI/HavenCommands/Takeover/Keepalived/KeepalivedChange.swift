@@ -20,7 +20,7 @@ struct KeepalivedChange {
     /// Returns the new configuration, and the parts of the edit that it lacks.
     func applied(to current: ClusterConfiguration) throws(EditError) -> (ClusterConfiguration, losses: [String]) {
         var editor: AddressSetEditor = AddressSetEditor(configuration: current, node: node, peers: peers)
-        var losses: [String] = newFindings + strangers(in: current)
+        var losses: [String] = newFindings + surplusPeers(in: current)
         let (before, after): ([AddressSet], [AddressSet]) = (AddressSet.all(of: old), AddressSet.all(of: new))
         var unmatched: [AddressSet] = before.filter { $0.addresses.isDisjoint(with: addresses) }
         var targets: AttachmentMerge.Targets = AttachmentMerge.Targets()
@@ -63,7 +63,7 @@ struct KeepalivedChange {
             .filter { !known.contains([$0.element, $0.reason]) }.map(\.reportLine)
     }
 
-    private func strangers(in current: ClusterConfiguration) -> [String] {
+    private func surplusPeers(in current: ClusterConfiguration) -> [String] {
         guard new.peers.count > max(old.peers.count, current.nodes.count) else { return [] }
         return ["unicast_peer has more nodes than the cluster; add them with haven node add"]
     }
