@@ -265,8 +265,15 @@ struct SyncCommandTests {
         #expect(site.sync(1, "--accept-losses h.cfg").code == 0 && rules() == [])
         site.level = 6
         #expect(site.sync().code == 0 && rules() == ["set-src hdr(x-client)"])
-        var guarded = site.configuration
-        guarded.listeners[0][.httpRequest].append("deny if { src 10.0.0.1 }")
-        #expect(guarded.reduceToLevel5() == [] && guarded.listeners.contains { $0.level(atLeast: 5) == 6 })
+        func keepsSource(beside lines: String...) -> Bool {
+            var guarded = site.configuration
+            guarded.listeners[0][.httpRequest] += lines
+            return guarded.reduceToLevel5() == [] && guarded.listeners.contains { $0.level(atLeast: 5) == 6 }
+        }
+        #expect(keepsSource(beside: "deny if { src 10.0.0.1 }"))
+        #expect(keepsSource(beside: "deny if { base32+src,hex -m end 0A000001 }"))
+        #expect(keepsSource(beside: "set-var(txn.ip) src", "deny if { var(txn.ip) -m ip 10.0.0.1 }"))
+        #expect(keepsSource(beside: "set-header X-IP %[src]", "deny if { hdr_ip(x-ip) 10.0.0.1 }"))
+        #expect(!keepsSource(beside: "set-header X-IP %[src]", "deny if { hdr(host) old }"))
     }
 }
