@@ -407,8 +407,8 @@ targets += group(
                 "RuleLanguage", yams,
             ]
         ),
-        // The findings that all importers report.
-        pure("ImportReport"),
+        // What all importers share: the text of their input, and their findings.
+        pure("ImportReport", ["Bytes"]),
         // Converts haproxy.cfg into listeners and pools.
         pure(
             "HAProxyConfig",
@@ -674,8 +674,8 @@ targets += group(
 
 // The optimizer takes most of a release build's time, and these mostly wait for an agent, a file or a person.
 let unoptimized: Set<String> = [
-    "ClusterConfig", "ClusterSetup", "FenceCommands", "HAProxyConfig", "HavenCommands", "ImportReport",
-    "KeepalivedConfig", "Lab", "PacemakerCIB", "Tour", "haven-lab", "manpages",
+    "ClusterConfig", "ClusterSetup", "FenceCommands", "HavenCommands", "KeepalivedConfig", "Lab", "PacemakerCIB",
+    "Tour", "haven-lab", "manpages",
 ]
 for target in targets where unoptimized.contains(target.name) && Context.environment["HAVEN_FUZZ"] == nil {
     target.swiftSettings?.append(.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release)))

@@ -1,35 +1,9 @@
-import Bytes
 import ClusterConfig
 import HAProxyConfig
 import ImportReport
 import KeepalivedConfig
 import PacemakerCIB
 import Primitives
-
-/// The text of an input file, as editors save it.
-struct InputText {
-    /// Invalid bytes are replaced, because they usually stand in comments.
-    let text: String
-    /// Nil if no byte was replaced.
-    let problem: String?
-
-    init(_ bytes: [UInt8]) {
-        let decoded: DecodedText = DecodedText(bytes)
-        (text, problem) = (PastedText.cleaned(decoded.text), decoded.problem)
-    }
-
-    /// Each line up to its comment, which is enough to judge a file but not to parse it.
-    var settings: [String] {
-        TextLines.split(text).map { line in
-            let start: ArraySlice<UInt8> = line.drop { $0 <= 0x20 }
-            let isComment: Bool = start.first == UInt8(ascii: "#") || start.first == UInt8(ascii: "!")
-            let comment: Int? = start.indices.dropLast().first {
-                start[$0] == 0x20 && start[$0 + 1] == UInt8(ascii: "#")
-            }
-            return isComment ? "" : String(decoding: start[..<(comment ?? start.endIndex)], as: UTF8.self)
-        }
-    }
-}
 
 /// The arguments of `haven import`, read and sorted by their content.
 struct ImportInputs {

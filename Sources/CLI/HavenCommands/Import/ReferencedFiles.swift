@@ -1,5 +1,6 @@
 import Bytes
 import Glibc
+import ImportReport
 import KeepalivedConfig
 
 /// Finds the files that haproxy.cfg and keepalived.conf refer to, also in a copy of another host's `/etc`.

@@ -1,3 +1,4 @@
+import ImportReport
 import LoadBalancerModel
 import Primitives
 
