@@ -15,7 +15,7 @@ struct LoadBalancerBenchmark {
     private var haproxy: String?
     private var baseline: String?
     private var includesNginx: Bool = true
-    private var includesSingleRequests: Bool = false
+    private var includesSingleRequests: Bool = true
 
     /// Latencies at the far end vary more than sums of time.
     private static let leastPacedRuns = 7

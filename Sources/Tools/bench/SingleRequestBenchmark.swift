@@ -8,7 +8,8 @@ import ProxyControl
 
 /// Times single requests through haven-proxy and HAProxy, where a delayed ACK shows that a load test would hide.
 ///
-/// One thread plays client and server in turn, so the figures include no scheduling between them.
+/// One thread plays client and server in turn, so the figures include no scheduling between them. With
+/// `http-reuse never`, each first request needs a new server connection in both proxies.
 struct SingleRequestBenchmark {
     static let workload: String = "single"
 
@@ -17,6 +18,8 @@ struct SingleRequestBenchmark {
     /// Linux delays ACKs only after the sides have taken turns, so the last request stands for all later ones.
     private static let requests: Int = 4
     private static let origin: UInt16 = 9100
+    /// haven-proxy reuses connections for a POST once it has seen the server keep one open for a second.
+    private static let probation: Duration = .milliseconds(1100)
 
     private let bed: TestBed
     private let systems: [System]
@@ -43,12 +46,15 @@ struct SingleRequestBenchmark {
         lines.append(String(repeating: "|---", count: systems.count + 4) + "|")
         var isGood: Bool = true
         for (index, request) in SingleRequest.all.enumerated() {
+            let contexts: (OpaquePointer?, OpaquePointer?) = (
+                request.encryptsClient ? client : nil, request.encryptsServer ? server : nil
+            )
+            for system in systems where system != .haproxy && request.mode == .http {
+                _ = try time(request, port(index, system), listening.number, contexts, idling: Self.probation)
+            }
             var times: [[[Double]]] = systems.map { _ in [] }
             for _ in 0..<Self.connections {
                 for (column, system) in systems.enumerated() {
-                    let contexts: (OpaquePointer?, OpaquePointer?) = (
-                        request.encryptsClient ? client : nil, request.encryptsServer ? server : nil
-                    )
                     times[column].append(try time(request, port(index, system), listening.number, contexts))
                 }
             }
@@ -78,22 +84,27 @@ struct SingleRequestBenchmark {
         _ request: SingleRequest,
         _ port: UInt16,
         _ listening: Int32,
-        _ contexts: (client: OpaquePointer?, server: OpaquePointer?)
+        _ contexts: (client: OpaquePointer?, server: OpaquePointer?),
+        idling: Duration? = nil
     ) throws -> [Double] {
-        // The proxies close the last server connection meanwhile, so that this request needs a new one.
+        // The proxies finish with the last connection meanwhile.
         Pause.until(Clock.monotonic() + .milliseconds(2))
         let script: [[SingleRequest.Turn]] = (0..<Self.requests).map(request.turns)
         var buffer: [UInt8] = [UInt8](repeating: 0, count: 4096)
+        var accepted: TestClient?
+        // The proxy must close first, or it would conclude that the server drops its connections.
+        defer { accepted?.waitForEnd() }
         var start: Instant = Clock.monotonic()
         let client: TestClient = try TestClient(port: port, context: contexts.client)
-        var accepted: TestClient?
+        defer { client.close() }
         func end(isClient: Bool) throws -> TestClient {
             if isClient { return client }
             let server: TestClient = try accepted ?? TestClient(acceptingFrom: listening, context: contexts.server)
             accepted = server
             return server
         }
-        return try script.map { turns in
+        return try script.enumerated().map { index, turns in
+            if index == 1, let idling { Pause.until(Clock.monotonic() + idling) }
             for turn in turns {
                 for piece in turn.pieces { try end(isClient: turn.isClient).send(piece) }
                 try end(isClient: !turn.isClient).skip(past: turn.end, using: &buffer)
@@ -131,6 +142,7 @@ struct SingleRequestBenchmark {
             let bind: Endpoint = Configurations.loopback(port(index, system))
             var listener: Listener = Listener(name: "single\(index)", binds: [bind], mode: request.mode)
             listener.servers = [Server(name: "s", endpoint: Configurations.loopback(Self.origin))]
+            if request.mode == .http { listener.reuse = .never }
             if request.usesHTTP2 {
                 listener.bindSettings = [BindSettings(place: .network(bind))]
                 listener.bindSettings?[0].httpProtocol = .h2
@@ -159,6 +171,6 @@ struct SingleRequestBenchmark {
                 """
         }
         let timeouts: String = ["connect", "client", "server"].map { "  timeout \($0) 60s\n" }.joined()
-        return "global\n  maxconn 100\n  nbthread 1\ndefaults\n" + timeouts + sections.joined()
+        return "global\n  maxconn 100\n  nbthread 1\ndefaults\n  http-reuse never\n" + timeouts + sections.joined()
     }
 }

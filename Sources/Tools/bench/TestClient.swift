@@ -72,6 +72,12 @@ final class TestClient {
     /// Frees what the session takes at this end; the proxy does not hear of it.
     func forgetSession() { session = nil }
 
+    /// Ends the sending direction, which a proxy takes for the end of the connection.
+    func close() { _ = shutdown(socket.number, Int32(SHUT_WR)) }
+
+    /// Waits until the peer sends something more, which after the last answer is its end.
+    func waitForEnd() { _ = haven_poll_one(socket.number, Int16(POLLIN), Self.patience) }
+
     private static var broken: BenchmarkError { BenchmarkError("a connection broke, or an answer did not come") }
 
     /// Reads until these bytes have come.
