@@ -125,8 +125,10 @@ extension Supervisor {
             follow()
             updateLastResorts()
         }
+        lazy var readers: [String: [Int32]] = isLeaving ? [:] : eventReaders()
         for listener in listeners.indices {
             giveWay(at: listener)
+            let pool: String = listeners[listener].planned.listener.name
             var isBack = false
             for server in listeners[listener].servers.indices {
                 let status = listeners[listener].servers[server].condition.status
@@ -136,15 +138,13 @@ extension Supervisor {
                 listeners[listener].servers[server].show(status)
                 listeners[listener].servers[server].noteRise(from: live.shown, now: Clock.monotonic())
                 if live.configuration.endsBackupSessions(from: live.shown, to: live.condition) { isBack = true }
-                if !isLeaving { logChange(of: live, in: listeners[listener]) }
+                logChange(of: live, in: listeners[listener], for: readers[pool] ?? [])
                 guard isLogged else { continue }
-                let name = "\(listeners[listener].planned.listener.name)/\(live.configuration.name)"
-                let line: String = "server \(name) is \(status.rawValue) (\(live.reason))"
+                let line: String = "server \(pool)/\(live.configuration.name) is \(status.rawValue) (\(live.reason))"
                 Journal.write(line, priority: status == .down ? .warning : .notice)
             }
-            if listeners[listener].noteAvailability(), !isLeaving {
-                let pool: LiveListener = listeners[listener]
-                logs.write(ServerEvent.outage(of: pool.planned.listener), for: logging(pool))
+            if listeners[listener].noteAvailability(), let numbers: [Int32] = readers[pool] {
+                logs.write(ServerEvent.outage(of: listeners[listener].planned.listener), for: numbers)
             }
             listeners[listener].followActiveServer()
             guard isBack else { continue }

@@ -17,8 +17,7 @@ extension Supervisor {
     }
 
     /// `server` has its new condition, and still shows its former status.
-    func logChange(of server: LiveServer, in pool: LiveListener) {
-        let readers: [Int32] = logging(pool)
+    func logChange(of server: LiveServer, in pool: LiveListener, for readers: [Int32]) {
         if readers.isEmpty { return }
         let event: ServerEvent = ServerEvent(
             server: server,
@@ -29,14 +28,15 @@ extension Supervisor {
         logs.write(event.line(in: pool), for: readers)
     }
 
-    /// The listeners whose logs get the events of `pool`: itself, and those that route to it.
-    func logging(_ pool: LiveListener) -> [Int32] {
-        let name: String = pool.planned.listener.name
-        return listeners.indices.compactMap { (index: Int) -> Int32? in
-            let number: Int32 = listeners[index].id
-            guard logs.hasLog(number) else { return nil }
-            return number == pool.id || listeners[index].planned.pools?.contains(name) == true ? number : nil
+    /// For each pool, the listeners whose logs get its events: itself, and those that route to it.
+    func eventReaders() -> [String: [Int32]] {
+        var readers: [String: [Int32]] = [:]
+        for live in listeners where logs.hasLog(live.id) {
+            for pool in Set([live.planned.listener.name] + (live.planned.pools ?? [])) {
+                readers[pool, default: []].append(live.id)
+            }
         }
+        return readers
     }
 
     /// Stops producing lines that no target and no operator reads.
