@@ -69,6 +69,8 @@ public struct ConnectionProbe: ~Copyable {
 
     /// Probes until the process is killed.
     public mutating func run() throws {
+        // A real client does not wait for a processor while a host boots. The priority is below that of the agents.
+        try? Scheduling.becomeRealtime(priority: 1)
         var next = Clock.monotonic()
         var events: [Poller.Event] = []
         while true {
