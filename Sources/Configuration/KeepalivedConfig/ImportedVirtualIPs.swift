@@ -28,6 +28,8 @@ public struct ImportedVirtualIPs: Sendable {
     public let interfaces: [String]
     /// The nodes of the files, then their other unicast peers.
     public let peers: [Peer]
+    /// Whether an instance tracks the HAProxy process with a check that is left out.
+    public let tracksHAProxy: Bool
     /// In the order of files and lines.
     public let findings: [ImportFinding]
 
@@ -75,6 +77,7 @@ public struct ImportedVirtualIPs: Sendable {
         notifyScripts = attached.notifyScripts
         alert = MailSettings.alert(of: reader.routers.map(\.mail), beside: existing.alerts ?? [], &report)
         interfaces = reader.routers.flatMap(\.instances).map(\.interface)
+        tracksHAProxy = report.omitsHAProxyCheck
         findings = report.sorted(files: files.map(\.name))
     }
 

@@ -65,6 +65,7 @@ struct ScriptTests {
                 scripts: { path, _, _ in content.isEmpty ? [] : [KeepalivedFile(name: path, text: content)] }
             )
             #expect(result.checks.count == (isKept || !replaces ? 1 : 0) && result.listed(.missing) == [])
+            #expect(result.tracksHAProxy == (replaces && !isKept))
         }
     }
 

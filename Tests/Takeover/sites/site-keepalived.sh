@@ -39,6 +39,9 @@ EOF
 keepalived_file() {
   local peer
   cat <<EOF
+vrrp_script balancer {
+    script "/usr/bin/pidof haproxy"
+}
 vrrp_instance site {
     interface eth0
     virtual_router_id 73
@@ -49,6 +52,9 @@ $(for peer in "${HOSTS[@]}"; do [ "$peer" = "$1" ] || echo "        $(address_of
     }
     virtual_ipaddress {
         $VIP/24
+    }
+    track_script {
+        balancer
     }
 }
 EOF

@@ -7,6 +7,8 @@ struct Report {
     private var findings: [ImportFinding] = []
     /// Lines that need no action, by reason; they become one note for each file.
     private var routine: [(reason: String, origin: Origin, keyword: String)] = []
+    /// Whether a tracked check of the HAProxy process was left out.
+    var omitsHAProxyCheck: Bool = false
 
     mutating func add(
         _ kind: ImportFinding.Kind,

@@ -119,9 +119,11 @@ struct ScriptBuilder {
             add(.missing, "it prefers nodes on which HAProxy does not run")
             return nil
         case .only:
+            report.omitsHAProxyCheck = true
             add(.note, "it checks HAProxy; \(Trackers.replacement)")
             return nil
         case .partly:
+            report.omitsHAProxyCheck = true
             add(
                 .warning,
                 "it is left out as a check of HAProxy; \(Trackers.replacement)",

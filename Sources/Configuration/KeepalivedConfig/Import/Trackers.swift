@@ -59,7 +59,9 @@ struct Trackers {
             case nil:
                 let reason: String = "no such check is defined"
                 report.add(.warning, entry.origin, element, reason, "check whether an included file is missing")
-            case true? where !isReversed: report.add(.note, entry.origin, element, Self.replacement)
+            case true? where !isReversed:
+                report.omitsHAProxyCheck = true
+                report.add(.note, entry.origin, element, Self.replacement)
             default: report.add(.missing, entry.origin, element, "the virtual IP does not depend on it", Self.remedy)
             }
         }

@@ -36,8 +36,9 @@ struct FormerUnitTests {
         let expected = [
             "ExecStartPre=", "ExecStartPre=-/opt/build  %i", "ExecStart=", "ExecStart=S", "ExecReload=",
             "ExecReload=/opt/build", "ExecReload=R", "ExecReload=/opt/after", "ExecStop=", "ExecStopPost=",
+            "ExecStopPost=P",
         ]
-        #expect(site.settings(start: "S", reload: "R", stop: nil, keepsCommands: true) == expected)
+        #expect(site.settings(start: "S", reload: "R", stop: "P", keepsCommands: true) == expected)
         #expect(site.losses(keepsCommands: true) == [] && commands("").losses(keepsCommands: false) == [])
     }
 
@@ -50,7 +51,7 @@ struct FormerUnitTests {
     func `A command that cannot run any more is a loss`(dropIn: String, loss: String) {
         #expect(commands(dropIn).losses(keepsCommands: true) == [loss])
         #expect(
-            !commands(dropIn).settings(start: "S", reload: "R", stop: nil, keepsCommands: true).joined().contains("/")
+            !commands(dropIn).settings(start: "S", reload: "R", stop: "P", keepsCommands: true).joined().contains("/")
         )
     }
 

@@ -33,7 +33,7 @@ private struct VRRPSite {
         configuration = imported.configuration
         (configuration.name, configuration.nodes) = ("site", CommandLineHarness(nodes: names).configuration.nodes)
         loaded = configuration
-        for name in names { records[name] = try imported.keepalivedRecord(for: name) }
+        for name in names { records[name] = try imported.keepalivedRecord(for: name, haproxy: nil) }
     }
 
     var addresses: [String] { configuration.resources.compactMap(\.virtualAddress).map(\.description) }

@@ -61,10 +61,17 @@ struct KeepalivedRecord: Codable {
     /// The nodes on which keepalived ran.
     let peers: [NodeName]
     let replacesHAProxy: Bool
+    /// The unit of the HAProxy that ran on this node.
+    let haproxyUnit: String?
     /// The files at the takeover.
     let original: KeepalivedFiles
     /// The files at the last successful start or reload.
     var applied: KeepalivedFiles
+
+    /// What the applied files mean.
+    var imported: ImportedVirtualIPs {
+        get throws(CommandFailure) { try applied.imported(node: node, replacesHAProxy: replacesHAProxy) }
+    }
 
     func change(from old: KeepalivedFiles, to new: KeepalivedFiles) throws(CommandFailure) -> KeepalivedChange {
         KeepalivedChange(

@@ -4,14 +4,16 @@ import ClusterConfig
 import ClusterModel
 import ConfigurationSchema
 import ImportReport
+import KeepalivedConfig
 import LinuxIO
 import Primitives
+import ReplicatedState
 
 /// What keepalived's unit does after a takeover.
 struct KeepalivedStandIn {
     enum Action: String, CaseIterable {
         case start, reload, stop
-        /// Records the unit's state as soon as the cluster has a quorum.
+        /// Records the state of the unit, and of HAProxy's, as soon as the cluster has a quorum.
         case follow
     }
 
@@ -56,7 +58,7 @@ struct KeepalivedStandIn {
             return try handOver()
         }
         do {
-            try update(.running, appliesFiles: true)
+            try update(haproxyState() ?? .running, appliesFiles: true)
         } catch let failure as CommandFailure where failure.code == .unreachable {
             try update(nil, appliesFiles: true)
             try handOver(after: failure)
@@ -75,7 +77,7 @@ struct KeepalivedStandIn {
         }
         try SettlementWait(limit: TakeoverLimits.vacating, command: nil, session).finish()
         let record: KeepalivedRecord = try Self.requiredRecord(session.host).value
-        let addresses: Set<IPAddress> = try record.change(from: record.applied, to: record.applied).addresses
+        let addresses: Set<IPAddress> = Set(try record.imported.resources.compactMap(\.virtualAddress))
         for address in addresses.intersection(try session.host.addresses()).sorted() {
             session.printError("warning: \(address) stays on this node, because no other can serve it; see haven why")
         }
@@ -84,7 +86,7 @@ struct KeepalivedStandIn {
     private func follow() throws {
         // systemd starts it again after the exit code for a missing quorum.
         let waiting: [String] = try Polling.remainder(after: TakeoverLimits.request, every: TakeoverLimits.retry) {
-            guard let state: StoppedNodes.UnitState = try unitState() else { return ["\(service.unit) is changing"] }
+            guard let state: StoppedNodes.UnitState = try unitState() else { return ["a unit is starting or stopping"] }
             do {
                 try update(state, appliesFiles: false)
                 if state == .running, session.host.isFile(Self.pendingMark) { try update(nil, appliesFiles: true) }
@@ -100,10 +102,23 @@ struct KeepalivedStandIn {
     private func unitState() throws -> StoppedNodes.UnitState? {
         if try service.property("LoadState") == "not-found" { return .removed }
         switch try service.property("ActiveState") {
-        case "active", "reloading": return .running
+        case "active", "reloading": return try haproxyState()
         case "inactive", "failed": return try service.property("Job").isEmpty ? .stopped : nil
         default: return nil
         }
+    }
+
+    /// A stop of an HAProxy that keepalived tracked moves the addresses too; nil while it starts or stops.
+    ///
+    /// A failed unit does not count: the operator has had an error, and Haven's proxy still serves.
+    private func haproxyState() throws -> StoppedNodes.UnitState? {
+        let record: KeepalivedRecord = try Self.requiredRecord(session.host).value
+        guard let unit: String = record.haproxyUnit, try record.imported.tracksHAProxy else { return .running }
+        let haproxy: SystemService = SystemService(unit: unit)
+        guard try haproxy.property("Job").isEmpty else { return nil }
+        let isStopped: Bool =
+            try haproxy.property("ActiveState") == "inactive" && haproxy.property("LoadState") != "not-found"
+        return isStopped ? .stopped : .running
     }
 
     private func handOver(after failure: CommandFailure? = nil) throws {

@@ -91,7 +91,7 @@ struct RetiredUnit {
     private func replaceHAProxy() throws {
         // There is no script if HAProxy ran nowhere, or if an earlier release loaded the configuration.
         guard access(Self.script, F_OK) == 0 else { return }
-        try installStandIn("Haven load balancer from HAProxy's files", command: "/bin/sh \(Self.script)", stops: false)
+        try installStandIn("Haven load balancer from HAProxy's files", command: "/bin/sh \(Self.script)")
         // systemd reloads only an active unit, and this one may have no [Install] section.
         try service.control("add-wants", "multi-user.target")
         try DurableFile.replace(SyncScript.activationMark, content: [], mode: 0o600)
@@ -118,7 +118,8 @@ struct RetiredUnit {
 
             """
         try DurableFile.replace(Self.followerPath, content: Array(follower.utf8), mode: 0o644)
-        try installStandIn("Haven virtual IPs from keepalived's files", command: command, stops: true)
+        let stopping: [String] = ["KillMode=process", "TimeoutStopSec=5min"]
+        try installStandIn("Haven virtual IPs from keepalived's files", command: command, adding: stopping)
         try service.allowRestart()
         try SystemService(unit: KeepalivedStandIn.followerUnit).control("enable")
         if former.wasEnabled { try service.control("enable") }
@@ -128,16 +129,15 @@ struct RetiredUnit {
     /// The `+` lifts the unit's user and sandbox.
     ///
     /// Unlike `ExecStop`, `ExecStopPost` also runs after a failed start.
-    private func installStandIn(_ description: String, command: String, stops: Bool) throws {
+    private func installStandIn(_ description: String, command: String, adding more: [String] = []) throws {
         let commands: [String] = try service.commands(of: former.program).settings(
             start: "+\(command) start",
             reload: "+\(command) reload",
-            stop: stops ? "+\(command) stop" : nil,
+            stop: "+\(command) stop",
             keepsCommands: former.wasRunning
         )
-        let stop: [String] = stops ? ["KillMode=process", "TimeoutStopSec=5min"] : []
         try install(
-            (["[Unit]", "Description=\(description)", Self.standInSettings] + stop + commands).joined(separator: "\n")
+            (["[Unit]", "Description=\(description)", Self.standInSettings] + more + commands).joined(separator: "\n")
         )
     }
 

@@ -78,7 +78,7 @@ struct SiteImport {
     }
 
     /// What the stand-in for keepalived's unit needs on a node; nil if keepalived runs nowhere.
-    func keepalivedRecord(for node: NodeName) throws -> KeepalivedRecord? {
+    func keepalivedRecord(for node: NodeName, haproxy: FormerService?) throws -> KeepalivedRecord? {
         let peers: [NodeName] = surveys.filter { $1.keepalivedInput != nil }.keys.sorted()
         guard !peers.isEmpty, let survey: NodeSurvey = surveys[node] else { return nil }
         var files: KeepalivedFiles = .unused
@@ -90,6 +90,7 @@ struct SiteImport {
             node: node,
             peers: peers,
             replacesHAProxy: !balancers.isEmpty,
+            haproxyUnit: haproxy?.wasRunning == true ? haproxy?.unit : nil,
             original: files,
             applied: files
         )

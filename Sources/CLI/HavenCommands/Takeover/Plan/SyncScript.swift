@@ -28,7 +28,7 @@ struct SyncScript: Codable {
         Set(losses.map(\.lossName)).sorted().map { "--accept-loss=\($0)" }
     }
 
-    /// A shell script whose argument is `start` or `reload`.
+    /// A shell script whose argument is `start`, `reload` or `stop`.
     func text(program: String) -> String {
         let variables: [String] = environment.filter { Self.isKept($0.key) }.sorted { $0.key < $1.key }.map {
             "[ \"${\($0)+set}\" ] || export \($0)=\(Self.quoted($1))"
@@ -36,8 +36,14 @@ struct SyncScript: Codable {
         let command: [String] = (["--if-changed"] + options + paths).map(Self.quoted)
         return """
             # HAProxy's unit runs this instead of HAProxy; haven takeover --undo removes it.
-            if [ "$1" = start ]; then
-              [ ! -e \(Self.activationMark) ] || exit 0
+            [ "$1" != start ] || [ ! -e \(Self.activationMark) ] || exit 0
+            if [ "$1" != reload ] && [ -e \(KeepalivedRecord.path) ] && [ "$(systemctl is-system-running)" != stopping ]; then
+              systemctl restart --no-block \(KeepalivedStandIn.followerUnit)
+            fi
+            if [ "$1" = stop ]; then
+              echo "Haven's load balancer keeps serving; haven node standby takes this node out of service"
+              exit 0
+            elif [ "$1" = start ]; then
               # At boot, the cluster's configuration may be newer than the files, and there may be no quorum.
               if mkdir \(Self.startedMark) 2>/dev/null; then
                 case $(systemctl is-system-running) in initializing | starting) exit 0 ;; esac

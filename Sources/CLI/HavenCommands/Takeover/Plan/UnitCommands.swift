@@ -46,7 +46,7 @@ struct UnitCommands: Codable, Equatable {
     }
 
     /// The lines of a drop-in that replace the program's commands, and keep the site's.
-    func settings(start: String, reload: String, stop: String?, keepsCommands: Bool) -> [String] {
+    func settings(start: String, reload: String, stop: String, keepsCommands: Bool) -> [String] {
         func kept(_ values: some Sequence<String>, _ key: String) -> [String] {
             keepsCommands ? values.filter { role(of: $0, key) == .kept } : []
         }
@@ -61,7 +61,7 @@ struct UnitCommands: Codable, Equatable {
         let sequence: [String] =
             kept(reloads[..<signal], "ExecReload") + [reload] + kept(reloads[signal...], "ExecReload")
         return around + replacing("ExecStart", [start]) + replacing("ExecReload", sequence)
-            + replacing("ExecStop", []) + replacing("ExecStopPost", stop.map { [$0] } ?? [])
+            + replacing("ExecStop", []) + replacing("ExecStopPost", [stop])
     }
 
     private func role(of command: String, _ key: String) -> Role {

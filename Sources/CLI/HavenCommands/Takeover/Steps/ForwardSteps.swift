@@ -84,7 +84,8 @@ struct ForwardSteps {
         var records: [NodeName: StoredUnit<KeepalivedRecord>] = [:]
         for node in journal.nodes.map(\.name) {
             guard let unit: String = journal.service(.keepalived, on: node)?.unit else { continue }
-            records[node] = try result.keepalivedRecord(for: node).map { StoredUnit(unit: unit, value: $0) }
+            records[node] = try result.keepalivedRecord(for: node, haproxy: journal.service(.haproxy, on: node))
+                .map { StoredUnit(unit: unit, value: $0) }
         }
         try context.site.change { records[$0].map { .prepareKeepalived($0) } }
     }
