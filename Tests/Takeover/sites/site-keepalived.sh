@@ -40,7 +40,7 @@ keepalived_file() {
   local peer
   cat <<EOF
 vrrp_script balancer {
-    script "/usr/bin/pidof haproxy"
+    script "/usr/bin/systemctl -q is-active haproxy"
 }
 vrrp_instance site {
     interface eth0
