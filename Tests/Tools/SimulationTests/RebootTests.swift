@@ -1,4 +1,6 @@
 import ClusterModel
+import Consensus
+import NodeCore
 import Primitives
 import ReplicatedState
 import Simulation
@@ -45,5 +47,35 @@ struct RebootTests {
         for node in site.cluster.voters { site.cluster.powerOn(node) }
         try site.run(30)
         #expect(site.cluster.state.failures.isEmpty && site.cluster.unfinished == nil)
+    }
+
+    @Test
+    func `A node that boots with a standing pledge does not block a fence by watchdog`() throws {
+        var site = try Site(nodes: 4) {
+            $0.configuration.fenceDevices = []
+            $0.configuration.properties.selfFence = .watchdog
+            $0.configuration.properties.watchdogTimeout = 1000
+        }
+        let (n1, n2, n3, n4) = (NodeID(1), NodeID(2), NodeID(3), NodeID(4))
+        site.cluster.leave(n3)
+        try site.run(10)
+        // The leave of n4 ends the majority, so it pledges to n2.
+        site.cluster.powerOff(n1)
+        try site.run(2)
+        site.cluster.leave(n4)
+        try site.run(3)
+        for node in [n1, n3] {
+            site.cluster.powerOff(node)
+            site.cluster.powerOn(node)
+        }
+        try site.run(20)
+        for node in [n1, n3, n4] { site.cluster.cut(from: n2, to: node) }
+        site.cluster.powerOff(n4)
+        site.cluster.powerOn(n4)
+        try site.run(2)
+        try #require(site.core(of: n1)?.consensus.voters.contains(n4) == false)
+        try site.run(30)
+        #expect(site.cluster.state.fences[n2]?.outcome == .verified)
+        #expect(site.core(of: n1)?.consensus.voters.contains(n4) == true)
     }
 }

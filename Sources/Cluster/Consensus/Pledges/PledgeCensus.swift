@@ -35,13 +35,20 @@ struct PledgeCensus: Sendable {
         return true
     }
 
-    /// Whether a quorum has the newest voter set and no standing pledge to a member.
+    /// Whether a quorum has the newest voter set and no standing pledge to a member, and no new voter has such a pledge.
     ///
-    /// Otherwise further changes could produce a quorum without any voter that has pledged.
-    func permitsChange(_ quorum: Quorum, upToDate: NodeSet, members: NodeSet, since: Instant) -> Bool {
-        let free: [NodeID] = reports.compactMap { voter, entry in
-            entry.sent >= since && !entry.report.standing.contains(where: members.contains) ? voter : nil
-        }
+    /// Otherwise further changes could produce a quorum without any voter that has pledged. A new voter's pledge could
+    /// leave too few voters to prove the end of a lease, for which a fence by watchdog waits.
+    func permitsChange(
+        to voters: NodeSet,
+        _ quorum: Quorum,
+        upToDate: NodeSet,
+        members: NodeSet,
+        since: Instant
+    ) -> Bool {
+        let pledged: [NodeID] = reports.filter { $1.report.standing.contains(where: members.contains) }.map(\.key)
+        if pledged.contains(where: { voters.contains($0) && !quorum.nodes.contains($0) }) { return false }
+        let free: [NodeID] = reports.filter { $1.sent >= since && !pledged.contains($0) }.map(\.key)
         return quorum.isReached(by: NodeSet(free).intersection(upToDate))
     }
 }

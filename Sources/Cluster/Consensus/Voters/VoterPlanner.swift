@@ -20,10 +20,11 @@ struct VoterPlanner {
 
     private var id: NodeID { quorum.own.node }
 
-    private var isFreeOfPledges: Bool {
+    private func pledgesPermit(_ set: VoterSet) -> Bool {
         guard settings.usesPledges, let census else { return true }
         let upToDate: NodeSet = NodeSet(records.filter { $0.progress.match >= votersIndex }.map(\.id) + [id])
-        return census.permitsChange(quorum, upToDate: upToDate, members: settings.members, since: clock - timing.lease)
+        let since: Instant = clock - timing.lease
+        return census.permitsChange(to: set.nodes, quorum, upToDate: upToDate, members: settings.members, since: since)
     }
 
     func next(after set: VoterSet) -> VoterSet? {
@@ -58,7 +59,7 @@ struct VoterPlanner {
     /// Whether the nodes that answer now are a quorum of a set; otherwise the change could not even be undone.
     private func isDecidable(_ set: VoterSet) -> Bool {
         if quorum.faults.changeVotersEarly { return true }
-        guard set.nodes == quorum.nodes || isFreeOfPledges else { return false }
+        guard set.nodes == quorum.nodes || pledgesPermit(set) else { return false }
         var wanted = quorum
         wanted.sets = [set]
         var answering = NodeSet()
