@@ -422,7 +422,7 @@ targets += group(
         pure(
             "PacemakerCIB",
             [
-                "ByteRegex", "ClusterModel", "ConfigurationSchema", "ImportReport", "Placement", "Primitives",
+                "ByteRegex", "ClusterModel", "ConfigurationSchema", "ImportReport", "OCF", "Placement", "Primitives",
                 "ReplicatedState", "XML",
             ]
         ),
@@ -531,8 +531,8 @@ targets += group(
                 "ClusterConfig", "ClusterModel", "ClusterSetup", "ConfigurationSchema", "Consensus", "Cryptography",
                 "FenceRunner",
                 "HAProxyConfig", "HTTP2Checks", "ImportReport", "KeepalivedConfig", "LinuxIO", "LoadBalancerModel",
-                "PacemakerCIB", "Placement", "Primitives", "Processes", "ReplicatedState", "RuleLanguage", "Rules",
-                "TLSClient", "Timeline", "XML",
+                "OCF", "PacemakerCIB", "Placement", "Primitives", "Processes", "ReplicatedState", "RuleLanguage",
+                "Rules", "TLSClient", "Timeline", "XML",
                 argumentParser,
             ]
         ),

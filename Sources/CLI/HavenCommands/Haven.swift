@@ -10,7 +10,7 @@ import ReplicatedState
 
 /// The command `haven`.
 public enum Haven {
-    /// Runs what a program's path names: one of Pacemaker's tools, or `haven`.
+    /// Runs what a program's path names: one of Pacemaker's tools, a handler of DRBD, or `haven`.
     ///
     /// - Parameters:
     ///   - path: The first word of the command line.
@@ -19,7 +19,8 @@ public enum Haven {
     ///   - session: The agent of this node, and the terminal.
     /// - Returns: The exit code.
     public static func run(as path: String, _ arguments: [String], resource: String?, _ session: Session) -> Int32 {
-        AgentTool(path: path)?.run(arguments, resource: resource, session) ?? run(arguments, session)
+        if let name: DRBDHandler.Name = .init(path: path) { return DRBDHandler(session: session).run(name, arguments) }
+        return AgentTool(path: path)?.run(arguments, resource: resource, session) ?? run(arguments, session)
     }
 
     /// Runs a command line (without the program's name) and says which code to exit with.

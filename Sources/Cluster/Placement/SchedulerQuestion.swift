@@ -305,7 +305,7 @@ struct SchedulerQuestion: Sendable {
         for (node, score) in situation.promotionScores[clone.resource] ?? [:] {
             if let node = numbers[node] { scores[node] = score }
         }
-        for node in parts.compactMap(\.orderedTo) { scores[node] = .infinity }
+        for node in parts.compactMap(\.orderedTo) where scores[node] != .minusInfinity { scores[node] = .infinity }
         for part in parts {
             for failures in part.failures {
                 let isBanned = failures.reason != nil || failures.count >= part.migrationThreshold ?? .max

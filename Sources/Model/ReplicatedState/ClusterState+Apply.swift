@@ -84,6 +84,7 @@ extension ClusterState {
         case .found(let resource, let node, let incarnation, let besides):
             noteStray(resource, node, incarnation, besides: besides)
         case .attributes(let changes, let batch): return record(changes, batch)
+        case .promotionBars(let bars): return update(bars)
         case .seedAttributes(let state, let resources): return seed(state, for: resources)
         case .limitStandby(let node, let isLimited): limitStandby(of: node, isLimited, at: command.proposedAt)
         case .cleanup(let resource, let node): return cleanup(resource, on: node)
@@ -174,6 +175,9 @@ extension ClusterState {
         watchdogs = watchdogs?.filter { nodes.contains($0.key) }
         addresses = addresses?.filter { nodes.contains($0.key) }
         forgetAttributes(except: nodes)
+        removePromotionBars { [configuration] in
+            configuration.resource(named: $0.resource) == nil || !nodes.contains($0.node)
+        }
         endBypass { !nodes.contains($0) }
         // A node that could be taken out is proven dead otherwise, and nobody looks after its fence any more.
         fences = fences.filter { nodes.contains($0.key) || $0.value.isOver }
@@ -220,7 +224,7 @@ extension ClusterState {
         guard UnitName.isPromotion(new.resource) else { return copy != new.resource }
         // A promoted role goes where a copy is, and has that alone.
         let roles = UnitName.promotions(of: resource, configuration.clone(of: resource)?.promoted)
-        return assignments[copy]?.node != new.node
+        return assignments[copy]?.node != new.node || barsPromotion(of: resource, on: new.node)
             || roles.contains { $0 != new.resource && assignments[$0]?.node == new.node }
     }
 
@@ -383,7 +387,8 @@ extension Change {
     /// Whether agents ask for it by themselves.
     fileprivate var isHousekeeping: Bool {
         switch self {
-        case .installKey, .useKey, .retireKeys, .attributes, .fenceHosts, .liveReading, .limitStandby: true
+        case .installKey, .useKey, .retireKeys, .attributes, .fenceHosts, .liveReading, .limitStandby, .promotionBars:
+            true
         default: false
         }
     }

@@ -32,6 +32,8 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var moves: [ResourceName: NodeID]
     /// What operators ordered about places of resources for a while; nil for nothing.
     public var standingOrders: [StandingOrder]?
+    /// The nodes on which a resource must not be promoted; nil for none.
+    public var promotionBars: [PromotionBar]?
     /// The standbys that end by themselves; nil for none.
     public var standbyLimits: [StandbyLimit]?
     /// Answers to the newest requests, so that a repeated request is not carried out twice; oldest first.

@@ -72,6 +72,8 @@ public enum Change: Hashable, Codable, Sendable {
     indirect case seedAttributes(AgentState, resources: [ResourceName])
     /// Sets, renews or removes a node's `StandbyLimit`.
     case limitStandby(node: NodeID, isLimited: Bool)
+    /// A replica has missed writes, or has caught up.
+    case promotionBars(PromotionBar.Update)
     /// Counts a failure of a resource on a node: the `number`th under that epoch, so that it is counted once however
     /// often and by however many leaders it is proposed. Epoch 0 counts always.
     case failure(
@@ -165,6 +167,7 @@ extension Change {
         case .bypass, .bypassEnded: ClusterState.bypassLevel
         case .liveReading: LiveReading.protocolLevel
         case .moveEnded(_, _?): StandingOrder.scoreLevel
+        case .promotionBars: PromotionBar.protocolLevel
         case .systemUUIDs: 5
         case .fenceCancelled, .policyAcknowledged, .refresh, .adoptFound, .stopAllLeavingResources: 4
         case .addresses, .drain, .restart, .adopt, .fenceHosts: 3

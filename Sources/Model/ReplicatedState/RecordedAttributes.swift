@@ -179,6 +179,7 @@ extension ClusterState {
     ///
     /// - Returns: Nil where the agent has not said, or has said something else than a score.
     public func promotionScore(of resource: ResourceName, on node: NodeID) -> Score? {
+        if barsPromotion(of: resource, on: node) { return .minusInfinity }
         let name = "master-\(resource)"
         let text =
             recorded?.transient[node]?[name] ?? recorded?.lasting[node]?[name]

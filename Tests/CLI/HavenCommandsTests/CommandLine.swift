@@ -130,7 +130,7 @@ final class CommandLineHarness {
             return .done(version: version, notes: [])
         case .record, .move, .ban, .clear, .cleanup, .fence, .confirmOff, .stop, .stopNode, .stopAll, .unblock,
             .clearSticks, .storeSticks, .clearOnNode, .restart, .skipDrain, .refresh, .stopLeavingResources,
-            .seedAttributes, .limitStandby, .replaceNode:
+            .seedAttributes, .limitStandby, .replaceNode, .updatePromotionBars:
             return .done(version: version, notes: ["carried out"])
         case .placement(let resource): return .placement(placement(of: resource))
         case .forecast(let supposition):

@@ -91,7 +91,7 @@ struct ShippedFilesTests {
         #expect(configuration.validate() == [] && configuration.listeners.map(\.isPool) == [false, true, true])
     }
 
-    @Test(arguments: ["lab-two-controllers.yaml", "three-controllers.yaml", "rules.yaml"])
+    @Test(arguments: ["lab-two-controllers.yaml", "three-controllers.yaml", "rules.yaml", "storage-pair.yaml"])
     func `What is read is written and read again the same`(name: String) throws {
         let document = try read(name)
         let configuration = document.resolved { _, _, _ in .masked }

@@ -27,6 +27,7 @@ struct InstallTests {
               share/bash-completion/completions/haven share/zsh/site-functions/_haven \\
               share/fish/vendor_completions.d/haven.fish share/doc/haven/README.md share/doc/haven/docs/guide/install.md \\
               share/doc/haven/examples/three-controllers.yaml share/man/man8/havend.8.gz \\
+              lib/haven/drbd-fence-peer lib/haven/drbd-unfence-peer \\
               share/doc/haven/examples/ansible/roles/haven/tasks/main.yml; do
               [ -s $file ] || echo "missing: $file"
             done

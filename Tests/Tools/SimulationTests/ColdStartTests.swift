@@ -199,7 +199,7 @@ struct ColdStartTests {
 }
 
 extension Site {
-    fileprivate func host(_ node: NodeID) -> SimulatedHost { cluster.hosts[Int(node.rawValue) - 1] }
+    func host(_ node: NodeID) -> SimulatedHost { cluster.hosts[Int(node.rawValue) - 1] }
 
     fileprivate mutating func boot(_ nodes: NodeID...) {
         for node in nodes {
@@ -208,7 +208,7 @@ extension Site {
         }
     }
 
-    fileprivate mutating func starts(_ name: ResourceName, within seconds: Int) throws -> Bool {
+    mutating func starts(_ name: ResourceName, within seconds: Int) throws -> Bool {
         try cluster.run(for: .seconds(seconds)) { !$0.places(of: name).isEmpty }
     }
 }

@@ -1,4 +1,5 @@
 import ClusterModel
+import OCF
 import Primitives
 import XML
 
@@ -29,7 +30,13 @@ extension CIBImport {
                     "keep the package that provides it"
                 )
             }
-            return .ocf(OCFSpecification(provider: provider, type: type, parameters: parameters(pairs, label)))
+            let agent: OCFSpecification = .init(provider: provider, type: type, parameters: parameters(pairs, label))
+            if agent.isDRBD {
+                let lines: String = DRBD.handlerLines(in: DRBD.packagedHandlers)
+                let remedy: String = "once Haven runs, replace the handlers in DRBD's files with: \(lines)"
+                findings.warning(element.line, label, "DRBD's handler crm-fence-peer.sh needs Pacemaker", remedy)
+            }
+            return .ocf(agent)
         case "systemd", "service", "lsb":
             for pair in pairs {
                 let remedy = "set it in the unit file"

@@ -120,6 +120,8 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     case record([AttributeChange], AttributeBatch)
     /// Sets initial attributes for those of the resources that do not exist yet.
     case seedAttributes(AgentState, resources: [ResourceName])
+    /// Bars or allows the promotion of a resource on a node; answered once that is committed.
+    case updatePromotionBars(PromotionBar.Update)
     /// Has the leader end a node's standby after `StandbyLimit.duration`, unless this request is repeated.
     case limitStandby(NodeName)
     /// Gives a stopped or fenced node a new identity, so that another host can join with its name and settings.

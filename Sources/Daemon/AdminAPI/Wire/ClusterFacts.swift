@@ -1,4 +1,5 @@
 public import Primitives
+public import ReplicatedState
 
 /// What resource agents ask about the cluster, as one node knows it by itself: no leader is needed for the answer.
 public struct ClusterFacts: Hashable, Codable, Sendable {
@@ -12,6 +13,8 @@ public struct ClusterFacts: Hashable, Codable, Sendable {
     public var options: [String: String] = [:]
     /// The cluster's properties, by the names that operators use.
     public var properties: [String: String] = [:]
+    /// The nodes on which a resource must not be promoted; nil for none.
+    public var promotionBars: [PromotionBar]?
 
     /// A machine.
     public struct Node: Hashable, Codable, Sendable {

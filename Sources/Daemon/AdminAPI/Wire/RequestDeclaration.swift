@@ -1,6 +1,7 @@
 public import ClusterModel
 import ConfigurationSchema
 import Primitives
+import ReplicatedState
 
 /// How an agent routes an admin request.
 ///
@@ -71,6 +72,8 @@ extension AdminRequest {
         case .seedAttributes, .limitStandby, .replaceNode: RequestDeclaration(.leader, isChange: true, protocolLevel: 4)
         case .refresh, .stopLeavingResources: RequestDeclaration(.leader, isChange: true, protocolLevel: 4)
         case .storeCertificate, .removeCertificate: RequestDeclaration(.leader, isChange: true, protocolLevel: 4)
+        case .updatePromotionBars:
+            RequestDeclaration(.leader, isChange: true, protocolLevel: PromotionBar.protocolLevel)
         case .ban, .clear: RequestDeclaration(.leader, isChange: true, protocolLevel: 2)
         case .restart, .skipDrain, .clearOnNode:
             RequestDeclaration(.leader, isChange: true, protocolLevel: RequestDeclaration.drainLevel)

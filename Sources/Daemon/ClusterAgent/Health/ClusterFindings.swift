@@ -22,6 +22,7 @@ struct ClusterFindings {
         let heeded: [NodeID: NodeReadiness] =
             core.reports.filter { core.isHeard($0.key) }.compactMapValues(\.health?.readiness).forPlacement ?? [:]
         return unassignedAddresses + heard.flatMap { takeoverFaults(of: $0, heeded: heeded) } + reported + fencing
+            + core.state.promotionBarFindings
             + heard.filter { $0.id != core.id }.flatMap { core.reports[$0.id]?.health?.findings ?? [] }
     }
 

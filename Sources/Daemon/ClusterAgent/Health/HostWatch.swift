@@ -7,11 +7,12 @@ import ReplicatedState
 import Supervision
 import Synchronization
 
-/// Checks in the background for other programs on the listeners' ports, an interrupted takeover and discarded changes.
+/// Checks in the background for rivals on listeners' ports, an interrupted takeover, discarded changes and DRBD's handlers.
 final class HostWatch: Sendable {
     private struct Scan {
         var owners: PortOwners = PortOwners()
         var due: Instant = .zero
+        var handlersDue: Instant = .zero
         var last: [Finding] = []
         /// Those of two scans in a row; a single scan can miss the owner of a socket that is opening or closing.
         var confirmed: [Finding] = []
@@ -46,10 +47,19 @@ final class HostWatch: Sendable {
             }
             if let state {
                 found += discarded.withLock { $0.review(against: state, node: node) }
+                found += handlers(state.configuration)
             } else {
-                found += findings.filter { $0.code == .changesDiscarded }
+                found += findings.filter { $0.code == .changesDiscarded || $0.code == .drbdHandler }
             }
             results.withLock { [found] in $0 = found }
+        }
+    }
+
+    private func handlers(_ configuration: ClusterConfiguration) -> [Finding] {
+        scan.withLock { scan in
+            guard Clock.monotonic() >= scan.handlersDue else { return findings.filter { $0.code == .drbdHandler } }
+            scan.handlersDue = Clock.monotonic() + Self.scanInterval
+            return DRBDHandlerCheck.findings(for: configuration)
         }
     }
 

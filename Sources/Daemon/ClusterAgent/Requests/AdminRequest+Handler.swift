@@ -51,7 +51,7 @@ extension AdminRequest {
 
         case .edit, .move, .ban, .restart, .skipDrain, .clear, .clearOnNode, .cleanup, .refresh, .fence, .confirmOff,
             .limitStandby, .replaceNode, .rotateKey, .retireKey, .stopLeavingResources, .stopAll, .record,
-            .seedAttributes, .storeCertificate, .removeCertificate:
+            .seedAttributes, .updatePromotionBars, .storeCertificate, .removeCertificate:
             .change
 
         // All nodes.

@@ -22,6 +22,7 @@ extension ClusterFacts {
         let name: NodeName = configuration.node(status.core.id)?.name ?? joinedAs ?? ""
         self.init(node: name, isQuorate: status.isQuorate, nodes: nodes)
         options = attributes.cluster
+        promotionBars = status.core.state.promotionBars
         for property in configuration.properties.listed { properties[property.name] = property.value }
     }
 }

@@ -83,7 +83,7 @@ struct EventText {
         case .left(let node, _): return [(.notice, "\(name(node)) has left")]
         case .fenceConfirmed(let node, _): return [(.warning, "an operator confirms that \(name(node)) is off")]
         case .fenceCancelled(let node, _, _): return [(.notice, "\(name(node)) has returned and is not fenced")]
-        case .policyAcknowledged, .seedAttributes, .limitStandby: return []
+        case .policyAcknowledged, .seedAttributes, .limitStandby, .promotionBars: return []
         case .storeCertificate, .removeCertificate: return []
         case .stopAll: return [(.notice, "an operator is stopping all nodes")]
         case .bypass(let nodes): return [(.warning, "the majority continues without \(nodes.map(name).listed())")]

@@ -35,6 +35,9 @@ extension ChangePlanner {
         else {
             throw Refusal("\(core.nodeName(target)) cannot run \(resource): it is in standby, a witness, or not online")
         }
+        if state.barsPromotion(of: UnitName.configured(resource), on: target) {
+            throw Refusal("the replica on \(node.name) has missed writes", remedy: "wait until it is in sync")
+        }
         if let text: String = ForecastAnswer(core: core).objection(toMoving: resource, to: target) {
             throw Refusal(text, remedy: "repair that first, or ban \(name) from the other nodes")
         }

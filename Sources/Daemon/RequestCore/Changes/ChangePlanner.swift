@@ -60,6 +60,7 @@ struct ChangePlanner {
         case .stopLeavingResources: Plan([.stopAllLeavingResources])
         case .stopAll: Plan([.stopAll])
         case .record(let changes, let batch): Plan([.attributes(changes, batch)])
+        case .updatePromotionBars(let update): Plan([.promotionBars(update)])
         case .seedAttributes(let seed, let names): Plan([.seedAttributes(seed, resources: names)])
         case .storeCertificate(let certificate): Plan([.storeCertificate(certificate)])
         case .removeCertificate(let path, let force): Plan([.removeCertificate(path: path, force: force)])

@@ -40,6 +40,10 @@ extension Finding.Code {
     public static let resourceFailed: Self = Self(rawValue: "resource-failed")
     /// A resource waits for something.
     public static let resourceBlocked: Self = Self(rawValue: "resource-blocked")
+    /// A resource cannot be promoted on a node, because its replica there has missed writes.
+    public static let replicaStale: Self = Self(rawValue: "replica-stale")
+    /// DRBD's configuration on a node names a handler that needs Pacemaker.
+    public static let drbdHandler: Self = Self(rawValue: "drbd-handler")
     /// A resource is starting or stopping.
     public static let resourceChanging: Self = Self(rawValue: "resource-changing")
     /// A listener does not accept its clients.
@@ -149,6 +153,8 @@ extension Finding.Code {
         .resourceDown: (.resource, "see haven why NAME"),
         .resourceFailed: (.resource, "remove the cause, then run haven resource cleanup NAME"),
         .resourceBlocked: (.resource, "see haven why NAME"),
+        .replicaStale: (.resource, "restore the replication; see drbdadm status"),
+        .drbdHandler: (.agent, "name Haven's handlers in NAME"),
         .resourceChanging: (.resource, "wait with haven status wait"),
         .notListening: (.listener, "see haven lb status NAME"),
         .addressUnassigned: (.listener, "correct the bind of NAME, or create a virtual IP"),

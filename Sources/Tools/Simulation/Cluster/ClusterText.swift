@@ -64,6 +64,7 @@ enum ClusterText {
         case .watchdog(let node, _, let armed):
             "watchdog of n\(node.rawValue): \(armed.map { "\($0.time) ms" } ?? "none")"
         case .storeCertificate, .removeCertificate: "certificate change"
+        case .promotionBars(let update): "promotion bars: \(update)"
         case .seedAttributes(let state, _): "\(state.count) initial attributes"
         case .limitStandby(let node, let isLimited): "standby of \(node) is \(isLimited ? "limited" : "unlimited")"
         case .stopAllEnded: "end of stop all"
