@@ -163,7 +163,7 @@ extension NodeCore {
     /// Whether the applied configuration is current, and not an old one from a log that is still arriving.
     ///
     /// It must name the leader: the founder of a branch may have been removed, and leads until it finds a successor.
-    var hasCaughtUp: Bool {
+    public var hasCaughtUp: Bool {
         guard let leader: NodeID = consensus.leader, state.configuration.node(leader) != nil else { return false }
         return applier.appliedIndex >= contacts.requiredIndex && !consensus.isMeeting && isPastStoredLog
     }

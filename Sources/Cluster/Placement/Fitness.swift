@@ -37,7 +37,8 @@ public struct Fitness {
             checks.uncertain = Set(configured.map(\.name))
         }
         (self.checks, vetoes) = (checks, checks.limited(to: configured.filter { $0.weight == nil }.map(\.name)))
-        (listeners, network) = (node.listeners[unit] ?? .init(), node.networks?.limited(to: [unit]) ?? .init())
+        listeners = node.listeners[UnitName.configured(unit)] ?? .init()
+        network = node.networks?.limited(to: [unit]) ?? .init()
         isCutOff = obstacle != nil || !network.failed.isEmpty
         (served, isStalled, needsProxy) = (node.version, node.isStalled == true, !configuration.listeners.isEmpty)
     }

@@ -5,7 +5,7 @@ import ReplicatedState
 /// Steers resources to the nodes that pass their checks and serve most of their listeners.
 ///
 /// Readiness is relative: a fault counts against a node only as far as another node is known to be free of it, and no
-/// resource is stopped for it. See docs/internals/scheduler.md.
+/// resource loses its last instance for it. See docs/internals/scheduler.md.
 public struct ReadinessRanking {
     private typealias Faults = NodeReadiness.Faults
 
@@ -94,7 +94,13 @@ public struct ReadinessRanking {
                     $0.listeners[unit] != nil || $0.isStalled == true || $0.networks?.all.contains(unit) == true
                 }
         }
+        let withdrawn: [(unit: ResourceName, node: NodeID)] = unfitInstances(in: first)
         var plan: PlacementPlan = first
+        if !withdrawn.isEmpty {
+            var barred: PlacementInput = first.input
+            for (unit, node) in withdrawn { bar(UnitName.configured(unit), from: node, in: &barred) }
+            plan = schedule(barred)
+        }
         var batches: [[ResourceName]] = [units]
         let unfit: [NodeID] = nodes.filter { $1.isImpaired }.map(\.key)
         var attempts: Int = 0
@@ -128,9 +134,30 @@ public struct ReadinessRanking {
             guard let from: NodeID = input.current[unit]?.node else { return false }
             return prefers(plan.node(of: unit) ?? from, to: from, for: unit)
         }
-        let routes: Set<[NodeID?]> = Set(escaping.map(route))
+        let routes: Set<[NodeID?]> = Set((escaping + withdrawn.map(\.unit)).map(route))
         if !routes.isEmpty { plan.leavingUnready = Set(input.current.keys.filter { routes.contains(route($0)) }) }
         return plan
+    }
+
+    /// The instances of cloned virtual IPs whose nodes serve less than that of a running instance that stays.
+    private func unfitInstances(in plan: PlacementPlan) -> [(unit: ResourceName, node: NodeID)] {
+        var unfit: [(unit: ResourceName, node: NodeID)] = []
+        for address in input.configuration.clonedAddresses {
+            let planned: [(unit: ResourceName, node: NodeID)] = input.configuration.unitNames(of: address)
+                .compactMap { unit in plan.node(of: unit).map { (unit, $0) } }
+            var serving: [NodeID] = planned.filter { input.current[$0.unit]?.active == true }.map(\.node)
+            for (unit, node) in planned where input.configuration.isManaged(unit, on: node) {
+                // As for a single address, doubt neither ends an instance nor admits one.
+                let isAssigned: Bool = input.current[unit] != nil
+                let isWorse: Bool = serving.contains {
+                    serviceGain(of: unit, from: node, to: $0, holder: isAssigned ? node : $0) > 0
+                }
+                guard isWorse else { continue }
+                serving.removeAll { $0 == node }
+                unfit.append((unit, node))
+            }
+        }
+        return unfit
     }
 
     /// Bars a unit from all nodes but those that are better than its planned one; false if there is none.
@@ -167,13 +194,12 @@ public struct ReadinessRanking {
         func stall(_ node: NodeID) -> Int {
             nodes[node]?.isStalled == true && input.current[unit]?.node != node ? 1 : 0
         }
-        let served: Int = serviceGain(of: unit, from: from, to: to)
+        let served: Int = serviceGain(of: unit, from: from, to: to, holder: input.current[unit]?.node)
         return served != 0 ? served : stall(from) - stall(to)
     }
 
     /// How much more is served on one node than on another; doubt favours the node that has the unit.
-    private func serviceGain(of unit: ResourceName, from: NodeID, to: NodeID) -> Int {
-        let holder: NodeID? = input.current[unit]?.node
+    private func serviceGain(of unit: ResourceName, from: NodeID, to: NodeID, holder: NodeID?) -> Int {
         guard from != to, nodes[from] != nil, nodes[to] != nil || to == holder else { return 0 }
         let (source, target): (Fitness, Fitness) = (
             input.fitness(of: from, for: unit), input.fitness(of: to, for: unit)
@@ -196,9 +222,8 @@ public struct ReadinessRanking {
         let unproven: Set<String> = isTrusted ? [] : to == holder ? old.uncertain : old.uncertain.subtracting(new.all)
         let byChecks: Int = (gain(old, new) + unproven.count) * Self.vetoWorth
         // An address does not leave a working proxy for one that is still starting.
-        if to == holder, !isTrusted, source.isProxyStarting, !target.isProxyStarting, addresses.contains(unit) {
-            return byChecks + 1
-        }
+        let isAddress: Bool = addresses.contains(UnitName.configured(unit))
+        if to == holder, !isTrusted, source.isProxyStarting, !target.isProxyStarting, isAddress { return byChecks + 1 }
         // A node that has not tried the holder's configuration yet may be about to fail in the same way.
         let isKnown: Bool = to == holder || target.served.map { from != holder || $0 >= source.served ?? 0 } == true
         // Doubt about the servers must not keep an address on a node whose proxy is down.

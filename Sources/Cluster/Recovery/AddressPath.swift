@@ -13,7 +13,7 @@ struct AddressPath: Sendable {
 
     init(_ configuration: ClusterConfiguration, graph: ColocationGraph?, sequence: StartSequence?, node: NodeID) {
         guard let graph else { return }
-        let addresses: [ResourceName] = configuration.resources.filter(\.isAddress).map(\.name)
+        let addresses: [ResourceName] = configuration.addressUnits.map(\.name)
         starts = Precedence.reached(from: addresses) { unit in
             graph.mandatoryPrimaries(of: unit, on: node) { _ in true }
                 + (sequence?.orders(before: unit).flatMap(\.firsts) ?? [])

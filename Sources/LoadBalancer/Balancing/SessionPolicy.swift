@@ -5,18 +5,6 @@ extension Listener {
     /// Whether sessions end when their server is removed or gets another address, because all clients must share one.
     public var endsSessionsOfReplacedServers: Bool { sticksTogether }
 
-    /// Whether it has one server and backups in TCP mode, so that all new sessions go to the first that is eligible.
-    ///
-    /// Deployment tools write this for a database with one writer.
-    public var isActiveBackup: Bool {
-        guard mode == .tcp, stick == nil, self[.useServer].isEmpty, servers.count > 1 else { return false }
-        let backups: Int = servers.count(where: \.isBackup)
-        return servers.count - backups <= 1 && (!allBackups || backups == 1)
-    }
-
-    /// Whether the cluster must move all of its sessions together.
-    public var hasSingleWriter: Bool { sticksTogether || isActiveBackup }
-
     /// Whether withdrawing a server cuts its connections, because its clients must not be on two servers at once.
     public func cutsOnWithdrawal(_ server: Server) -> Bool {
         hasSingleWriter || (mode == .tcp && server.onMarkedDown == .shutdownSessions)

@@ -44,6 +44,18 @@ extension Listener {
     /// Whether all its clients go to one server.
     public var sticksTogether: Bool { stick?.key == .destination }
 
+    /// Whether it has one server and backups in TCP mode, so that all new sessions go to the first that is eligible.
+    ///
+    /// Deployment tools write this for a database with one writer.
+    public var isActiveBackup: Bool {
+        guard mode == .tcp, stick == nil, self[.useServer].isEmpty, servers.count > 1 else { return false }
+        let backups: Int = servers.count(where: \.isBackup)
+        return servers.count - backups <= 1 && (!allBackups || backups == 1)
+    }
+
+    /// Whether the cluster must move all of its sessions together.
+    public var hasSingleWriter: Bool { sticksTogether || isActiveBackup }
+
     /// Whether it listens on every address of each node.
     public var hasWildcardBind: Bool { binds.contains(where: \.address.isUnspecified) }
 

@@ -25,12 +25,17 @@ extension ClusterState {
         var result: [ResourceName: ResourceName] = [:]
         for (former, assignment) in assignments {
             guard let addresses: [IPAddress] = assignment.formerAddresses else { continue }
-            for resource in configuration.resources
+            for resource in configuration.addressUnits
             where resource.name != former && resource.virtualAddress.map(addresses.contains) == true {
                 result[resource.name] = min(former, result[resource.name] ?? former)
             }
         }
         return result
+    }
+
+    /// The nodes that a virtual IP is assigned to; several only if it is cloned.
+    public func holders(of address: ResourceName) -> [NodeID] {
+        configuration.unitNames(of: address).compactMap { assignments[$0]?.node }
     }
 
     mutating func update(_ records: AddressRecords) {
@@ -42,7 +47,7 @@ extension ClusterState {
     /// Records the addresses that assigned resources have lost by a change or by their deletion.
     mutating func noteFormerAddresses(since former: ClusterConfiguration) {
         guard protocolLevel >= AddressRecords.protocolLevel else { return }
-        for resource in former.resources {
+        for resource in former.addressUnits {
             guard let address: IPAddress = resource.virtualAddress,
                 let assignment: Assignment = assignments[resource.name],
                 configuration.resource(named: resource.name)?.virtualAddress != address

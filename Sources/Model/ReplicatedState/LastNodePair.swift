@@ -16,7 +16,7 @@ extension Resource {
     ///
     /// A cut-off peer keeps its lease, so only a probe shows that an address is free, and `lo` cannot be probed.
     public func startsWithoutPeer(requiring requirement: Requirement) -> Bool {
-        guard case .virtualIP(let address) = kind else { return requirement == .nothing }
+        guard case .virtualIP(let address) = kind, copy == nil else { return requirement == .nothing }
         return address.interface != "lo" && requirement != .fencing
     }
 }

@@ -44,8 +44,8 @@ extension NodeCore {
         let own: [Hold] = (recovery?.holds ?? [:]).map { hold, end in
             Hold(hold.cause, on: hold.node, hold.subject, for: end.map { $0 - now }, wallClock: wallClock)
         }
-        let subjects: [String?] =
-            [nil, unit] + state.configuration.nodeChecks(of: UnitName.configured(unit)).map(\.name)
+        let resource: ResourceName = UnitName.configured(unit)
+        let subjects: [String?] = [nil, unit, resource] + state.configuration.nodeChecks(of: resource).map(\.name)
         return (own + reports.values.filter { isHeard($0.node) }.flatMap { $0.health?.holds ?? [] })
             .filter { subjects.contains($0.subject) }.sorted { ($0.node, $0.reason) < ($1.node, $1.reason) }
     }

@@ -108,7 +108,8 @@ struct ProxyView: Equatable, Sendable {
     static func follow(_ entrances: [Set<Endpoint>], of planned: inout PlannedListener, _ holders: AddressHolders) {
         let epoch: Epoch? = entrances.joined().compactMap { holders.epochs[$0.address] }.max()
         let isVirtualOnly: Bool = !entrances.isEmpty && !entrances.contains(where: \.isEmpty)
-        planned.isPassive = planned.listener.passiveCheckFactor != nil && isVirtualOnly && epoch == nil ? true : nil
+        let isHeld: Bool = epoch != nil || entrances.joined().contains { holders.shared.contains($0.address) }
+        planned.isPassive = planned.listener.passiveCheckFactor != nil && isVirtualOnly && !isHeld ? true : nil
         if planned.listener.stick != nil { planned.stickEpoch = epoch }
     }
 

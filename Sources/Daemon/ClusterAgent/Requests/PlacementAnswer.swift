@@ -41,7 +41,9 @@ struct PlacementAnswer {
         for case .blocked(resource, let reason) in core.notices {
             view.obstacle = NoticeText.describe(reason, name: core.nodeName)
         }
-        if configuration.resource(named: resource)?.isAddress == true {
+        if configuration.resource(named: resource)?.isAddress == true,
+            configuration.clone(of: UnitName.configured(resource)) == nil
+        {
             view.movesAfter = core.addressRules[resource].rawValue
         }
         let node = core.state.assignments[resource]?.node ?? plan.node(of: resource)

@@ -9,10 +9,10 @@ extension ListenerView {
     ///
     /// A wildcard bind accepts clients of every virtual IP of its family.
     static func addVirtualIPs(to views: inout [ListenerView], state: ClusterState) {
-        let all: [VirtualIPHolder] = state.configuration.resources.compactMap { resource in
-            guard case .virtualIP(let virtual) = resource.kind else { return nil }
-            let node: NodeID? = state.assignments[resource.name]?.node
-            return VirtualIPHolder(address: virtual.address, node: node.map { state.configuration.name(of: $0) })
+        let all: [VirtualIPHolder] = state.configuration.resources.flatMap { resource -> [VirtualIPHolder] in
+            guard let address: IPAddress = resource.virtualAddress else { return [] }
+            let nodes: [NodeName?] = state.holders(of: resource.name).map { state.configuration.name(of: $0) }
+            return (nodes.isEmpty ? [nil] : nodes).map { VirtualIPHolder(address: address, node: $0) }
         }
         if all.isEmpty { return }
         var reached: [String: Set<IPAddress>] = [:]

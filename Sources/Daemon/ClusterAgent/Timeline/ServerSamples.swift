@@ -43,7 +43,7 @@ struct ServerSamples {
             for report in listener.servers where report.node != .available {
                 withdrawnAt[[listener.name, report.name]] = context.time
             }
-            let holder: NodeID? = known.virtualIP.flatMap { context.state.assignments[$0]?.node }
+            let holder: NodeID? = known.virtualIP.flatMap { context.state.holders(of: $0).first }
             guard context.isQuorate, (holder ?? context.leader) == context.node else { continue }
             let outage: String? = Self.outage(of: listener, context, log: log)
             for report in listener.servers {

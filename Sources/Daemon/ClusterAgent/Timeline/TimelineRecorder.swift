@@ -65,8 +65,8 @@ final class TimelineRecorder {
                 transitions[operation.resource.name] = operation.id
                 record(.operationBegan(operation), core: core)
             case .suspendVirtualIPs(let kept):
-                let own: Int = core.state.configuration.resources.count {
-                    $0.isAddress && core.state.assignments[$0.name]?.node == core.id
+                let own: Int = core.state.configuration.addressUnits.count {
+                    core.state.assignments[$0.name]?.node == core.id
                 }
                 if kept.isEmpty || kept.count < own { record(.virtualIPsSuspended, core: core) }
             case .silenceVirtualIPs: record(.virtualIPsSuspended, core: core)

@@ -36,6 +36,14 @@ extension ClusterConfiguration {
         groups?.first { $0.name == clone.resource }?.resources ?? [clone.resource]
     }
 
+    /// The virtual IPs that run on several nodes at once.
+    public var clonedAddresses: [ResourceName] {
+        clones == nil ? [] : resources.filter { $0.isAddress && clone(of: $0.name) != nil }.map(\.name)
+    }
+
+    /// The units that are virtual IPs.
+    public var addressUnits: [Resource] { resources.filter(\.isAddress).flatMap { units(of: $0) ?? [$0] } }
+
     /// The resources whose agents are told what is done to other copies of them.
     public var notifiedResources: [ResourceName] {
         guard let clones, clones.contains(where: { $0.notify == true }) else { return [] }

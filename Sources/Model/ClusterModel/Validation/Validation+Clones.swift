@@ -1,4 +1,5 @@
 import ConfigurationSchema
+import LoadBalancerModel
 import Primitives
 
 extension ClusterConfiguration {
@@ -58,18 +59,7 @@ extension ClusterConfiguration {
         _ findings: inout Findings
     ) {
         guard let resource = resources.first(where: { $0.name == name }) else { return }
-        if case .virtualIP = resource.kind {
-            let remedy =
-                name == clone.resource
-                ? ""
-                : "remove it from the group and colocate it: haven constraint colocation add \(name) with "
-                    + "\(clone.resource)"
-            findings.add(
-                place.at("resource"),
-                "\(name) is a virtual IP, which can run on only one node at a time",
-                remedy: remedy
-            )
-        }
+        if case .virtualIP(let virtual) = resource.kind { checkInstances(of: name, virtual, clone, place, &findings) }
         // A copy that starts in the place of a lost one does not wait for anything.
         if clone.maximum != nil, clone.promoted == nil, clone.unique != true, let requires = resource.requires,
             requires != .nothing
@@ -78,6 +68,37 @@ extension ClusterConfiguration {
                 place.at("clone-max"),
                 "with requires=\(requires.rawValue) a clone instance runs on every node",
                 remedy: "remove clone-max, or run haven resource meta \(name) requires="
+            )
+        }
+    }
+
+    /// Several nodes can have an address only where routers spread its clients.
+    private func checkInstances(
+        of name: ResourceName,
+        _ virtual: VirtualIP,
+        _ clone: ResourceClone,
+        _ place: ConfigurationPlace,
+        _ findings: inout Findings
+    ) {
+        guard virtual.interface == "lo" else {
+            let remedy: String =
+                name == clone.resource
+                ? "to let a routing daemon announce it from every node, set nic=lo"
+                : "remove it from the group and colocate it: haven constraint colocation add \(name) with "
+                    + "\(clone.resource)"
+            let text: String = "\(name) is a virtual IP, which can run on only one node at a time"
+            return findings.add(place.at("resource"), text, remedy: remedy)
+        }
+        if clone.unique == true { findings.add(place.at("globally-unique"), "a virtual IP cannot be globally unique") }
+        guard listeners.contains(where: \.hasSingleWriter) else { return }
+        let routing: PoolRouting = PoolRouting(listeners, files: ruleFiles ?? [])
+        for (index, target) in listeners.enumerated() where target.hasSingleWriter {
+            let binds: [Endpoint] = routing.entrances(to: target, among: listeners).flatMap(\.binds)
+            guard binds.contains(where: { $0.address == virtual.address || $0.address.isUnspecified }) else { continue }
+            findings.add(
+                target.place(at: index),
+                "it has a single writer, but every node with the cloned virtual IP \(name) would choose its own",
+                remedy: "let its clients come only through a virtual IP that is not cloned"
             )
         }
     }

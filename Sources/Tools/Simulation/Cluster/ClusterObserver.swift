@@ -46,7 +46,7 @@ struct ClusterObserver: Sendable {
 
     mutating func fail(_ reason: String) { histories[0].fail(reason) }
 
-    func isAddress(_ resource: ResourceName) -> Bool { addresses.contains(resource) }
+    func isAddress(_ resource: ResourceName) -> Bool { addresses.contains(UnitName.configured(resource)) }
 
     /// Whether machines are powered off; nobody changes it.
     var isFencing: Bool { configuration.properties.stonithEnabled }
