@@ -16,6 +16,10 @@ public struct AgentPaths: Sendable, Hashable {
 
     /// Who this node is and the cluster's secret; 0600.
     public var identity: String { state + "/identity.json" }
+    /// The secret of `haven cluster bootstrap`, with which other nodes join; 0600.
+    public var bootstrapSecret: String { state + "/bootstrap.secret" }
+    /// A random number that shows that this directory has never had an identity.
+    public var volume: String { state + "/bootstrap.volume" }
     /// Why this node may not take part until it has joined again; absent in ordinary life.
     public var quarantine: String { state + "/quarantine" }
     /// Another history of the cluster, which this node goes over to at its next start; absent in ordinary life.

@@ -38,6 +38,8 @@ public struct Identity: Codable, Sendable {
     var format: Int?
     /// Whether the cluster began with `last-node-serves`; nil for no.
     var lastNodeServes: Bool?
+    /// The empty volumes with which `haven cluster bootstrap` founded the cluster; nil after `haven cluster setup`.
+    var foundingVolumes: [NodeName: Random128]?
 
     /// The newest format that this version reads; a file without the key `format` has format 1.
     static let newestFormat: Int = 2
@@ -53,6 +55,17 @@ public struct Identity: Codable, Sendable {
         self.secret = secret
         self.node = node
         self.nodes = nodes
+    }
+
+    /// The identity of one node of a new cluster.
+    init(founding name: String, node: NodeID, nodes: [Node], lastNodeServes: Bool) throws(SetupError) {
+        let (cluster, secret): (ClusterID, [UInt8])
+        do throws(SystemError) {
+            (cluster, secret) = (try SystemRandom.random128(), try SystemRandom.bytes(32))
+        } catch { throw .failed("\(error)") }
+        self.init(cluster: cluster, clusterName: name, secret: Secret(Hex.encode(secret)), node: node, nodes: nodes)
+        format = Self.newestFormat
+        self.lastNodeServes = lastNodeServes ? true : nil
     }
 
     /// The nodes as far as this one knows.

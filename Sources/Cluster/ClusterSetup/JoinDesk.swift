@@ -3,7 +3,7 @@ import Glibc
 public import LinuxIO
 public import Primitives
 import SealedTransport
-import TransportCore
+public import TransportCore
 
 /// Issues join tokens and answers the machines that come with them; used by a running agent, and by `cluster setup`
 /// before any agent runs.
@@ -20,6 +20,9 @@ public final class JoinDesk {
     private var endpoint: Endpoint
     private var issuer = JoinIssuer()
     private var documents: [Random128: (Identity) -> Identity] = [:]
+    private var bootstraps: BootstrapResponder?
+    /// The token that each node got for its newest bootstrap query.
+    private var bootstrapTokens: [NodeID: (name: Random128, end: Instant)] = [:]
     private var buffer = [UInt8](repeating: 0, count: DatagramSocket.largest)
 
     /// Opens the socket at the node's own address.
@@ -63,7 +66,7 @@ public final class JoinDesk {
     /// - Returns: The token.
     /// - Throws: when too many tokens are open, or the kernel gives no random numbers.
     public func issue(for node: NodeID, now: Instant) throws(SetupError) -> String {
-        try issue(now: now) { $0.forNode(node) }
+        try issue(now: now) { $0.forNode(node) }.text
     }
 
     /// The same for a machine that becomes a node of a running cluster.
@@ -81,15 +84,23 @@ public final class JoinDesk {
         members: [Node],
         now: Instant
     ) throws(SetupError) -> String {
-        try issue(now: now) { $0.forNewcomer(node, former: former, members: members) }
+        try issue(now: now) { $0.forNewcomer(node, former: former, members: members) }.text
     }
 
-    private func issue(now: Instant, _ document: @escaping (Identity) -> Identity) throws(SetupError) -> String {
+    /// Answers the queries of `haven cluster bootstrap` from now on; nil for none.
+    public func admitBootstraps(with secret: BootstrapSecret?) {
+        bootstraps = secret.map { BootstrapResponder($0.bytes) }
+    }
+
+    private func issue(
+        now: Instant,
+        _ document: @escaping (Identity) -> Identity
+    ) throws(SetupError) -> (text: String, name: Random128) {
         do {
             guard let issued = try issuer.issue(endpoints: [endpoint], clusterName: identity.clusterName, now: now)
             else { throw SetupError.failed("too many unused tokens; each expires after 15 minutes") }
             documents[issued.name] = document
-            return issued.token.text
+            return (issued.token.text, issued.name)
         } catch let error as SetupError {
             throw error
         } catch {
@@ -108,6 +119,10 @@ public final class JoinDesk {
 
     /// Ends tokens that are too old.
     public func tick(now: Instant) {
+        for (node, token) in bootstrapTokens where token.end <= now {
+            issuer.revoke(token.name)
+            bootstrapTokens[node] = nil
+        }
         issuer.tick(now: now)
         if documents.isEmpty { return }
         let open = issuer.tokens
@@ -116,9 +131,12 @@ public final class JoinDesk {
 
     /// Answers what waits in the socket.
     ///
+    /// - Parameters:
+    ///   - now: The time.
+    ///   - cluster: What a running agent knows; it is read only for a bootstrap query.
     /// - Returns: The nodes that were given their identity now.
     @discardableResult
-    public func receive(now: Instant) -> [NodeID] {
+    public func receive(now: Instant, cluster: @autoclosure () -> BootstrapAdmission? = nil) -> [NodeID] {
         var joined: [NodeID] = []
         for _ in 0..<Self.budget {
             guard let received = socket.receive(into: &buffer) else { break }
@@ -126,6 +144,12 @@ public final class JoinDesk {
                 DatagramKind.isJoining(buffer, count: received.count) == true
             else { continue }
             let from = Endpoint(address: peer.address, port: peer.port)
+            if bootstraps != nil, BootstrapQuery.isCarried(by: buffer, count: received.count), let facts = cluster() {
+                if let reply: [UInt8] = answerBootstrap(count: received.count, from: from.address, facts, now: now) {
+                    socket.send(reply, to: received.from)
+                }
+                continue
+            }
             var reply: [UInt8]?
             let request = issuer.receive(&buffer, count: received.count, from: from, now: now, reply: &reply)
             if let reply { socket.send(reply, to: received.from) }
@@ -144,5 +168,29 @@ public final class JoinDesk {
             joined.append(joiner.node)
         }
         return joined
+    }
+
+    private func answerBootstrap(count: Int, from: IPAddress, _ facts: BootstrapAdmission, now: Instant) -> [UInt8]? {
+        let isNode: Bool = facts.nodes.contains { $0.addresses.contains(from) }
+        guard let request = bootstraps?.open(&buffer, count: count, now: now) else { return nil }
+        guard let query: BootstrapQuery = request.query else {
+            return isNode ? request.sealing(.otherSecret(isMember: true)) : nil
+        }
+        // A key of a later generation needs the checks of a newcomer.
+        let volumes: [NodeName: Random128] = identity.generation ?? 1 == 1 ? identity.foundingVolumes ?? [:] : [:]
+        let node: NodeID
+        let document: (Identity) -> Identity
+        switch facts.decide(query, from: from, foundingVolumes: volumes) {
+        case .answer(let answer): return request.sealing(answer)
+        case .founder(let id): (node, document) = (id, { $0.forNode(id) })
+        case .newcomer(let id):
+            (node, document) = (id, { $0.forNewcomer(id, former: facts.floors[id], members: facts.nodes) })
+        }
+        if let former = bootstrapTokens.removeValue(forKey: node) { issuer.revoke(former.name) }
+        do throws(SetupError) {
+            let token: (text: String, name: Random128) = try issue(now: now, document)
+            bootstrapTokens[node] = (token.name, now + Joining.patience)
+            return request.sealing(.token(token.text))
+        } catch { return request.sealing(.wait(error.description)) }
     }
 }

@@ -1,4 +1,3 @@
-import Bytes
 public import ClusterModel
 import Foundation
 import LinuxIO
@@ -100,19 +99,7 @@ public struct Setup: Sendable {
         guard let own: Node = listed ?? nodes.first(where: { $0.addresses.contains(where: Self.isLocal) }) else {
             throw .notLocal(nodes.map(\.name))
         }
-        do {
-            let secret = try SystemRandom.bytes(32)
-            var identity: Identity = Identity(
-                cluster: try SystemRandom.random128(),
-                clusterName: name,
-                secret: Secret(Hex.encode(secret)),
-                node: own.id,
-                nodes: nodes
-            )
-            identity.format = Identity.newestFormat
-            identity.lastNodeServes = lastNodeServes ? true : nil
-            return identity
-        } catch { throw .failed("\(error)") }
+        return try Identity(founding: name, node: own.id, nodes: nodes, lastNodeServes: lastNodeServes)
     }
 
     /// Whether this host can bind the address.

@@ -10,6 +10,8 @@ public enum SetupError: Error, Sendable, CustomStringConvertible {
     case step(node: String, step: String, reason: String)
     /// The token cannot be read.
     case badToken(String)
+    /// Other nodes have not answered in time, or not as they must.
+    case timedOut(String)
     /// Anything else, in a sentence.
     case failed(String)
 
@@ -25,7 +27,7 @@ public enum SetupError: Error, Sendable, CustomStringConvertible {
         case .step(let node, let step, let reason): "\(node): \(step) failed: \(reason)"
         case .badToken(let reason):
             "the token is not usable: \(reason); create a new one with: haven cluster token NODE"
-        case .failed(let reason): reason
+        case .failed(let reason), .timedOut(let reason): reason
         }
     }
 

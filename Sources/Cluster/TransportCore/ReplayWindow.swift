@@ -1,4 +1,4 @@
-import Primitives
+package import Primitives
 
 /// Which counters of a peer's session were seen (a ring of bits as in RFC 6479).
 ///
@@ -43,19 +43,19 @@ struct ReplayWindow: Sendable {
 }
 
 /// Lets something happen so many times a second, and as many at once.
-struct RateLimit: Sendable {
+package struct RateLimit: Sendable {
     private let perSecond: Int64
     /// Billionths of an occasion.
     private var credit: Int64
     private var last: Instant?
 
-    init(perSecond: Int64) {
+    package init(perSecond: Int64) {
         self.perSecond = perSecond
         credit = perSecond * 1_000_000_000
     }
 
     /// Takes one occasion if there is one.
-    mutating func take(now: Instant) -> Bool {
+    package mutating func take(now: Instant) -> Bool {
         if let last, now > last {
             let elapsed = min((now - last).nanoseconds, 1_000_000_000)
             credit = min(credit + elapsed * perSecond, perSecond * 1_000_000_000)

@@ -62,10 +62,14 @@ public struct InterfaceAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Adds the address; EEXIST when it is there.
-    func adding(_ settings: AddressSettings = AddressSettings(), sequence: UInt32) -> NetlinkMessage {
+    func adding(
+        _ settings: AddressSettings = AddressSettings(),
+        replaces: Bool = false,
+        sequence: UInt32
+    ) -> NetlinkMessage {
         var message = NetlinkMessage(
             type: UInt16(RTM_NEWADDR),
-            flags: UInt16(NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL),
+            flags: UInt16(NLM_F_REQUEST | NLM_F_ACK | NLM_F_CREATE | (replaces ? NLM_F_REPLACE : NLM_F_EXCL)),
             sequence: sequence
         )
         let withoutDetection = address.family == .v6 && !settings.detectsDuplicates ? UInt8(IFA_F_NODAD) : 0
@@ -76,9 +80,12 @@ public struct InterfaceAddress: Hashable, Sendable, CustomStringConvertible {
         if address.family == .v4, let label = settings.label {
             message.appendAttribute(Int(IFA_LABEL), Array(label.utf8) + [0])
         }
-        if address.family == .v6, let lifetime = settings.preferredLifetime {
-            // `ifa_cacheinfo`: preferred, valid for ever, and two timestamps that the kernel sets.
-            message.appendAttribute(Int(IFA_CACHEINFO), [lifetime, .max, 0, 0].flatMap(\.nativeBytes))
+        let preferred: UInt32? = address.family == .v6 ? settings.preferredLifetime : nil
+        if preferred != nil || settings.lifetime != nil {
+            let valid: UInt32 = settings.lifetime ?? .max
+            // `ifa_cacheinfo`: the two lifetimes, and two timestamps that the kernel sets.
+            let fields: [UInt32] = [min(preferred ?? valid, valid), valid, 0, 0]
+            message.appendAttribute(Int(IFA_CACHEINFO), fields.flatMap(\.nativeBytes))
         }
         if !settings.hasPrefixRoute {
             // This attribute replaces the flags of the header.

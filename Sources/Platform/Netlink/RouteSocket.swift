@@ -56,6 +56,12 @@ public struct RouteSocket: ~Copyable, Sendable {
         return try change(message, subject: "add \(address)", alreadySo: EEXIST)
     }
 
+    /// Restarts the lifetime of an address; Linux adds one that is not there.
+    public mutating func renew(_ address: InterfaceAddress, _ settings: AddressSettings) throws(SystemError) {
+        let message: NetlinkMessage = address.adding(settings, replaces: true, sequence: socket.nextSequence())
+        _ = try change(message, subject: "renew \(address)", alreadySo: EEXIST)
+    }
+
     /// Removes an address; one that is not there is a success.
     @discardableResult
     public mutating func remove(_ address: InterfaceAddress) throws(SystemError) -> Change {

@@ -36,6 +36,9 @@ struct Havend: ParsableCommand {
     @Flag(name: .customLong("no-realtime"), help: "Do not request real-time priority or lock memory.")
     var noRealtime = false
 
+    @Flag(help: "Start no resources but virtual IPs, and let the kernel remove those if the container is killed.")
+    var container: Bool = false
+
     @Option(help: "The format of the log of the agent, the proxy and the guard.")
     var logFormat: LogFormat = .text
 
@@ -56,6 +59,7 @@ struct Havend: ParsableCommand {
         var options = AgentOptions()
         options.paths = AgentPaths(state: state, run: runDirectory)
         options.realtime = !noRealtime
+        options.isContainer = container
         if let fenceAgents { options.fenceAgentPath.insert(fenceAgents, at: 0) }
         options.proxyProgram = Self.program(beside: "haven-proxy")
         options.guardProgram = Self.program(beside: "haven-guard")

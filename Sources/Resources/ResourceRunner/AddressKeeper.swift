@@ -16,6 +16,8 @@ public final class AddressKeeper: Sendable {
     private let worker: Worker<Nudge>
     /// The addresses that an earlier agent has left answering, which stay held.
     public let inherited: [IPAddress: AddressRule]
+    /// All virtual IPs of that agent, by the tables that it has left.
+    public let formerAddresses: Set<IPAddress>
 
     /// What the renewing thread is told; all else it looks up.
     private enum Nudge { case look }
@@ -39,7 +41,9 @@ public final class AddressKeeper: Sendable {
     ) throws(SystemError) {
         let kernel: KernelSide
         do throws(SystemError) {
-            kernel = KernelSide(try AddressLease(overtime: CoreTimes.toleratedPause), remark: remark)
+            let lease: AddressLease = try AddressLease(overtime: CoreTimes.toleratedPause)
+            formerAddresses = lease.inherited
+            kernel = KernelSide(lease, remark: remark)
         } catch {
             // Tables of an earlier agent would never be renewed, and would keep every virtual IP silent here.
             try? AddressLease.removeTables()

@@ -7,8 +7,12 @@ internal import Primitives
 final class AddressNetwork {
     private var route: RouteSocket?
     let prober: AddressProber
+    /// The seconds after which the kernel removes an added address unless it is renewed; nil for never.
+    let lifetime: UInt32?
 
-    init(prober: AddressProber = AddressProber()) { self.prober = prober }
+    init(prober: AddressProber = AddressProber(), lifetime: UInt32? = nil) {
+        (self.prober, self.lifetime) = (prober, lifetime)
+    }
 
     /// All interfaces and addresses now.
     func list() throws(SystemError) -> NetworkSnapshot {
@@ -21,6 +25,12 @@ final class AddressNetwork {
     func add(_ address: InterfaceAddress, _ settings: AddressSettings) throws(SystemError) {
         if route == nil { route = try RouteSocket() }
         try route?.add(address, settings)
+    }
+
+    /// Restarts the lifetime of an address that is there.
+    func renew(_ address: InterfaceAddress, _ settings: AddressSettings) throws(SystemError) {
+        if route == nil { route = try RouteSocket() }
+        try route?.renew(address, settings)
     }
 
     /// Removes an address; one that is not there is a success.

@@ -24,6 +24,7 @@ final class AddressOperations {
     /// By link; a queue exists while its timer runs.
     var announcementQueues: [UInt32: AnnouncementQueue] = [:]
     private lazy var watch: AddressWatch = AddressWatch(loop: loop, operations: self) { [sink] in sink(.network($0)) }
+    private lazy var renewal: AddressRenewal = AddressRenewal(self)
     private lazy var conflicts: ConflictProbes = ConflictProbes(loop: loop, prober: network.prober)
 
     /// When the neighbours are told after a start: at once, and again because a switch or host may lose the first ones.
@@ -220,6 +221,7 @@ final class AddressOperations {
             self?.abortStart(name, .timedOut)
         }
         held[name] = entry
+        renewal.begin()
         if virtual.address.family == .v4 || kept != nil {
             serve(name, entry, resumes: operation.resumes)
         } else if virtual.options?.noDAD == false {
@@ -278,10 +280,18 @@ final class AddressOperations {
         drops: UInt64
     ) throws(SystemError) -> Bool {
         if virtual.address.family == .v4 { network.keepSecondaries(on: binding.link) }
-        try network.add(binding.address, snapshot.settings(for: virtual, at: binding, allVirtual: allVirtual))
+        try network.add(binding.address, settings(for: virtual, at: binding, in: snapshot))
         if gate.count == drops || keeper?.holds(virtual.address) == true { return true }
         try withdraw(virtual.address)
         return false
+    }
+
+    func settings(
+        for virtual: VirtualIP,
+        at binding: NetworkSnapshot.Binding,
+        in snapshot: NetworkSnapshot
+    ) -> AddressSettings {
+        snapshot.settings(for: virtual, at: binding, allVirtual: allVirtual, lifetime: network.lifetime)
     }
 
     private func awaitDetection(_ name: ResourceName, _ entry: HeldAddress, resumes: Bool) {

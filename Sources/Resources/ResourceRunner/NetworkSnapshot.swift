@@ -72,17 +72,26 @@ struct NetworkSnapshot {
     /// How a virtual IP is added.
     ///
     /// By default it never becomes a source address.
-    func settings(for virtual: VirtualIP, at binding: Binding, allVirtual: Set<IPAddress>) -> AddressSettings {
+    func settings(
+        for virtual: VirtualIP,
+        at binding: Binding,
+        allVirtual: Set<IPAddress>,
+        lifetime: UInt32? = nil
+    ) -> AddressSettings {
         let options: VirtualIPOptions = virtual.options ?? VirtualIPOptions()
+        let own: [InterfaceAddress] = covering(virtual.address, on: binding.link.index)
+            .filter { !allVirtual.contains($0.address) }
         // A more specific route of the virtual IP would win over that of the node's own address.
-        let isCovered: Bool = covering(virtual.address, on: binding.link.index).contains {
-            $0.prefix < binding.address.prefix && !allVirtual.contains($0.address)
-        }
+        let isCovered: Bool = own.contains { $0.prefix < binding.address.prefix }
+        // An IPv6 address passes its lifetime on to the route that it shares with the node's own address.
+        let sharesRoute: Bool =
+            lifetime != nil && virtual.address.family == .v6 && own.contains { $0.prefix == binding.address.prefix }
         var settings: AddressSettings = AddressSettings()
+        settings.lifetime = lifetime
         settings.label = options.wholeLabel ?? options.label.map { "\(binding.link.name):\($0)" }
         settings.broadcast = options.broadcast ?? .highest
         settings.preferredLifetime = options.preferredLifetime ?? 0
-        settings.hasPrefixRoute = !(options.noPrefixRoute ?? isCovered)
+        settings.hasPrefixRoute = !(options.noPrefixRoute ?? isCovered) && !sharesRoute
         settings.detectsDuplicates = virtual.address.family == .v6 && options.noDAD == false
         return settings
     }

@@ -14,6 +14,8 @@ internal import Supervision
 public final class ResourceRunner: Sendable {
     private let worker: Worker<ResourceWorker.Message>
     private let addresses: Worker<AddressWorker.Message>
+    /// Why only virtual IPs start; nil if everything does.
+    private let refusal: String?
     private let sink: @Sendable (RunnerEvent) -> Void
     private let tracker: ConnectionTracker
     let gate: AddressGate
@@ -34,6 +36,7 @@ public final class ResourceRunner: Sendable {
         sink: @escaping @Sendable (RunnerEvent) -> Void
     ) throws(SystemError) {
         self.sink = sink
+        refusal = settings.isContainer ? settings.containerRefusal : nil
         try Directories.make(settings)
         try ProcessTable.check()
         let gate = AddressGate()
@@ -48,7 +51,7 @@ public final class ResourceRunner: Sendable {
         addresses = try Worker(name: "addresses", limit: RunnerLimits.mailbox, isVital: true) { loop in
             let operations: AddressOperations = AddressOperations(
                 loop: loop,
-                network: AddressNetwork(prober: prober),
+                network: AddressNetwork(prober: prober, lifetime: settings.isContainer ? AddressRenewal.lifetime : nil),
                 gate: gate,
                 keeper: keeper,
                 tracker: tracker,
@@ -60,6 +63,15 @@ public final class ResourceRunner: Sendable {
 
     /// Runs an operation.
     public func run(_ operation: Operation) {
+        if let refusal, !operation.resource.isAddress {
+            let outcome: OperationOutcome =
+                switch operation.kind {
+                case .probe, .monitor: .notRunning
+                case .stop, .kill, .notify: .succeeded
+                case .start, .reload: .failed(refusal)
+                }
+            return sink(.ended(operation.end(outcome)))
+        }
         let isQueued: Bool =
             switch operation.resource.kind {
             case .virtualIP(let virtual): addresses.post(.run(operation, virtual, drops: gate.count))
@@ -144,6 +156,7 @@ public final class ResourceRunner: Sendable {
         completion: @escaping @Sendable ([AgentObjection], _ advised: OperationSettings?) -> Void
     ) {
         if case .virtualIP = resource.kind { return completion([], nil) }
+        if let refusal { return completion([AgentObjection(refusal)], nil) }
         guard !worker.post(.objections(resource, completion)) else { return }
         let text: String = "more than \(RunnerLimits.mailbox) requests are queued for the resource runner"
         completion([AgentObjection(text)], nil)

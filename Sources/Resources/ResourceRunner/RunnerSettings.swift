@@ -29,8 +29,15 @@ public struct RunnerSettings: Sendable {
     public var tools: AgentTools?
     /// The socket on which that program reaches this node's agent; nil for the usual one.
     public var agentSocket: String?
+    /// Whether it runs in a container: only virtual IPs start, and the kernel removes them after a kill.
+    public var isContainer: Bool = false
     /// Takes the lines of OCF agents that are to be logged, on the runner's thread.
     public var agentLog: @Sendable (ResourceName, OCFAction, AgentLogLine) -> Void = { _, _, _ in }
+
+    /// Why a container starts no other resource.
+    var containerRefusal: String {
+        "\(node) runs Haven in a container, which manages only virtual IPs; install the package for other resources"
+    }
 
     /// The standard places.
     public init(node: NodeName, nodeNumber: NodeID) {

@@ -61,6 +61,7 @@ private struct StartChecks {
     func check(_ resource: Resource, _ completion: @escaping StartChecker.Completion) {
         switch resource.kind {
         case .virtualIP: completion(nil)
+        case _ where settings.isContainer: completion(StartLack(.none, settings.containerRefusal))
         case .process(let process):
             completion(
                 lack(of: process.command.first, "program") ?? lack(ofUser: process.user)

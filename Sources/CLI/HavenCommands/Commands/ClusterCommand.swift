@@ -10,8 +10,8 @@ struct ClusterCommand: ParsableCommand {
         commandName: "cluster",
         abstract: "Set up clusters, and start and stop their agents.",
         subcommands: [
-            Setup.self, Token.self, Join.self, Start.self, Stop.self, Enable.self, Disable.self, Destroy.self,
-            Status.self, Config.self, Verify.self, Cib.self, CibPush.self, ReportCommand.self,
+            Setup.self, BootstrapCommand.self, Token.self, Join.self, Start.self, Stop.self, Enable.self, Disable.self,
+            Destroy.self, Status.self, Config.self, Verify.self, Cib.self, CibPush.self, ReportCommand.self,
         ]
     )
 
@@ -58,14 +58,10 @@ struct ClusterCommand: ParsableCommand {
         @OptionGroup var script: ActionOptions
 
         func run(_ session: Session) throws(CommandFailure) {
-            var roles = Dictionary(witness.map { ($0, NodeRole.witness) }) { first, _ in first }
-            for node in satellite where roles.updateValue(.satellite, forKey: node) != nil {
-                throw CommandFailure(.usage, "\(node) cannot be both a witness and a satellite")
-            }
             try ClusterMembership.setUp(
                 name: name,
                 words: words,
-                roles: roles,
+                roles: try ClusterMembership.roles(witnesses: witness, satellites: satellite),
                 lastNodeServes: lastNodeServes,
                 start: start,
                 remoteShell: rsh,

@@ -6,6 +6,14 @@ import Primitives
 
 /// What `haven cluster` does on machines: set-up, joining, forgetting.
 enum ClusterMembership {
+    static func roles(witnesses: [NodeName], satellites: [NodeName]) throws(CommandFailure) -> [NodeName: NodeRole] {
+        var roles: [NodeName: NodeRole] = Dictionary(witnesses.map { ($0, .witness) }) { first, _ in first }
+        for node in satellites where roles.updateValue(.satellite, forKey: node) != nil {
+            throw CommandFailure(.usage, "\(node) cannot be both a witness and a satellite")
+        }
+        return roles
+    }
+
     /// Makes a cluster of machines, from one of them.
     static func setUp(
         name: String?,
@@ -34,13 +42,16 @@ enum ClusterMembership {
         } catch { throw CommandFailure(.usage, error.description) }
         setup.lastNodeServes = lastNodeServes
         try reporting { () throws(SetupError) in try setup.run(warn: session.printError) }
-        if setup.nodes.count(where: \.role.votes) == 2, !lastNodeServes {
-            session.printError(
-                "note: two nodes fail over only with fence devices; for virtual IPs without them, set up with "
-                    + "--last-node-serves, or run: haven property set last-node-serves=true"
-            )
-        }
+        if !lastNodeServes { noteLimitOfPair(setup.nodes, session) }
         if !start { session.print("start the agents with: haven cluster start --all") }
+    }
+
+    static func noteLimitOfPair(_ nodes: [Node], _ session: Session) {
+        guard nodes.count(where: \.role.votes) == 2 else { return }
+        session.printError(
+            "note: two nodes fail over only with fence devices; for virtual IPs without them, set up with "
+                + "--last-node-serves, or run: haven property set last-node-serves=true"
+        )
     }
 
     /// Makes this machine a node of a running cluster.

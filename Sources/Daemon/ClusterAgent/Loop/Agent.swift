@@ -13,6 +13,8 @@ public struct AgentOptions: Sendable {
     public var paths = AgentPaths.standard
     /// Whether it asks for real-time priority and locked memory.
     public var realtime = true
+    /// Whether it runs in a container, which ends all of its processes at once and cannot manage the host's services.
+    public var isContainer: Bool = false
     /// Where fence agents are looked for, in order.
     public var fenceAgentPath: [String] = ["/usr/sbin", "/usr/lib/haven/fence-agents"]
     /// The data plane's program; nil runs none.

@@ -90,6 +90,7 @@ struct AgentParts {
         // The snapshot, the identity and the end of the log may name different addresses; any may be in use.
         for nodes in [identity.known, contacts, identity.withPendingAddresses(links.nodes)] { links.offer(nodes) }
         joins = try JoinDesk(identity: identity, shared: true)
+        joins.admitBootstraps(with: BootstrapSecret.stored(at: paths))
         operations = try OperationDesk(
             settings: Self.runnerSettings(identity, options, log),
             realtimePriority: options.realtime ? AgentOptions.realtimePriority : nil,
@@ -105,7 +106,8 @@ struct AgentParts {
             log: log
         )
         // First, or the addresses of the former agent would count as foreign and escape the lease.
-        operations.inherit(guarding.inheritedAddresses)
+        // A new container has lost the guard's list.
+        operations.inherit(guarding.inheritedAddresses.union(options.isContainer ? operations.leftAddresses : []))
         operations.manage(core.state.configuration)
         fences = try FenceDesk(searchPath: options.fenceAgentPath, memory: paths.controllers, inbox: inbox)
         sticks = StickDesk { inbox.put(.sticks) }
@@ -257,6 +259,8 @@ struct AgentParts {
         let name = identity.own?.name ?? identity.node.description
         var settings = RunnerSettings(node: name, nodeNumber: identity.node)
         settings.stateDirectory = options.paths.resources
+        settings.isContainer = options.isContainer
+        if options.isContainer { return settings }
         let record: String = NodeGuard.cgroupRecord(ofList: options.paths.guardList)
         settings.cgroups = ResourceCgroups(record: record)
         do {

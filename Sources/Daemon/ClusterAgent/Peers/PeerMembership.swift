@@ -8,6 +8,7 @@ import NodeCore
 import Primitives
 import ReplicatedState
 import RequestCore
+import TransportCore
 
 /// Keeps the links, the join socket and the identity file in step with the cluster's nodes, keys and protocol level.
 final class PeerMembership {
@@ -35,7 +36,23 @@ final class PeerMembership {
     var nextDeadline: Instant? { joins.nextDeadline }
 
     /// Reads the join socket.
-    func receiveJoins() { joins.receive(now: Clock.monotonic()) }
+    func receiveJoins(core: NodeCore) {
+        let now: Instant = Clock.monotonic()
+        joins.receive(now: now, cluster: admission(core, now: now))
+    }
+
+    private func admission(_ core: NodeCore, now: Instant) -> BootstrapAdmission {
+        let nodes: [Node] = core.state.configuration.nodes
+        var facts: BootstrapAdmission = BootstrapAdmission(cluster: core.state.configuration.name, nodes: nodes)
+        facts.isCurrent = core.hasCaughtUp && core.isQuorate(at: now)
+        facts.isOriginalBranch = core.consensus.branch == .origin
+        for node in nodes.map(\.id) {
+            facts.floors[node] = core.incarnationFloor(ofNextLifeOf: node)
+            if case .alive? = core.consensus.peer(node)?.state { facts.running.insert(node) }
+        }
+        facts.running.insert(core.id)
+        return facts
+    }
 
     /// Opens the link sockets that are missing, and advances joins.
     func tick(now: Instant) {

@@ -86,6 +86,9 @@ final class OperationDesk {
     /// The addresses that an earlier agent has left answering.
     var answeringAddresses: [IPAddress: AddressRule] { keeper?.inherited ?? [:] }
 
+    /// The virtual IPs of an earlier agent of this boot that are still on an interface.
+    var leftAddresses: Set<IPAddress> { keeper?.formerAddresses.intersection(presentAddresses) ?? [] }
+
     func setRules(_ rules: [IPAddress: AddressRule]) {
         do throws(SystemError) { try keeper?.setRules(rules) } catch {
             // Without its timer, an address would outlast a lease that the leader now relies on.

@@ -24,7 +24,7 @@ public struct AddressLease: ~Copyable, Sendable {
     private var tables: InstalledTables
     private let socket: RenewalSocket
     /// What was virtual for an earlier process, until the caller knows all addresses.
-    private var inherited: Set<IPAddress>
+    public private(set) var inherited: Set<IPAddress>
     private var lastTicket: UInt32 = 0
     /// When the last confirmed renewal expires, to within a tick or two; nil without one.
     private var expiry: Instant?

@@ -1,0 +1,143 @@
+public import ClusterModel
+import Foundation
+import LinuxIO
+import Primitives
+import Store
+import TransportCore
+
+/// Makes this host a member of a cluster from a list of nodes and a shared secret; every node does the same.
+public struct Bootstrap {
+    /// Whether a new cluster begins with `last-node-serves=true`.
+    public var lastNodeServes: Bool = false
+    /// Takes a line for the operator.
+    public var progress: (String) -> Void = { _ in }
+    private let name: String
+    private let nodes: [Node]
+    private let secret: BootstrapSecret
+    private let paths: AgentPaths = .standard
+
+    /// Checks the cluster's name.
+    public init(name: String, nodes: [Node], secret: BootstrapSecret) throws(SetupError) {
+        if let violation: String = NameRule.violation(name) { throw .failed("cluster name: \(violation)") }
+        (self.name, self.nodes, self.secret) = (name, nodes, secret)
+    }
+
+    /// Founds the cluster, joins it, or finds that this host is a member; returns whether it has founded it.
+    public func run(timeout: Duration) throws(SetupError) -> Bool {
+        guard let identity: Identity = try existingIdentity() else {
+            let founds: Bool = try becomeMember(within: timeout)
+            try remember()
+            return founds
+        }
+        guard identity.clusterName == name else { throw .alreadyMember(identity.clusterName) }
+        progress("this host is already node \(identity.own?.name ?? "") of the cluster \"\(name)\"")
+        let unlisted: [NodeName] = identity.known.map(\.name).filter { name in !nodes.contains { $0.name == name } }
+        if !unlisted.isEmpty {
+            progress(
+                "warning: add \(unlisted.joined(separator: ", ")) to the list; otherwise the listed nodes found a "
+                    + "second cluster if all of them lose their state"
+            )
+        }
+        if let former: BootstrapSecret = .stored(at: paths), former.bytes != secret.bytes {
+            progress("warning: the secret has changed; the agent admits nodes with the new one from its next start")
+        }
+        try remember()
+        return false
+    }
+
+    private func existingIdentity() throws(SetupError) -> Identity? {
+        do throws(IdentityError) { return try Identity.load(paths.identity) } catch {
+            guard case .missing = error else { throw .failed("\(error)") }
+            return nil
+        }
+    }
+
+    /// Runs before every start of the agent, so that a node that has voted never shows its volume as unused.
+    private func remember() throws(SetupError) {
+        do throws(SystemError) {
+            try DurableFile.remove(paths.volume)
+            guard BootstrapSecret.stored(at: paths)?.bytes != secret.bytes else { return }
+            try DurableFile.replace(paths.bootstrapSecret, content: secret.bytes, mode: 0o600)
+        } catch { throw .failed("\(error)") }
+    }
+
+    private func becomeMember(within timeout: Duration) throws(SetupError) -> Bool {
+        let (own, address): (Node, IPAddress) = try ownNode()
+        var core: BootstrapCore = BootstrapCore(
+            cluster: name,
+            nodes: nodes,
+            own: own.name,
+            lastNodeServes: lastNodeServes,
+            volume: try volume()
+        )
+        let rounds: BootstrapRounds
+        do throws(SystemError) { rounds = try BootstrapRounds(at: address, secret: secret) } catch {
+            throw .failed("\(error); is an agent or another bootstrap running on this host?")
+        }
+        let deadline: Instant = Clock.monotonic() + timeout
+        var shown: String = ""
+        repeat {
+            let step: BootstrapCore.Step
+            do throws(SystemError) { step = core.conclude(try rounds.ask(core)) } catch { throw .failed("\(error)") }
+            var reason: String
+            switch step {
+            case .fail(let error): throw .failed(error)
+            case .wait(let reasons): reason = reasons.joined(separator: "; ")
+            case .found(let volumes):
+                try found(as: own, volumes)
+                return true
+            case .join(let token):
+                do throws(SetupError) {
+                    try Joining.join(token: token, paths: paths)
+                    progress("this host is now node \(own.name) of the cluster \"\(name)\"")
+                    return false
+                } catch { reason = error.description }
+            }
+            if reason.isEmpty { reason = shown }
+            if exchange(&shown, with: reason) != reason { progress("waiting: \(reason)") }
+        } while Clock.monotonic() < deadline
+        throw .timedOut(
+            "this host has not joined within \(timeout.components.seconds) s: \(shown); run the same command on every "
+                + "node, and open UDP port \(JoinDesk.port)"
+        )
+    }
+
+    private func found(as own: Node, _ volumes: [NodeName: Random128]) throws(SetupError) {
+        var identity: Identity = try Identity(
+            founding: name,
+            node: own.id,
+            nodes: nodes,
+            lastNodeServes: lastNodeServes
+        )
+        identity.foundingVolumes = volumes
+        try Joining.install(identity, paths: paths)
+        progress("this host has founded the cluster \"\(name)\" as node \(own.name)")
+    }
+
+    /// By the interfaces alone: under `ip_nonlocal_bind`, every host could bind the first node's address.
+    private func ownNode() throws(SetupError) -> (Node, IPAddress) {
+        let present: Set<IPAddress> = Set(AddressListing.local())
+        let local: [Node] = nodes.filter { $0.addresses.first.map(present.contains) == true }
+        guard local.count == 1, let address: IPAddress = local[0].addresses.first else {
+            let found: String = local.isEmpty ? "no listed node" : local.map(\.name).joined(separator: " and ")
+            throw .failed(
+                "this host has the first address of \(found); list it once as NAME=ADDRESS, and give a container "
+                    + "the host's network"
+            )
+        }
+        return (local[0], address)
+    }
+
+    /// It is stored, so that a founding node can repeat an interrupted bootstrap without losing its vote.
+    private func volume() throws(SetupError) -> Random128 {
+        do {
+            try StateDirectory(path: paths.state).create()
+            if let known = (try? String(contentsOfFile: paths.volume, encoding: .utf8)).flatMap({ Random128($0) }) {
+                return known
+            }
+            let volume: Random128 = try SystemRandom.random128()
+            try DurableFile.replace(paths.volume, content: Array(volume.description.utf8), mode: 0o600)
+            return volume
+        } catch { throw .failed("\(error)") }
+    }
+}
