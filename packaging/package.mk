@@ -1,5 +1,5 @@
 # Packaging targets, included by the Makefile. docs/guide/install.md describes them.
-.PHONY: programs package install install-lab
+.PHONY: programs package image install install-lab
 
 PREFIX ?= /usr/local
 # The one release build, which the labs and benchmarks use too.
@@ -21,6 +21,12 @@ programs: build-dependencies
 package: programs
 	@.ci/system-packages package
 	packaging/package $(PACKAGE_BUILD)/release dist
+
+# dist/: a container image as an OCI archive. Needs root and Debian's package mirror, but no registry.
+image: programs
+	@.ci/system-packages image
+	@tree=$$(mktemp -d) && trap 'rm -rf "$$tree"' EXIT && packaging/stage '$(PROGRAMS)' "$$tree" && \
+	  packaging/image "$$tree" dist
 
 # Installs under DESTDIR and PREFIX. It builds only what is out of date, so `sudo make install` needs no toolchain after
 # `make programs`.
