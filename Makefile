@@ -96,6 +96,28 @@ sync-lab: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages deployment
 	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Deployment/run $(SITES)
 
+# The image under Podman on three lab hosts: by itself, and as the load balancer of kolla-ansible. Needs root.
+# IMAGE=archive with HAVEN_BIN=directory tests those without a build.
+.PHONY: container-lab kolla-lab
+container-lab kolla-lab: ground $(if $(IMAGE),,image)
+	@.ci/system-packages sites
+	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Sites/$(@:-lab=) $(or $(IMAGE),$(CURDIR)/dist/haven-image_*.tar)
+
+# A cloned virtual IP that FRR announces with BFD: withdrawals, a power-off and the gain in capacity. Needs root; takes
+# HAVEN_BIN too.
+.PHONY: ecmp-lab
+ecmp-lab: ground $(if $(HAVEN_BIN),,build)
+	@.ci/system-packages sites
+	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Sites/ecmp
+
+# DRBD with NFS in two emulated guests. Needs root. EVENT=primary|secondary|stale selects the fault.
+.PHONY: storage-lab
+storage-lab: ground programs
+	@.ci/system-packages storage
+	@tree=$$(mktemp -d) && trap 'rm -rf "$$tree"' EXIT && chmod 755 "$$tree" && \
+	  $(MAKE) --no-print-directory install install-lab DESTDIR="$$tree" PREFIX=/usr >/dev/null && \
+	  PATH="$$tree/usr/bin:$$tree/usr/sbin:$$PATH" Tests/Storage/run $(or $(EVENT),stale)
+
 # The tour: builds three controllers on this host, injects faults and measures what clients see. Needs root. KEEP=1
 # leaves the lab running, RUNS=n repeats all steps n times, PROFILE=fast|lan|wan selects the timing profile. Results go
 # to lab-report.json. HAVEN_BIN=directory tests those programs without a build.

@@ -29,6 +29,8 @@ def all_steps() -> list[Step]:
         *plain("rpm-test", "vm-lab", is_lab=True),
         Step("vm-lab-13", [["vm-lab", "DEBIAN=13"]], is_lab=True),
         *plain("openstack-lab", "takeover-lab", "database-lab", "sync-lab", is_lab=True),
+        *plain("container-lab", "kolla-lab", "ecmp-lab", is_lab=True),
+        Step("storage-lab", [["storage-lab", f"EVENT={event}"] for event in ("primary", "secondary", "stale")], True),
         *plain("endure", "endure-scale", "endure-memory", "endure-prove", is_lab=True),
         Step("drill", [["drill", "EVENTS=@holder"]], is_lab=True),
         *plain("drill-prove", is_lab=True),
