@@ -1,6 +1,6 @@
 import ClusterModel
-import Foundation
 import ReplicatedState
+import TestSupport
 import Testing
 
 @testable import ClusterAgent
@@ -13,10 +13,10 @@ struct DRBDHandlerCheckTests {
         ("common {\n handlers { fence-peer /usr/lib/haven/drbd-fence-peer; }\n}", false),
     ])
     func `Pacemaker's handler is named with its line`(text: String, isFound: Bool) throws {
-        let directory = NSTemporaryDirectory() + "/drbd-\(UUID())"
-        try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-        defer { try? FileManager.default.removeItem(atPath: directory) }
-        try text.write(toFile: directory + "/common.conf", atomically: true, encoding: .utf8)
+        let includes = try TemporaryDirectory()
+        try includes.write("common.conf", text)
+        let directory = includes.path
+        defer { withExtendedLifetime(includes) {} }
         var configuration = ClusterConfiguration(name: "pair", nodes: [])
         #expect(DRBDHandlerCheck.findings(for: configuration, includes: directory).isEmpty)
         let agent = OCFSpecification(provider: "linbit", type: "drbd", parameters: ["drbdconf": directory + "/none"])

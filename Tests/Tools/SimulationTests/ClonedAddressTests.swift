@@ -51,13 +51,13 @@ struct ClonedAddressTests {
     }
 
     @Test
-    func `Nodes that fail in turn leave one instance`() throws {
+    func `Nodes that fail in turn withdraw until none is better than another`() throws {
         var site = try Self.site()
-        for node in site.cluster.voters {
+        for (node, instances) in zip(site.cluster.voters, [2, 1, 3]) {
             site.cluster.impair(node, by: .proxy, for: .seconds(60))
             #expect(try !site.cluster.run(for: .seconds(5)) { Self.serving($0).isEmpty })
+            #expect(Self.serving(site.cluster).count == instances)
         }
-        #expect(Self.serving(site.cluster).count == 1)
     }
 
     @Test(arguments: [2, 3])

@@ -105,8 +105,7 @@ struct AgentParts {
             realtime: options.realtime,
             log: log
         )
-        // First, or the addresses of the former agent would count as foreign and escape the lease.
-        // A new container has lost the guard's list.
+        // First, or the former agent's addresses would escape the lease. A new container has lost the guard's list.
         operations.inherit(guarding.inheritedAddresses.union(options.isContainer ? operations.leftAddresses : []))
         operations.manage(core.state.configuration)
         fences = try FenceDesk(searchPath: options.fenceAgentPath, memory: paths.controllers, inbox: inbox)
