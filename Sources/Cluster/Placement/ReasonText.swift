@@ -65,6 +65,8 @@ extension PlacementReason {
         case .staysStopped: "failed, and stays stopped (on-fail=stop) until: haven resource cleanup"
         case .standbyAfterFailure(let other):
             "is in standby because \(other) failed there, until: haven resource cleanup \(other)"
+        case .colocation(let id, let other, .minusInfinity):
+            "excluded by its colocation with \(other) (constraint \(id))"
         case .colocation(let id, let other, let score): "constraint \(id) with \(other) \(score)"
         case .apart(let id, let other, let score): "constraint \(id) apart from \(other) \(score)"
         case .follower(let other, let score): "preference of dependent \(other) \(score)"

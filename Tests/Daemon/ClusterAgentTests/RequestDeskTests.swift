@@ -245,10 +245,12 @@ struct RequestDeskTests {
             state.fences[node] = record
             #expect(objection() == nil)
         }
-        // That one is over; the node has run since.
         record.outcome = .verified
-        state.fences[node] = record
-        #expect(objection() != nil)
+        (state.fences[node], state.incarnations[node]) = (record, 1)
+        #expect(objection()?.contains("already fenced") == true)
+        // That one is over; the node has run since.
+        state.incarnations[node] = 2
+        #expect(objection()?.contains("about to be used") == true)
         for change in [ConfigurationEdit.setProperty(.stonithEnabled(false)), .setProperty(.maintenanceMode(true))] {
             let before = state.configuration
             state.configuration = try before.applying(change)

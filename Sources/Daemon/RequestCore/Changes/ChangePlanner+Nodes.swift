@@ -124,6 +124,9 @@ extension ChangePlanner {
             return Refusal("another node can reach \(name), so it is not off", remedy: remedy)
         }
         guard state.isLeftToDevices(node) else { return nil }
+        if state.fences[node]?.outcome == .verified, !state.mayRun(node) {
+            return Refusal("\(name) is already fenced, so there is nothing to confirm")
+        }
         let remedy: String = "check again in a few seconds: haven stonith history \(name)"
         return Refusal("\(name) has a fence device that has not failed and is about to be used", remedy: remedy)
     }

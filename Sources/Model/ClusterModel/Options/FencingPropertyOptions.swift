@@ -38,7 +38,7 @@ enum FencingPropertyOptions {
             level: 2,
             help: """
                 How long one half of an even split waits before it fences a half whose resources have more `priority`.
-                Two nodes do not need it to avoid a fence race: the leader goes first.
+                Without it the leader's half goes 10 s earlier, which avoids a fence race unless a BMC takes longer.
                 """
         ),
         .optional(

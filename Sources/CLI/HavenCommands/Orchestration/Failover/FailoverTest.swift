@@ -183,7 +183,8 @@ struct FailoverTest {
     private mutating func measureBack() throws(CommandFailure) {
         try wait(for: "to start again; see haven status", progress.pendingReturn)
         for resource in progress.displaced(try session.status()) {
-            try session.carryOut(.move(resource: resource, to: node), printing: print)
+            // Its only note is that a resource has followed the previous one.
+            _ = try session.perform(.move(resource: resource, to: node))
         }
         try wait(for: "to return to \(node); see haven status", progress.displaced)
         let deadline: Instant = Clock.monotonic() + Self.settleTimeout
