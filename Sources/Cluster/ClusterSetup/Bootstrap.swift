@@ -5,7 +5,7 @@ import Primitives
 import Store
 import TransportCore
 
-/// Makes this host a member of a cluster from a list of nodes and a shared secret; every node does the same.
+/// Makes a host without an identity a member, from a list of nodes and a shared secret; every node does the same.
 public struct Bootstrap {
     /// Whether a new cluster begins with `last-node-serves=true`.
     public var lastNodeServes: Bool = false
@@ -22,43 +22,11 @@ public struct Bootstrap {
         (self.name, self.nodes, self.secret) = (name, nodes, secret)
     }
 
-    /// Founds the cluster, joins it, or finds that this host is a member; returns whether it has founded it.
+    /// Founds the cluster or joins it; returns whether it has founded it.
     public func run(timeout: Duration) throws(SetupError) -> Bool {
-        guard let identity: Identity = try existingIdentity() else {
-            let founds: Bool = try becomeMember(within: timeout)
-            try remember()
-            return founds
-        }
-        guard identity.clusterName == name else { throw .alreadyMember(identity.clusterName) }
-        progress("this host is already node \(identity.own?.name ?? "") of the cluster \"\(name)\"")
-        let unlisted: [NodeName] = identity.known.map(\.name).filter { name in !nodes.contains { $0.name == name } }
-        if !unlisted.isEmpty {
-            progress(
-                "warning: add \(unlisted.joined(separator: ", ")) to the list; otherwise the listed nodes found a "
-                    + "second cluster if all of them lose their state"
-            )
-        }
-        if let former: BootstrapSecret = .stored(at: paths), former.bytes != secret.bytes {
-            progress("warning: the secret has changed; the agent admits nodes with the new one from its next start")
-        }
-        try remember()
-        return false
-    }
-
-    private func existingIdentity() throws(SetupError) -> Identity? {
-        do throws(IdentityError) { return try Identity.load(paths.identity) } catch {
-            guard case .missing = error else { throw .failed("\(error)") }
-            return nil
-        }
-    }
-
-    /// Runs before every start of the agent, so that a node that has voted never shows its volume as unused.
-    private func remember() throws(SetupError) {
-        do throws(SystemError) {
-            try DurableFile.remove(paths.volume)
-            guard BootstrapSecret.stored(at: paths)?.bytes != secret.bytes else { return }
-            try DurableFile.replace(paths.bootstrapSecret, content: secret.bytes, mode: 0o600)
-        } catch { throw .failed("\(error)") }
+        let founds: Bool = try becomeMember(within: timeout)
+        try secret.remember(at: paths)
+        return founds
     }
 
     private func becomeMember(within timeout: Duration) throws(SetupError) -> Bool {
@@ -71,7 +39,7 @@ public struct Bootstrap {
             volume: try volume()
         )
         let rounds: BootstrapRounds
-        do throws(SystemError) { rounds = try BootstrapRounds(at: address, secret: secret) } catch {
+        do throws(SystemError) { rounds = try BootstrapRounds(at: address, secret: secret, serves: true) } catch {
             throw .failed("\(error); is an agent or another bootstrap running on this host?")
         }
         let deadline: Instant = Clock.monotonic() + timeout

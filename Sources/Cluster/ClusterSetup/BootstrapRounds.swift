@@ -19,8 +19,9 @@ final class BootstrapRounds {
     private var responder: BootstrapResponder
     private var buffer: [UInt8] = [UInt8](repeating: 0, count: DatagramSocket.largest)
 
-    init(at address: IPAddress, secret: BootstrapSecret) throws(SystemError) {
-        let server: DatagramSocket = try DatagramSocket(binding: address, port: JoinDesk.port)
+    /// A member does not serve: the cluster's port is its agent's.
+    init(at address: IPAddress, secret: BootstrapSecret, serves: Bool) throws(SystemError) {
+        let server: DatagramSocket = try DatagramSocket(binding: address, port: serves ? JoinDesk.port : 0)
         let client: DatagramSocket = try DatagramSocket(binding: address, port: 0)
         let poller: Poller = try Poller()
         try poller.add(server.descriptor.number, .read, token: 0)
@@ -32,7 +33,7 @@ final class BootstrapRounds {
         responder = BootstrapResponder(secret.bytes)
     }
 
-    /// Runs one round; it ends early only with a token, so that the others get their answers before this node exits.
+    /// Runs one round; only a member ends it early, so that the others get their answers before this node exits.
     func ask(_ core: BootstrapCore) throws(SystemError) -> [NodeName: BootstrapAnswer] {
         var exchanges: [NodeName: BootstrapExchange] = [:]
         for peer in core.peers {
@@ -55,6 +56,7 @@ final class BootstrapRounds {
                 for (name, exchange) in exchanges where answers[name] == nil {
                     answers[name] = exchange.answer(in: datagram)
                     if case .token? = answers[name] { return answers }
+                    if answers[name] == .isConfigured(true) { return answers }
                 }
             }
         }

@@ -1,4 +1,6 @@
 import Foundation
+import LinuxIO
+import Store
 
 /// The secret that all nodes of `haven cluster bootstrap` share.
 public struct BootstrapSecret: Sendable, CustomStringConvertible {
@@ -41,6 +43,15 @@ public struct BootstrapSecret: Sendable, CustomStringConvertible {
             )
         }
         self.bytes = bytes
+    }
+
+    /// Runs before every start of the agent, so that a node that has voted never shows its volume as unused.
+    func remember(at paths: AgentPaths) throws(SetupError) {
+        do throws(SystemError) {
+            try DurableFile.remove(paths.volume)
+            guard Self.stored(at: paths)?.bytes != bytes else { return }
+            try DurableFile.replace(paths.bootstrapSecret, content: bytes, mode: 0o600)
+        } catch { throw .failed("\(error)") }
     }
 
     /// The secret of this node's last bootstrap; nil if there was none.

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// Reasons in the words that operators read, wherever they are told.
 extension PlacementVerdict {
     /// Why a resource should be where it should be, as a sentence.

@@ -40,6 +40,9 @@ public struct BootstrapAdmission: Sendable {
         guard isCurrent else {
             return .answer(.wait("it is a member, but has no quorum; run haven quorum status there"))
         }
+        if query.volume == BootstrapQuery.volumeOfMember {
+            return .answer(.isConfigured(nodes.contains { $0.name == query.node }))
+        }
         guard let node else {
             let command: String = nodes.contains { $0.name == query.node } ? "replace" : "add"
             let remedy: String = "to admit it, run on a member: haven node \(command) \(query.node)=\(from) --token"

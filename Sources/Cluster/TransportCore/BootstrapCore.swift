@@ -60,7 +60,7 @@ public struct BootstrapCore: Sendable {
             case .wait(let reason)?: reasons.append("\(name): \(reason)")
             case .refused(let reason)?: errors.append("\(name) refuses \(query.node): \(reason)")
             case .otherSecret?: reasons.append("\(name) has another secret")
-            case nil: reasons.append("\(name) does not answer")
+            case nil, .isConfigured?: reasons.append("\(name) does not answer")
             }
         }
         if let error: String = errors.first ?? wrongSecret(answers) { return .fail(error) }
@@ -69,6 +69,11 @@ public struct BootstrapCore: Sendable {
         if previous == volumes { return .found(volumes) }
         lastRound = volumes
         return .wait([])
+    }
+
+    /// Whether the answers to a member show that it was removed; one node may not have applied its addition yet.
+    public static func isRemoved(_ answers: [NodeName: BootstrapAnswer]) -> Bool {
+        answers.values.contains(.isConfigured(false)) && !answers.values.contains(.isConfigured(true))
     }
 
     /// This node's secret is the wrong one if no node shares it, and a member or all others have another.

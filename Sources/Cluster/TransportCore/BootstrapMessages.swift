@@ -15,6 +15,9 @@ public struct BootstrapQuery: Hashable, Sendable {
     /// In a `JoinHeader`, this stands in place of a token's name; an agent that does not know it drops the datagram.
     public static let token: Random128 = Random128(high: 0, low: 1)
 
+    /// The `volume` of a node that has an identity, and asks only whether it is still configured.
+    public static let volumeOfMember: Random128 = Random128(high: 0, low: 0)
+
     /// Creates a query.
     public init(cluster: String, node: NodeName, volume: Random128, plan: UInt32) {
         (self.cluster, self.node, self.volume, self.plan) = (cluster, node, volume, plan)
@@ -54,6 +57,8 @@ public enum BootstrapAnswer: Hashable, Sendable {
     case token(String)
     /// The responder is a member, and cannot admit the node yet.
     case wait(String)
+    /// The answer of a member with quorum to another member.
+    case isConfigured(Bool)
     /// An operator must correct something.
     case refused(String)
     /// The responder cannot read the query; only this answer is not authenticated.
@@ -68,6 +73,7 @@ public enum BootstrapAnswer: Hashable, Sendable {
             case .wait(let text): (2, text)
             case .refused(let text): (3, text)
             case .otherSecret(let isMember): (isMember ? 4 : 5, "")
+            case .isConfigured(let isConfigured): (isConfigured ? 6 : 7, "")
             }
         var writer: ByteWriter = ByteWriter()
         writer.write(kind)
@@ -87,6 +93,7 @@ public enum BootstrapAnswer: Hashable, Sendable {
             case 2: self = .wait(text)
             case 3: self = .refused(text)
             case 4, 5: self = .otherSecret(isMember: kind == 4)
+            case 6, 7: self = .isConfigured(kind == 6)
             default: return nil
             }
         } catch { return nil }

@@ -86,6 +86,27 @@ struct BootstrapTests {
     }
 
     @Test
+    func `A member learns of its removal only from a node with quorum, and gets no token`() {
+        var member = BootstrapAdmission(cluster: "site", nodes: Array(nodes.prefix(2)))
+        func answer(_ number: Int) -> BootstrapAnswer? {
+            let query = BootstrapQuery(
+                cluster: "site",
+                node: "n\(number)",
+                volume: BootstrapQuery.volumeOfMember,
+                plan: 0
+            )
+            let decision = member.decide(query, from: nodes[number - 1].addresses[0], foundingVolumes: [:])
+            return if case .answer(let answer) = decision { BootstrapAnswer(parsing: answer.encoded) } else { nil }
+        }
+        #expect(answer(3) != nil && !BootstrapCore.isRemoved(answer(3).map { ["n1": $0] } ?? [:]))
+        member.isCurrent = true
+        #expect(answer(2) == .isConfigured(true) && answer(3) == .isConfigured(false))
+        #expect(BootstrapCore.isRemoved(["n1": .isConfigured(false), "n2": .wait("")]))
+        #expect(!BootstrapCore.isRemoved(["n1": .isConfigured(false), "n2": .isConfigured(true)]))
+        #expect(!BootstrapCore.isRemoved(["n1": .refused("")]))
+    }
+
+    @Test
     func `A removed node is refused under its own name and under another`() {
         var member = BootstrapAdmission(cluster: "site", nodes: Array(nodes.prefix(2)))
         member.isCurrent = true

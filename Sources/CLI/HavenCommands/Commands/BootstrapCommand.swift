@@ -44,20 +44,22 @@ struct BootstrapCommand: AgentCommand {
 
     func run(_ session: Session) throws(CommandFailure) {
         let limit: Milliseconds = try TimeOption("--timeout", 1000...86_400_000, "a time from 1s to 24h").read(timeout)
-        let roles: [NodeName: NodeRole] = try ClusterMembership.roles(witnesses: witness, satellites: satellite)
-        let nodes: [Node]
-        do throws(SetupError) { nodes = try PlannedNode.parse(words, roles: roles) } catch {
-            throw CommandFailure(.usage, error.description)
+        let member: BootstrapMember?
+        do throws(SetupError) { member = try BootstrapMember(of: name) } catch {
+            throw CommandFailure(.failed, error.description)
         }
+        let nodes: [Node] = member == nil ? try resolveNodes() : []
         do throws(SetupError) {
-            var bootstrap: Bootstrap = try Bootstrap(
-                name: name,
-                nodes: nodes,
-                secret: BootstrapSecret(file: secretFile)
-            )
-            (bootstrap.lastNodeServes, bootstrap.progress) = (lastNodeServes, session.printError)
-            if try bootstrap.run(timeout: limit.duration), !lastNodeServes {
-                ClusterMembership.noteLimitOfPair(nodes, session)
+            if let member {
+                let listed: [NodeName] = words.map { String($0.prefix { $0 != "=" }) }
+                try member.resume(listed: listed, secretFile: secretFile, progress: session.printError)
+            } else {
+                let secret: BootstrapSecret = try BootstrapSecret(file: secretFile)
+                var bootstrap: Bootstrap = try Bootstrap(name: name, nodes: nodes, secret: secret)
+                (bootstrap.lastNodeServes, bootstrap.progress) = (lastNodeServes, session.printError)
+                if try bootstrap.run(timeout: limit.duration), !lastNodeServes {
+                    ClusterMembership.noteLimitOfPair(nodes, session)
+                }
             }
             guard !noStart else { return }
             let service: AgentService = AgentService(paths: .standard)
@@ -66,5 +68,12 @@ struct BootstrapCommand: AgentCommand {
         } catch .timedOut(let reason) {
             throw CommandFailure(.unreachable, reason)
         } catch { throw CommandFailure(.failed, error.description) }
+    }
+
+    private func resolveNodes() throws(CommandFailure) -> [Node] {
+        let roles: [NodeName: NodeRole] = try ClusterMembership.roles(witnesses: witness, satellites: satellite)
+        do throws(SetupError) { return try PlannedNode.parse(words, roles: roles) } catch {
+            throw CommandFailure(.usage, error.description)
+        }
     }
 }

@@ -126,7 +126,7 @@ struct NodeMembership {
             try shell.run(["haven", "cluster", "destroy"], on: machine, step: "destroy")
             session.print("\(name): cluster state removed")
         } catch {
-            session.printError("\(error); run there: haven cluster destroy")
+            session.printError("\(error); run there: haven cluster destroy, or remove the container's volume")
         }
     }
 
