@@ -92,6 +92,7 @@ final class AddressOperations {
             case .notify: end(.succeeded)
             case .reload: end(.failed(OperationKind.onlyAtStart))
             case .stop where operation.leavesRunning:
+                if let entry: HeldAddress = held[name] { try renewal.makePermanent(entry) }
                 forget(name)
                 keeper?.abandon(virtual.address)
                 tracker?.release(virtual.address, connections: [])

@@ -23,6 +23,16 @@ final class AddressRenewal {
         if operations.network.lifetime != nil { schedule(after: .zero) }
     }
 
+    /// For an address that is to outlast its resource.
+    func makePermanent(_ entry: HeldAddress) throws(SystemError) {
+        guard operations.network.lifetime != nil else { return }
+        let snapshot: NetworkSnapshot = try operations.network.list()
+        guard let binding: NetworkSnapshot.Binding = snapshot.binding(of: entry.virtual.address) else { return }
+        var settings: AddressSettings = operations.settings(for: entry.virtual, at: binding, in: snapshot)
+        settings.lifetime = nil
+        try operations.network.renew(binding.address, settings)
+    }
+
     private func schedule(after delay: Duration) {
         operations.loop.remove(timer)
         timer = operations.loop.schedule(at: Clock.monotonic() + delay) { [weak self] in self?.renew() }
