@@ -122,9 +122,12 @@ package struct ReadinessCore: Sendable {
     private mutating func judgeChecks(_ state: ClusterState, on node: NodeID, now: Instant) -> Faults {
         let configuration: ClusterConfiguration = state.configuration
         func serves(_ check: String) -> Bool {
-            (configuration.checks?.first { $0.name == check }?.resources ?? []).flatMap(configuration.members(of:))
-                .flatMap(configuration.unitNames(of:))
-                .contains { state.assignments[$0]?.node == node && UnitName.isMovable($0) }
+            let resources: [ResourceName] = (configuration.checks?.first { $0.name == check }?.resources ?? [])
+                .flatMap(configuration.members(of:))
+            // No operator can move an instance of a cloned address back.
+            return !resources.isEmpty && resources.allSatisfy(configuration.clonedAddresses.contains)
+                || resources.flatMap(configuration.unitNames(of:))
+                    .contains { state.assignments[$0]?.node == node && UnitName.isMovable($0) }
         }
         resigned = resigned.filter { seen.checks[$0] != nil && !(seen.checks[$0] == .passing && serves($0)) }
         var faults: Faults = Faults(uncertain: Set(seen.checks.filter { $1 == .uncertain }.keys))

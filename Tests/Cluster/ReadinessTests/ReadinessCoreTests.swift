@@ -118,6 +118,20 @@ struct ReadinessCoreTests {
     }
 
     @Test
+    func `An instance of a cloned address returns although its script has stopped keepalived`() throws {
+        let host = try Host(listener)
+        host.state.configuration.checks = [NodeCheck(name: "nginx", resources: ["10.0.0.1"])]
+        host.state.configuration.clones = [ResourceClone(of: "10.0.0.1")]
+        func faults(_ state: NodeCheckState, at second: Int64) -> Set<String> {
+            var seen = ReadinessCore.Observations()
+            seen.checks = ["nginx": state]
+            return host.report(nil, seen, at: second).readiness.checks.all
+        }
+        #expect(faults(.failed("", hasResigned: true), at: 0) == ["nginx"])
+        #expect(faults(.passing, at: 10) == ["nginx"] && faults(.passing, at: 86_400).isEmpty)
+    }
+
+    @Test
     func `A node that was cut off is uncertain until its servers can have risen`() throws {
         let host = try Host(listener)
         host.report(nil, .init(isIsolated: true), at: 0)
