@@ -1,6 +1,8 @@
 # Targets for developers, and for operators who try Haven. Needs Swift 6.3 (SWIFT=/path/to/swift selects a toolchain).
 # .ci/system-packages checks the other dependencies, and installs them when make runs as root.
 CONFIGURATION ?= release
+# Whether `make lab` was given no build to run.
+IS_FIRST_TOUR := $(if $(HAVEN_BIN),,$(filter file,$(origin CONFIGURATION)))
 SOURCES := Sources Tests packaging/StampVersion Package.swift
 
 .PHONY: build lab test asan tsan chaos fuzz simulate planted-bugs partitions soak bench bench-lb bench-instructions bench-changes bench-heartbeat bench-detection bench-placement
@@ -10,6 +12,15 @@ SOURCES := Sources Tests packaging/StampVersion Package.swift
 # Not simply `swift`: on OpenStack nodes that is the object storage client.
 override SWIFT := $(or $(shell SWIFT='$(SWIFT)' .ci/find-swift 2>/dev/null),$(SWIFT))
 export SWIFT
+
+# Printed while this file is read, so before anything is installed or built. The times are for two cores.
+ifeq ($(MAKECMDGOALS)$(HAVEN_BIN),lab)
+$(info make lab installs missing Debian packages, builds Haven, and injects faults into a cluster in network namespaces.)
+$(info The first build takes about $(if $(filter release,$(if $(IS_FIRST_TOUR),,$(CONFIGURATION))),20,5) minutes, and the tour 4.)
+else ifeq ($(MAKECMDGOALS)$(FILTER),test)
+$(info make test installs missing Debian packages, builds Haven and its tests, and runs them.)
+$(info The first build takes about 12 minutes, or 8 after make lab, and the tests 30. FILTER=regex selects tests.)
+endif
 
 toolchain:
 	@.ci/find-swift >/dev/null
@@ -76,6 +87,13 @@ drill drill-prove: ground $(if $(HAVEN_BIN),,build)
 	  --sites '$(SITES)' --events '$(EVENTS)' $(if $(SEED),--seed $(SEED)) $(if $(JOBS),--jobs $(JOBS)) \
 	  $(if $(RESULTS),--results '$(RESULTS)') $(if $(RECORD),--record)
 
+# Measures eight everyday events under keepalived, Pacemaker and Haven, and writes the table in README.md. Needs root and
+# an idle host; the same command resumes. RECORD=1 measures the old stacks again too. Takes HAVEN_BIN.
+.PHONY: comparison
+comparison: ground $(if $(HAVEN_BIN),,build)
+	@.ci/system-packages takeover drill
+	HAVEN_BIN="$(or $(HAVEN_BIN),$(BUILT))" Tests/Takeover/run-drill --compare --jobs $(or $(JOBS),1) $(if $(RECORD),--record)
+
 # Compares what resource and fence agents inherit under Pacemaker and under Haven. Needs root; takes HAVEN_BIN too.
 .PHONY: agent-environment
 agent-environment: ground $(if $(HAVEN_BIN),,build)
@@ -120,11 +138,16 @@ storage-lab: ground programs
 
 # The tour: builds three controllers on this host, injects faults and measures what clients see. Needs root. KEEP=1
 # leaves the lab running, RUNS=n repeats all steps n times, PROFILE=fast|lan|wan selects the timing profile. Results go
-# to lab-report.json. HAVEN_BIN=directory tests those programs without a build.
-lab: $(if $(HAVEN_BIN),,build)
+# to lab-report.json. By default it runs the unoptimized programs of `make test`, and does not enforce the times.
+# CONFIGURATION=release does, and so does HAVEN_BIN=directory, which tests those programs without a build.
+lab: $(if $(HAVEN_BIN),,$(if $(IS_FIRST_TOUR),unoptimized-programs,build))
 	@.ci/system-packages lab
-	@"$(or $(HAVEN_BIN),$(BUILT))/haven" lab tour --runs $(or $(RUNS),1) --profile $(or $(PROFILE),lan) \
-	  $(if $(KEEP),--keep) --report lab-report.json
+	@"$(or $(HAVEN_BIN),$(if $(IS_FIRST_TOUR),$(CURDIR)/.build/debug,$(BUILT)))/haven" lab tour --runs $(or $(RUNS),1) \
+	  --profile $(or $(PROFILE),lan) $(if $(KEEP),--keep) $(if $(IS_FIRST_TOUR),--safety-only) --report lab-report.json
+
+.PHONY: unoptimized-programs
+unoptimized-programs: build-dependencies
+	HAVEN_TESTS='havend haven haven-guard haven-proxy fence_haven_ipmi fence_haven_redfish haven-lab' $(BUILD_TESTS)
 
 # Random, overlapping faults against a lab cluster of NODES (3) for MINUTES (30), judged from outside. Needs root.
 # SEED=n repeats a plan, and HAVEN_BIN=directory tests those programs without a build. See docs/internals/endurance.md.
@@ -154,11 +177,12 @@ model:
 	@.ci/system-packages model
 	Tests/ModelChecking/run
 
-# WHOLE_MODULES=1 is for a build that is made once, as in CI: it is faster, but not incremental, and crashes have no
-# line numbers.
+# A build by whole modules is faster from scratch, but not incremental, and crashes have no line numbers. A fresh clone
+# builds that way. A change recompiles everything, so later builds follow the last one unless WHOLE_MODULES=1 or 0 is set.
+WHOLE_MODULES ?= $(shell [ -e .build/debug.yaml ] && ! grep -q -e -disable-batch-mode .build/debug.yaml || echo 1)
 ONE_TIME_FLAGS := -debug-info-format none --disable-index-store $(addprefix -Xswiftc ,-use-ld=lld \
   -whole-module-optimization -num-threads 1 -disable-batch-mode -no-emit-module-separately-wmo)
-BUILD_TESTS = $(SWIFT) build --build-tests $(if $(WHOLE_MODULES),$(ONE_TIME_FLAGS))
+BUILD_TESTS = $(SWIFT) build --build-tests $(if $(filter-out 0,$(WHOLE_MODULES)),$(ONE_TIME_FLAGS))
 
 # Runs all tests in parallel; FILTER=regex selects tests and builds only what they need, JOBS=n limits the concurrent
 # suites. See docs/internals/testing.md.

@@ -24,8 +24,9 @@ def all_steps() -> list[Step]:
     return [
         *plain("model", "test-long", "chaos", "asan", "tsan"),
         Step("fuzz", [["fuzz", f"PARSER={parser}"] for parser in parsers]),
-        *plain("simulate", "planted-bugs", "partitions", "oracle", "upgrade-test", "package", "lab"),
-        Step("lab-fast", [["lab", "PROFILE=fast"]]),
+        *plain("simulate", "planted-bugs", "partitions", "oracle", "upgrade-test", "package"),
+        Step("lab", [["lab", "CONFIGURATION=release"]]),
+        Step("lab-fast", [["lab", "CONFIGURATION=release", "PROFILE=fast"]]),
         *plain("rpm-test", "vm-lab", is_lab=True),
         Step("vm-lab-13", [["vm-lab", "DEBIAN=13"]], is_lab=True),
         *plain("openstack-lab", "takeover-lab", "database-lab", "sync-lab", is_lab=True),

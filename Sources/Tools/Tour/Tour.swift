@@ -18,6 +18,8 @@ public struct Tour {
         public var keeps = false
         /// Where the figures go; nil for nowhere.
         public var report: String?
+        /// Whether a late answer fails the tour.
+        public var enforcesTimes: Bool = true
 
         /// The usual tour through a lab.
         public init(specification: LabSpecification) { self.specification = specification }
@@ -25,6 +27,12 @@ public struct Tour {
 
     /// More runs are refused: each takes a minute or two.
     public static let mostRuns = 100
+
+    #if DEBUG
+        private static let build: String = "unoptimized (debug), which is slower than the packages"
+    #else
+        private static let build: String = "optimized (release)"
+    #endif
 
     private let settings: Settings
     private let tell: (String) -> Void
@@ -106,8 +114,9 @@ public struct Tour {
             try Data(try report.json().utf8).write(to: URL(fileURLWithPath: path))
             tell("\nreport written to \(path)")
         }
-        let verdict: Verdict = report.verdict
-        tell("\n\(verdict.text)")
+        var verdict: Verdict = report.verdict
+        verdict.enforcesTimes = settings.enforcesTimes
+        tell("\nbuild: \(Self.build)\n\(verdict.text)")
         return verdict.isGood
     }
 }

@@ -10,8 +10,9 @@ struct Verdict {
     /// Faults that a busy computer does not excuse.
     var failures: [String] = []
     var delays: [Delay] = []
+    var enforcesTimes: Bool = true
 
-    var isGood: Bool { failures.isEmpty && delays.isEmpty }
+    var isGood: Bool { failures.isEmpty && (delays.isEmpty || !enforcesTimes) }
 
     var text: String {
         var lines: [String] = ["VERDICT: \(summary)"]
@@ -26,6 +27,9 @@ struct Verdict {
             return "GOOD: all targets met, never two owners of \(Stage.address), sessions kept unless their "
                 + "server died, no wrong answer, never two database writers, no write lost that all replicas had or "
                 + "that the shared-disk database had confirmed, no request to a server on a node declared lost"
+        }
+        guard enforcesTimes else {
+            return "SAFE: all safety checks passed; these times missed their targets, which this run does not enforce"
         }
         guard delays.allSatisfy({ $0.load?.isBusy == true }) else {
             return "NOT GOOD: all safety checks passed, but a timing target was missed"

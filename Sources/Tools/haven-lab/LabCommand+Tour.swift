@@ -28,6 +28,9 @@ struct LabTour: ParsableCommand {
     @Option(help: "Write the measurements to this file as JSON.")
     var report: String?
 
+    @Flag(help: "Print the times beside their targets, but fail only on safety and correctness.")
+    var safetyOnly: Bool = false
+
     func validate() throws {
         guard (1...Tour.mostRuns).contains(runs) else { throw ValidationError("--runs must be 1 to \(Tour.mostRuns)") }
     }
@@ -38,6 +41,7 @@ struct LabTour: ParsableCommand {
         settings.keeps = keep
         settings.profile = profile
         settings.report = report
+        settings.enforcesTimes = !safetyOnly
         let interruption = try Interruption()
         let tour = Tour(settings, isInterrupted: { interruption.isThere }, tell: LabUp.tell)
         if try !tour.run() { throw ExitCode.failure }

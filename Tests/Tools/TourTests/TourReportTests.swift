@@ -141,6 +141,21 @@ struct TourReportTests {
     }
 
     @Test
+    func `A tour for safety only lists a late answer, and fails on everything else`() {
+        func verdict(_ change: (inout StepResult) -> Void) -> Verdict {
+            var verdict = report(change).verdict
+            verdict.enforcesTimes = false
+            return verdict
+        }
+        let late: (inout StepResult) -> Void = { if $0.step == .hang { $0.web = 900 } }
+        #expect(!report(late).verdict.isGood && verdict(late).isGood)
+        #expect(verdict(late).text.hasPrefix("VERDICT: SAFE: ") && verdict(late).text.hasSuffix("is 900, at most 800"))
+        #expect(!verdict { $0.doubleOwner = 5 }.isGood && !verdict { $0.wrong = ["body"] }.isGood)
+        #expect(!verdict { $0.figures[.failedRequests] = 1 }.isGood && !verdict { $0.lostSessions = 1 }.isGood)
+        #expect(!verdict { $0.figures[.resetAfterTakeover] = nil }.isGood)
+    }
+
+    @Test
     func `A client that is never reset misses its target`() throws {
         let hanging = report { $0.figures[.resetAfterTakeover] = nil }
         #expect(hanging.objections == ["power-off: target missed: reset_after_takeover_ms is unbounded, at most 1000"])
