@@ -177,11 +177,12 @@ public struct AgentService: Sendable {
         return String(result.output.text.prefix { !$0.isNewline })
     }
 
-    /// The agent's program: beside this one, else where the system keeps programs.
+    /// The agent's program: beside this one or under its prefix, else where the system keeps programs.
     private func program() throws(SetupError) -> String {
         let own = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
-        let beside = (own as NSString).deletingLastPathComponent + "/havend"
-        if FileManager.default.isExecutableFile(atPath: beside) { return beside }
+        let directory: String = (own as NSString).deletingLastPathComponent
+        let near: [String] = [directory + "/havend", (directory as NSString).deletingLastPathComponent + "/sbin/havend"]
+        if let found: String = near.first(where: FileManager.default.isExecutableFile) { return found }
         if let found = Invocation.find("havend") { return found }
         throw .failed("havend was not found next to haven or in \(Invocation.searchPath)")
     }
