@@ -8,15 +8,15 @@ import TestSupport
 import Testing
 
 extension IntegrationTests {
-    /// The README's tour, typed word by word as it is printed.
+    /// The README's commands and the lab's tour, typed word by word as they are printed.
     @Suite(.serialized, .timeLimit(.minutes(5)))
     struct ReadmeTests {
         private static let lab = "itreadme"
         private static let root = URL(filePath: Checkout.root)
 
         /// The indented lines of a section, as they would be copied.
-        private static func commands(of section: String) throws -> [String] {
-            let text = try String(contentsOf: root.appending(path: "README.md"), encoding: .utf8)
+        private static func commands(of section: String, in page: String = "README.md") throws -> [String] {
+            let text = try String(contentsOf: root.appending(path: page), encoding: .utf8)
             let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
             let begin = try #require(lines.firstIndex { $0 == "## \(section)" })
             return lines[(begin + 1)...].prefix { !$0.hasPrefix("## ") }.filter { $0.hasPrefix("    ") }
@@ -44,9 +44,9 @@ extension IntegrationTests {
         func `The tour works as it is printed`() throws {
             try Lab.down(Self.lab)
             defer { try? Lab.down(Self.lab) }
-            let commands = try Self.commands(of: "A ten-minute tour")
-            // The first line builds and sets the path; then follow those outside, the shell, and what is typed in it.
-            #expect(commands.first == "make build && export PATH=$PWD/.build/release:$PATH")
+            let commands = try Self.commands(of: "A ten-minute tour", in: "docs/guide/lab.md")
+            // The first line sets the path; then follow those outside, the shell, and what is typed in it.
+            #expect(commands.first == "export PATH=$PWD/.build/debug:$PATH")
             let shell = try #require(commands.firstIndex { $0.hasPrefix("haven lab exec ctl1 -- bash") })
             let outside = try #require(commands.firstIndex { $0.hasPrefix("haven lab exec client") })
             _ = try type(commands[1..<shell].joined(separator: "\n"))
@@ -69,6 +69,29 @@ extension IntegrationTests {
             #expect(faults.last == "haven lab down")
             _ = try type("haven lab down")
             #expect(throws: LabError.self) { try Lab.open(Self.lab) }
+        }
+
+        @Test
+        func `The everyday commands work as they are printed`() throws {
+            try Lab.down(Self.lab)
+            defer { try? Lab.down(Self.lab) }
+            let text = try String(contentsOf: Self.root.appending(path: "README.md"), encoding: .utf8)
+            let blocks = text.replacing("\\\n", with: "").components(separatedBy: "```console\n").dropFirst()
+            let lines = blocks.flatMap { $0.split(separator: "\n").prefix { $0 != "```" } }
+            let commands = lines.filter { $0.hasPrefix("# ") }.map { $0.dropFirst(2) }.joined(separator: "\n")
+            _ = try type(
+                """
+                haven lab up
+                for n in 1 2 3; do
+                  haven lab exec ctl$n -- setsid -f python3 -m http.server --directory /run/lock 8080 >/dev/null 2>&1
+                done
+                """
+            )
+            let said = try type("haven lab exec ctl1 -- bash -eu", input: "{\n\(commands)\n} </dev/null\n")
+            // Which node serves, the times, and how many checks have run differ.
+            for line in lines where !line.hasPrefix("# ") && line != "…" && !line.hasPrefix("Health") {
+                #expect(said.contains(line.prefix { !$0.isNumber }), "\(line)\n\(said)")
+            }
         }
 
         /// What an operator would see after a line.
