@@ -181,7 +181,8 @@ public struct AgentService: Sendable {
     private func program() throws(SetupError) -> String {
         let own = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
         let directory: String = (own as NSString).deletingLastPathComponent
-        let near: [String] = [directory + "/havend", (directory as NSString).deletingLastPathComponent + "/sbin/havend"]
+        let prefix: String = (directory as NSString).deletingLastPathComponent
+        let near: [String] = [directory + "/havend", prefix + "/sbin/havend"]
         if let found: String = near.first(where: FileManager.default.isExecutableFile) { return found }
         if let found = Invocation.find("havend") { return found }
         throw .failed("havend was not found next to haven or in \(Invocation.searchPath)")

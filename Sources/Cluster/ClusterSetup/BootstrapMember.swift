@@ -4,7 +4,7 @@ public import Primitives
 import Store
 import TransportCore
 
-/// The bootstrap of a host that has an identity. It needs neither the name service nor another node.
+/// The bootstrap of a host that has an identity, which needs neither the name service nor another node.
 public struct BootstrapMember {
     private let identity: Identity
     private let paths: AgentPaths = .standard
