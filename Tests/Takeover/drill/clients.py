@@ -1,4 +1,4 @@
-"""Usage: clients.py KIND:ADDRESS:PORT...   Runs on the lab's client, beside a copy of endure/probes.py.
+"""Usage: clients.py [--open-loop] KIND:ADDRESS:PORT...   Runs on the lab's client, beside a copy of endure/probes.py.
 
 Each endpoint gets requests on new connections, and sessions. The kinds are http, tls, postgresql, browser: HTTP with
 idle sessions too, and writer: a pool of which only one server may be in use.
@@ -18,6 +18,8 @@ from endure.probes import background, load, probe_addresses, record
 
 # Seconds.
 PAUSE: float = 0.15
+# Between the starts of two requests that do not wait for each other.
+OPEN_LOOP_INTERVAL: float = 0.05
 # Long enough for one retransmission of a SYN.
 REQUEST_TIMEOUT: int = 2
 SESSION_TIMEOUT: int = 10
@@ -89,8 +91,11 @@ class Client:
         self._address: str = address
         self._port: int = int(port)
 
-    def start(self) -> None:
-        background(load, self._name, self._request, PAUSE)
+    def start(self, is_open_loop: bool) -> None:
+        if is_open_loop:
+            background(self._send_without_waiting)
+        else:
+            background(load, self._name, self._request, PAUSE)
         for server in TLS_SERVERS if self._kind == "tls" else ("",):
             background(self._keep_session, server)
         for offset in IDLE_OFFSETS if self._kind == "browser" else ():
@@ -105,6 +110,11 @@ class Client:
         with suppress(*FAILURES), closing(self._connect(REQUEST_TIMEOUT)) as connection:
             return "ok" if connection.use() else "failed"
         return "failed"
+
+    def _send_without_waiting(self) -> None:
+        while True:
+            background(lambda: record("requests", self._name, self._request(0)))
+            time.sleep(OPEN_LOOP_INTERVAL)
 
     def _keep_session(self, first_server: str, pause: float = PAUSE, offset: float = 0) -> None:
         time.sleep(offset)
@@ -138,5 +148,6 @@ class Client:
 
 if __name__ == "__main__":
     for argument in sys.argv[1:]:
-        Client(argument).start()
+        if argument != "--open-loop":
+            Client(argument).start("--open-loop" in sys.argv)
     probe_addresses()

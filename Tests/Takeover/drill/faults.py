@@ -32,6 +32,8 @@ EDITS: dict[str, tuple[str, str]] = {
 # Seconds in which a command that has succeeded must take effect, and from a power cut to an edit.
 EFFECT_TIMEOUT: int = 10
 EDIT_DELAY: float = 10
+# Seconds from a node's return to the next reboot, in which its server passes its checks.
+REBOOT_PAUSE: float = 6
 
 
 class Injection:
@@ -54,6 +56,8 @@ class Injection:
             self._lab.power("off", self._lab.hosts)
             self._lab.power("on", self._lab.others(*hosts))
             self.boots = {host: self._lab.boot_id(host) for host in self._lab.others(*hosts)}
+        if name == "power/rolling-reboot":
+            return self._reboot_in_turn()
         if name.startswith("routine/edit-"):
             return self._edit(name.removeprefix("routine/edit-").removesuffix(DEGRADED), name.endswith(DEGRADED))
         inject = {
@@ -81,6 +85,12 @@ class Injection:
             time.sleep(self._seconds)
         self._lab.power("on", [host])
 
+    def _reboot_in_turn(self) -> None:
+        for host in self._event.hosts:
+            self._power("reboot", host)
+            wait_for(f"{host} to rejoin", self._stack.is_complete)
+            time.sleep(REBOOT_PAUSE)
+
     def _network(self, kind: str, host: str) -> None:
         if kind.startswith("cables"):
             if self._lab.control("link", "down", host).returncode:
@@ -99,6 +109,10 @@ class Injection:
 
     def _host(self, kind: str, host: str) -> None:
         subject, _, effect = kind.partition("-")
+        if subject == "hung":
+            # All processes of the lab host but its init, this shell and its timeout. Its kernel still answers.
+            begin = "all=$(pgrep . | grep -vx -e 1 -e $$ -e $PPID) && { kill -STOP $all || true; }"
+            return self._hold(host, begin, "kill -CONT $all || true")
         if subject != "disk":
             return self._signal(host, self._stack.daemon if subject == "daemon" else self._stack.proxy, effect)
         with self._broken_disk(host, effect), self._lasting():

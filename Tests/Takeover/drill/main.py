@@ -13,7 +13,7 @@ from pathlib import Path
 
 from endure.lab import INTERRUPTED, SetupError, find_programs
 
-from . import plan
+from . import comparison, plan
 from .campaign import Campaign
 from .proof import PLANTED, prove
 from .results import table
@@ -39,6 +39,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--record", action="store_true", help="measure the old stack again")
     parser.add_argument("--list", action="store_true", help="print the cells and run nothing")
     parser.add_argument("--prove", action="store_true", help="show that each kind of harm is noticed")
+    parser.add_argument("--compare", action="store_true", help="measure the everyday events for the README's table")
+    parser.add_argument("--table", action="store_true", help="only write that table, from the stored results")
     options = parser.parse_args()
     if options.jobs < 1:
         parser.error("--jobs must be at least 1")
@@ -71,7 +73,10 @@ def run_proof(campaign: Campaign) -> bool:
 
 
 def run(options: argparse.Namespace) -> int:
-    by_site = choose(options)
+    if options.table:
+        print(comparison.publish())
+        return 0
+    by_site = [] if options.compare else choose(options)
     cells = [cell for own in by_site for cell in own]
     if options.list:
         print(*(cell.name for cell in cells), sep="\n")
@@ -82,6 +87,10 @@ def run(options: argparse.Namespace) -> int:
     campaign = Campaign(options.results.resolve(), options.record)
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGALRM):
         signal.signal(number, lambda *_: INTERRUPTED.set())
+    if options.compare:
+        comparison.measure(campaign, options.jobs, options.record)
+        print(comparison.publish())
+        return 0
     if options.prove:
         return 0 if run_proof(campaign) else 1
     if options.seed is not None:

@@ -20,6 +20,8 @@ class Site:
     # The resource agent that stops the service.
     agent: str = ""
     is_fenced: bool = False
+    # Haven's timing profile after the takeover; only the sites of the comparison have one.
+    profile: str = ""
 
     @property
     def hosts(self) -> tuple[str, ...]:
@@ -55,4 +57,10 @@ SITES: tuple[Site, ...] = (
     Site("apache", 2, PACEMAKER, (f"http:{VIP}:80",), "/usr/sbin/apache2", "apache"),
     Site("nginx", 2, ("keepalived",), tuple(f"browser:{address}:80" for address in VIPS), NGINX),
     Site("pair", 2, ("keepalived", "haproxy"), (f"http:{VIP}:80",)),
+)
+# The same two balancers and API servers under each old stack, with default and with tuned timers.
+COMPARED_SITES: tuple[Site, ...] = tuple(
+    Site(name + suffix, 2, (*programs, "haproxy"), (f"browser:{VIP}:80",), NGINX, "", programs == PACEMAKER, profile)
+    for name, programs in (("vrrp", ("keepalived",)), ("fenced", PACEMAKER))
+    for suffix, profile in (("", "lan"), ("-tuned", "fast"))
 )

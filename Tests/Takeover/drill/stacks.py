@@ -5,7 +5,7 @@ from abc import ABC, abstractmethod
 
 from endure.lab import Lab, SetupError, must, wait_for
 
-from .sites import HOLDER, Site
+from .sites import HOLDER, VIP, Site
 
 # Seconds.
 COMMAND_TIMEOUT: int = 60
@@ -85,6 +85,13 @@ class Keepalived(Stack):
     def is_complete(self) -> bool:
         return not any(self.lab.on(host, "systemctl is-active keepalived").returncode for host in self.lab.hosts)
 
+    def boot(self, leader: str) -> None:
+        # With nopreempt, the node that boots first keeps the address.
+        if self.site.profile:
+            self.lab.power("on", [HOLDER])
+            wait_for("the virtual IP", lambda: self.lab.on(HOLDER, f"ip -o address show to {VIP}").stdout)
+        super().boot(leader)
+
 
 class Pacemaker(Stack):
     daemon: str = "corosync"
@@ -138,6 +145,8 @@ class Haven(Stack):
         result = self.lab.haven(HOLDER, f"takeover --accept-losses {nodes}", 300)
         self.lab.append("takeover.log", result.stdout + result.stderr)
         must(result)
+        if self.site.profile:
+            self.run(HOLDER, f"haven property set profile={self.site.profile}")
 
     def is_complete(self) -> bool:
         return bool(self.lab.query(HOLDER, "status --check").get("counts", {}).get("nodesOnline") == self.site.nodes)

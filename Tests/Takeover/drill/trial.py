@@ -81,7 +81,11 @@ class Observation:
     def _clients(self) -> Iterator[None]:
         lab = self._lab
         lab.trace("acknowledged")
-        command = f"/usr/bin/python3 -B {lab.directory}/clients.py {' '.join(self._stage.site.endpoints)}"
+        site = self._stage.site
+        command = f"/usr/bin/python3 -B {lab.directory}/clients.py {' '.join(site.endpoints)}"
+        if site.profile:
+            # Outages of a tenth of a second must not be those of the client.
+            command = f"chrt --fifo 1 {command} --open-loop"
         started = lab.on("client", f"ip neigh flush all; setsid {command} >>{lab.directory}/clients.log 2>&1 & echo $!")
         must(started)
         try:

@@ -3,14 +3,15 @@
 # shellcheck source=hosts.sh
 . "$(dirname "${BASH_SOURCE[0]}")/hosts.sh"
 
-# The token timeout is the one loss that `run` expects. A lab host may not use real-time priority.
+# The token timeout is the one loss that `run` expects. Not every lab host may use real-time priority.
 corosync_file() {
   local host
   printf '%s\n' 'totem {' 'version: 2' 'cluster_name: site' "${TOKEN_LINE-token: 12000}" '}' \
     'quorum {' 'provider: corosync_votequorum' "$([ ${#HOSTS[@]} != 2 ] || echo 'two_node: 1')" '}' \
-    'system {' 'move_to_root_cgroup: no' 'sched_rr: no' '}' 'nodelist {'
+    'system {' 'move_to_root_cgroup: no' "sched_rr: ${REAL_TIME:-no}" '}' 'nodelist {'
   for host in "${HOSTS[@]}"; do
-    printf '%s\n' 'node {' "name: $host" "nodeid: ${host#ctl}" "ring0_addr: 10.99.1.1${host#ctl}" '}'
+    printf '%s\n' 'node {' "name: $host" "nodeid: ${host#ctl}" "ring0_addr: 10.99.1.1${host#ctl}" \
+      "${SECOND_RING:+ring1_addr: $(address_of "$host")}" '}'
   done
   echo '}'
 }
