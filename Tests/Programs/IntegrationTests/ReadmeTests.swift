@@ -122,7 +122,7 @@ extension IntegrationTests {
                 let words = line.split(separator: " ")
                 #expect(words.first == "make" && makefile.contains("\n\(words[1]):"), "\(line)")
             }
-            for match in text.matches(of: /\]\((?<path>[a-z][^):]*)\)|`(?<file>cluster-configs\/[^`*]+)`/) {
+            for match in text.matches(of: /\]\((?<path>[a-z][^):#]*)[)#]|`(?<file>cluster-configs\/[^`*]+)`/) {
                 guard let path = match.output.path ?? match.output.file else { continue }
                 #expect(
                     FileManager.default.fileExists(atPath: Self.root.appending(path: String(path)).path()),

@@ -84,15 +84,21 @@ class PostgreSQL:
 
 
 class Client:
-    def __init__(self, endpoint: str) -> None:
+    def __init__(self, endpoint: str, is_open_loop: bool) -> None:
         kind, address, port = endpoint.split(":")
+        self._is_open_loop: bool = is_open_loop
+        # What a request gets after the server's FIN; EPIPE if a reset has followed that. The results of the
+        # closed-loop client were recorded with EPIPE as a cut.
+        self._closings: tuple[type[Exception], ...] = (http.client.RemoteDisconnected,) + (
+            (BrokenPipeError,) if is_open_loop else ()
+        )
         self._name: str = endpoint
         self._kind: str = kind
         self._address: str = address
         self._port: int = int(port)
 
-    def start(self, is_open_loop: bool) -> None:
-        if is_open_loop:
+    def start(self) -> None:
+        if self._is_open_loop:
             background(self._send_without_waiting)
         else:
             background(load, self._name, self._request, PAUSE)
@@ -131,7 +137,7 @@ class Client:
                             time.sleep(PAUSE)
             except FAILURES as error:
                 # An HTTP server may close an idle connection.
-                is_idle_close = self._kind in ("http", "browser") and isinstance(error, http.client.RemoteDisconnected)
+                is_idle_close = self._kind in ("http", "browser") and isinstance(error, self._closings)
                 if was_open and not is_idle_close:
                     record("cuts", self._name, type(error).__name__)
             time.sleep(PAUSE)
@@ -149,5 +155,5 @@ class Client:
 if __name__ == "__main__":
     for argument in sys.argv[1:]:
         if argument != "--open-loop":
-            Client(argument).start("--open-loop" in sys.argv)
+            Client(argument, "--open-loop" in sys.argv).start()
     probe_addresses()

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from endure.lab import Sample, SetupError
 
-from . import plan
+from . import comparison, plan
 from .harm import Harm, compare, longest_outage, time_with_two_owners, time_with_two_writers
 from .prediction import has_continued, scenario
 from .results import Results, table
@@ -14,6 +14,25 @@ from .sites import SITES
 
 CONTROLLERS, PAIR = SITES[0], SITES[-1]
 CELL = plan.select(PAIR, ["power/off@holder"])[0]
+
+
+class ComparisonTests(unittest.TestCase):
+    def test_a_cell_has_medians_and_the_harm_of_any_run(self) -> None:
+        runs = [Harm(9, cut=3, owners=0.5), Harm(1, cut=0, fenced=1, owners=20), Harm(2, cut=1, fenced=1)]
+        self.assertEqual(comparison.summary(runs), "2.0 s, 1 cut, two owners in 1 of 3, fenced in 2 of 3")
+        self.assertEqual(comparison.summary([Harm(0.14, operator=True)] * 3), "0.1 s, needs an operator")
+
+    def test_the_table_needs_all_runs_of_one_build(self) -> None:
+        with tempfile.TemporaryDirectory() as directory:
+            stored = comparison.load(Path(directory))
+            for column in comparison.COLUMNS:
+                for _, fault, target in comparison.EVENTS:
+                    stored[column.with_haven].store(cell := column.cell(fault, target), "one", [Harm(1)] * 3)
+            self.assertEqual(comparison.tables(stored).count("1.0 s"), 64)
+            for build, runs, message in (("one", 2, "has 2 of 3 runs"), ("two", 3, "several builds")):
+                stored[True].store(cell, build, [Harm(1)] * runs)
+                with self.assertRaisesRegex(SetupError, message):
+                    comparison.tables(stored)
 
 
 class VerdictTests(unittest.TestCase):
