@@ -40,6 +40,7 @@ struct CommandTreeTests {
         "report": "writes an archive",
         "import": "writes a cluster file",
         "takeover": "creates or removes the cluster, and always waits",
+        "cluster bootstrap": "creates or joins the cluster, and always waits",
         "resource debug-start": "bypasses the cluster",
         "status wait": "only waits",
         "status xml": "prints XML",
