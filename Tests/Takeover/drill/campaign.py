@@ -66,8 +66,8 @@ class Campaign:
             for own in cells:
                 missing = [cell for cell in own if self._is_recording or not self.old.runs(cell)]
                 # Haven's job waits for this one, which therefore has to start first.
-                old = pool.submit(self._work, iter(missing), False, self._store_old)
-                futures += [old, pool.submit(self._work, self._due_for_haven(own, old), True, self._store_haven)]
+                old = pool.submit(self.work, iter(missing), False, self._store_old)
+                futures += [old, pool.submit(self.work, self._due_for_haven(own, old), True, self._store_haven)]
         for future in futures:
             future.result()
 
@@ -94,7 +94,8 @@ class Campaign:
     def _store_haven(self, cell: Cell, harm: Harm) -> None:
         self._haven.store(cell, self.version, [*self.row(cell)[2], harm])
 
-    def _work(self, cells: Iterator[Cell], with_haven: bool, store: Callable[[Cell, Harm], None]) -> None:
+    def work(self, cells: Iterator[Cell], with_haven: bool, store: Callable[[Cell, Harm], None]) -> None:
+        """Measures cells of one site in one lab."""
         stack = "Haven" if with_haven else "the old stack"
         if not (first := next(cells, None)):
             return

@@ -3,20 +3,17 @@
 import re
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
 from dataclasses import dataclass
-from functools import partial
 from pathlib import Path
 from statistics import median
 
 from endure.lab import SetupError
 
-from .campaign import Campaign, attempt, old_versions
+from .campaign import Campaign, old_versions
 from .harm import Harm
 from .plan import FAULTS, Cell, Event, Fault, targets
 from .results import Results
 from .sites import COMPARED_SITES, Site
-from .trial import run_cell
 
 RUNS: int = 3
 DIRECTORY: Path = Path(__file__).with_name("compared")
@@ -66,16 +63,15 @@ def measure(campaign: Campaign, jobs: int, is_recording: bool) -> None:
     stored = load(DIRECTORY)
 
     def work(column: Column) -> None:
-        results, name = stored[column.with_haven], f"{column.site.name} under {column.title}"
+        results = stored[column.with_haven]
         version = campaign.version if column.with_haven else old_versions(column.site)
         cells = [column.cell(fault, target) for _, fault, target in EVENTS]
         due = [cell for run in range(RUNS) for cell in cells if len(results.runs(cell, version)) <= run]
-        with ExitStack() as labs:
-            stage = attempt(name, lambda: labs.enter_context(campaign.stage(column.site, column.with_haven))) if due else None
-            for cell in due:
-                if stage and (harm := attempt(f"{cell.name} under {column.title}", partial(run_cell, stage, cell))):
-                    results.store(cell, version, [*results.runs(cell, version), harm])
-                    stage.lab.report(f"{cell.name} under {column.title}: {harm}")
+
+        def store(cell: Cell, harm: Harm) -> None:
+            results.store(cell, version, [*results.runs(cell, version), harm])
+
+        campaign.work(iter(due), column.with_haven, store)
 
     with ThreadPoolExecutor(jobs) as pool:
         # Pacemaker's columns take longest.
