@@ -176,14 +176,14 @@ public final class JoinDesk {
         guard let query: BootstrapQuery = request.query else {
             return isNode ? request.sealing(.otherSecret(isMember: true)) : nil
         }
-        // A key of a later generation needs the checks of a newcomer.
+        // A key of a later generation needs the checks of a learner.
         let volumes: [NodeName: Random128] = identity.generation ?? 1 == 1 ? identity.foundingVolumes ?? [:] : [:]
         let node: NodeID
         let document: (Identity) -> Identity
         switch facts.decide(query, from: from, foundingVolumes: volumes) {
         case .answer(let answer): return request.sealing(answer)
         case .founder(let id): (node, document) = (id, { $0.forNode(id) })
-        case .newcomer(let id):
+        case .learner(let id):
             (node, document) = (id, { $0.forNewcomer(id, former: facts.floors[id], members: facts.nodes) })
         }
         if let former = bootstrapTokens.removeValue(forKey: node) { issuer.revoke(former.name) }

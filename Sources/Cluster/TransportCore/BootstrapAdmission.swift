@@ -8,7 +8,7 @@ public struct BootstrapAdmission: Sendable {
         /// Issue a token for the identity of a founding node, which votes at once.
         case founder(NodeID)
         /// Issue a token for a learner.
-        case newcomer(NodeID)
+        case learner(NodeID)
         /// Only answer.
         case answer(BootstrapAnswer)
     }
@@ -49,6 +49,6 @@ public struct BootstrapAdmission: Sendable {
             return .answer(.refused("the cluster has no node \(query.node) at \(from), or has removed it; \(remedy)"))
         }
         guard !running.contains(node.id) else { return .answer(.wait("it still hears an agent of \(node.name)")) }
-        return .newcomer(node.id)
+        return .learner(node.id)
     }
 }

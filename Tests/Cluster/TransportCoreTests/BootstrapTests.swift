@@ -76,11 +76,11 @@ struct BootstrapTests {
         #expect(decide(founded: 2) == .founder(NodeID(2)))
         #expect("\(decide(founded: 7))".contains("no quorum"))
         member.isCurrent = true
-        #expect(decide(founded: 7) == .newcomer(NodeID(2)))
+        #expect(decide(founded: 7) == .learner(NodeID(2)))
         member.isOriginalBranch = false
-        #expect(decide(founded: 2) == .newcomer(NodeID(2)))
+        #expect(decide(founded: 2) == .learner(NodeID(2)))
         (member.isOriginalBranch, member.floors) = (true, [NodeID(2): 5])
-        #expect(decide(founded: 2) == .newcomer(NodeID(2)))
+        #expect(decide(founded: 2) == .learner(NodeID(2)))
         member.running = [NodeID(2)]
         #expect(decide(founded: 7) == .answer(.wait("it still hears an agent of n2")))
     }
