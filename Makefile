@@ -147,7 +147,7 @@ lab: $(if $(HAVEN_BIN),,$(if $(IS_FIRST_TOUR),unoptimized-programs,build))
 
 .PHONY: unoptimized-programs
 unoptimized-programs: build-dependencies
-	HAVEN_TESTS='havend haven haven-guard haven-proxy fence_haven_ipmi fence_haven_redfish haven-lab' $(BUILD_TESTS)
+	HAVEN_TESTS='$(file <packaging/programs)' $(BUILD_TESTS)
 
 # Random, overlapping faults against a lab cluster of NODES (3) for MINUTES (30), judged from outside. Needs root.
 # SEED=n repeats a plan, and HAVEN_BIN=directory tests those programs without a build. See docs/internals/endurance.md.

@@ -34,6 +34,6 @@ install: STAGE := stage
 install-lab: STAGE := stage-lab
 install install-lab:
 	@[ '$(PROGRAMS)' != $(PACKAGE_BUILD)/release ] || { [ -z "$$HAVEN_VERSION" ] && [ -e $(PROGRAMS_BUILT) ] && \
-	  [ -z "$$(find Sources Package.swift packaging/build -type f -newer $(PROGRAMS_BUILT) -print -quit)" ]; } || $(MAKE) programs
+	  [ -z "$$(find Sources Package.swift packaging/build packaging/programs -type f -newer $(PROGRAMS_BUILT) -print -quit)" ]; } || $(MAKE) programs
 	@tree=$$(mktemp -d) && trap 'rm -rf "$$tree"' EXIT && packaging/$(STAGE) '$(PROGRAMS)' "$$tree" && \
 	  DESTDIR='$(DESTDIR)' PREFIX='$(PREFIX)' SYSCONFDIR='$(SYSCONFDIR)' "$$tree/install"
