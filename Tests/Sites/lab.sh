@@ -4,28 +4,18 @@
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
-lab=site$$ nodes=(ctl1 ctl2 ctl3) failures=0
+LAB=site$$ nodes=(ctl1 ctl2 ctl3) failures=0 POLL_SECONDS=0.2
+# shellcheck source=../Takeover/sites/hosts.sh
+. "$root/Tests/Takeover/sites/hosts.sh"
 
 give_up() { echo "${0##*/}: $*" >&2; exit 2; }
-on() { haven lab exec --lab "$lab" "$1" -- "${@:2}"; }
 behind() { on "$1" setsid -f "${@:2}" >/dev/null 2>&1 </dev/null; }
-must() { "$@" >/dev/null || give_up "the set-up failed: $*"; }
 fail() { echo "FAILED: $*"; failures=$((failures + 1)); }
 expect() { [ "$2" = "$3" ] || fail "$1: expected \"$2\", got \"$3\""; }
 step() { echo "== $SECONDS s: $*"; }
-# shellcheck disable=SC2016
-put() { on "$1" sh -c 'mkdir -p "${0%/*}" && cat >"$0"' "$2"; }
 has() { on "$1" ip -o address | grep -q " $2/"; }
 lacks() { ! has "$@"; }
 holders() { for node in "${nodes[@]}"; do has "$node" "$1" && echo "$node"; done | xargs; }
-
-within() {
-  local end=$((SECONDS + $1))
-  until "${@:2}" >/dev/null 2>&1; do
-    [ $SECONDS -lt $end ] || return 1
-    sleep 0.2
-  done
-}
 
 # Usage: refused CODE TEXT COMMAND...
 refused() {
@@ -51,7 +41,7 @@ probed() {
 install_image() {
   local node
   for node in "${nodes[@]}"; do
-    put "$node" /etc/containers/containers.conf <<END
+    write "$node" /etc/containers/containers.conf <<END
 [containers]
 cgroups = "disabled"
 default_ulimits = ["nofile=$(ulimit -Hn):$(ulimit -Hn)", "nproc=4096:4096"]
@@ -61,7 +51,7 @@ cgroup_manager = "cgroupfs"
 events_logger = "file"
 END
     printf '[storage]\ndriver = "vfs"\nrunroot = "/run/containers"\ngraphroot = "/srv/containers"\n' |
-      put "$node" /etc/containers/storage.conf
+      write "$node" /etc/containers/storage.conf
     must on "$node" podman load --quiet --input "$1"
   done
 }
@@ -71,8 +61,8 @@ finish() {
   [ "$failures" = 0 ]
 }
 
-tear_down() { [ -n "${KEEP:-}" ] || haven lab down --lab "$lab" >/dev/null; }
+tear_down() { [ -n "${KEEP:-}" ] || haven lab down --lab "$LAB" >/dev/null; }
 
 if [ "$(id -u)" != 0 ] || ! command -v haven >/dev/null; then give_up "needs root, and haven in PATH"; fi
-[ -z "${KEEP:-}" ] || echo "the lab is $lab"
+[ -z "${KEEP:-}" ] || echo "the lab is $LAB"
 trap tear_down EXIT
