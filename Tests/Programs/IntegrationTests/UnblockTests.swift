@@ -26,6 +26,7 @@ extension IntegrationTests {
             let unsure = try cluster.refused(2, "ctl1", "quorum", "unblock", "ctl2", "ctl3")
             #expect(unsure.contains("--yes"), "\(unsure)")
             try cluster.haven("ctl1", "quorum", "unblock", "ctl2", "ctl3", "--yes")
+            #expect(try cluster.haven("ctl1", "quorum", "status").contains("Quorate: yes"))
             try cluster.waitUntil("it goes on alone", on: "ctl1") {
                 $0.quorum.isQuorate && $0.quorum.voters.map(\.node) == ["ctl1"] && $0.place(of: "VirtualIP") == "ctl1"
             }

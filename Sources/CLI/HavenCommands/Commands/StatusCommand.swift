@@ -1,6 +1,7 @@
 import AdminAPI
 import ArgumentParser
 import ClusterSetup
+import LinuxIO
 import Primitives
 import ReplicatedState
 
@@ -153,13 +154,28 @@ struct QuorumCommand: ParsableCommand {
         @OptionGroup var script: ActionOptions
 
         func run(_ session: Session) throws(CommandFailure) {
-            if isSure { return try session.carryOut(.unblock(dead: nodes)) }
+            if isSure {
+                try session.carryOut(.unblock(dead: nodes))
+                return awaitRestart(session)
+            }
             let view: QuorumView = try session.query(.quorumStatus)
             session.print(QuorumText.text(view))
             let seen =
                 nodes.isEmpty ? "" : "after you have verified that \(nodes.joined(separator: ", ")) is off, run: "
             let command = (["haven quorum unblock"] + nodes + ["--yes"]).joined(separator: " ")
             throw CommandFailure(.usage, seen + command)
+        }
+
+        private static let restartTimeout: Duration = .seconds(30)
+
+        /// The agent restarts as the only voter; until it is back, `--wait` and the next command would fail.
+        private func awaitRestart(_ session: Session) {
+            let deadline: Instant = Clock.monotonic() + Self.restartTimeout
+            while Clock.monotonic() < deadline {
+                if (try? session.query(.quorumStatus))?.isQuorate == true { return }
+                Pause.until(Clock.monotonic() + .milliseconds(100))
+            }
+            session.printError("Warning: this node has no quorum yet; see haven quorum status")
         }
     }
 }
