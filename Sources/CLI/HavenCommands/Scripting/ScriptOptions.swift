@@ -74,11 +74,7 @@ struct WaitTime: ExpressibleByArgument, CustomStringConvertible {
 
 /// `-f`, for a command that shows the configuration.
 struct ShowOptions: ScriptOptions {
-    @Option(
-        name: .shortAndLong,
-        help: "Show this file from haven cluster cib instead of the cluster.",
-        completion: .file()
-    )
+    @Option(name: .shortAndLong, help: EditOptions.help, completion: .file())
     var file: String?
 
     var settings: ScriptSettings { ScriptSettings(staging: .reads, file: file) }
@@ -118,7 +114,7 @@ struct ActionOptions: ScriptOptions {
 
 /// `-f` and `--wait`, for a change of the configuration.
 struct EditOptions: ScriptOptions {
-    static let help: ArgumentHelp = "Work on this file from haven cluster cib instead of the cluster."
+    static let help: ArgumentHelp = "Use this file from haven cluster cib instead of the cluster."
 
     @Option(name: .shortAndLong, help: EditOptions.help, completion: .file())
     var file: String?
