@@ -157,8 +157,7 @@ struct FencingImport {
         guard let time = Milliseconds(pacemaker: pair.value) else {
             let isByNode = pair.value.contains(":")
             let reason = isByNode ? "a device has one delay for all nodes" : "it is not a valid time"
-            let remedy =
-                isByNode ? "create one device per node; two-node clusters need no delay (docs/guide/fencing.md)" : ""
+            let remedy = isByNode ? "create one device per node, each with its own pcmk_delay_base" : ""
             findings.missing(pair.line, what, reason, remedy)
             return
         }
