@@ -1,3 +1,4 @@
+import Bytes
 import Foundation
 import LinuxIO
 import Store
@@ -11,7 +12,6 @@ public struct BootstrapSecret: Sendable, CustomStringConvertible {
     /// How many different runs of three bytes it must have; a repeated word has few.
     private static let leastVariety: Int = 20
     private static let longestFile: Int = 4096
-    private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
     private static let remedy: String = "create one with: (umask 077; openssl rand -hex 32 >FILE)"
 
     /// Never the secret.
@@ -31,8 +31,7 @@ public struct BootstrapSecret: Sendable, CustomStringConvertible {
             throw .failed("the secret file \(source) is longer than \(Self.longestFile) bytes; \(Self.remedy)")
         }
         let blanks: [UInt8] = Array(" \t\r\n".utf8)
-        var rest: ArraySlice<UInt8> = content.dropFirst(content.starts(with: Self.byteOrderMark) ? 3 : 0)
-            .drop(while: blanks.contains)
+        var rest: ArraySlice<UInt8> = ByteOrderMark.removed(from: content).drop(while: blanks.contains)
         while rest.last.map(blanks.contains) == true { rest.removeLast() }
         let bytes: [UInt8] = Array(rest)
         let runs: Set<ArraySlice<UInt8>> = Set(bytes.indices.dropLast(2).map { bytes[$0..<($0 + 3)] })

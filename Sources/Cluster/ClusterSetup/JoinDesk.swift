@@ -144,8 +144,8 @@ public final class JoinDesk {
                 DatagramKind.isJoining(buffer, count: received.count) == true
             else { continue }
             let from = Endpoint(address: peer.address, port: peer.port)
-            if bootstraps != nil, BootstrapQuery.isCarried(by: buffer, count: received.count), let facts = cluster() {
-                if let reply: [UInt8] = answerBootstrap(count: received.count, from: from.address, facts, now: now) {
+            if bootstraps != nil, BootstrapQuery.isCarried(by: buffer, count: received.count) {
+                if let reply: [UInt8] = answerBootstrap(count: received.count, from: from.address, cluster, now: now) {
                     socket.send(reply, to: received.from)
                 }
                 continue
@@ -170,9 +170,15 @@ public final class JoinDesk {
         return joined
     }
 
-    private func answerBootstrap(count: Int, from: IPAddress, _ facts: BootstrapAdmission, now: Instant) -> [UInt8]? {
+    private func answerBootstrap(
+        count: Int,
+        from: IPAddress,
+        _ cluster: () -> BootstrapAdmission?,
+        now: Instant
+    ) -> [UInt8]? {
+        // `open` has the rate limit, so it comes first.
+        guard let request = bootstraps?.open(&buffer, count: count, now: now), let facts = cluster() else { return nil }
         let isNode: Bool = facts.nodes.contains { $0.addresses.contains(from) }
-        guard let request = bootstraps?.open(&buffer, count: count, now: now) else { return nil }
         guard let query: BootstrapQuery = request.query else {
             return isNode ? request.sealing(.otherSecret(isMember: true)) : nil
         }
