@@ -31,13 +31,14 @@ public struct Fitness {
         _ configuration: ClusterConfiguration
     ) {
         let node: NodeReadiness = readiness ?? NodeReadiness()
-        let configured: [NodeCheck] = configuration.nodeChecks(of: UnitName.configured(unit))
+        let resource: ResourceName = UnitName.configured(unit)
+        let configured: [NodeCheck] = configuration.nodeChecks(of: resource)
         var checks: NodeReadiness.Faults = node.checks.limited(to: configured.map(\.name))
         if readiness?.checks.uncertain.contains(Self.everyCheck) != false {
             checks.uncertain = Set(configured.map(\.name))
         }
         (self.checks, vetoes) = (checks, checks.limited(to: configured.filter { $0.weight == nil }.map(\.name)))
-        listeners = node.listeners[UnitName.configured(unit)] ?? .init()
+        listeners = node.listeners[resource] ?? .init()
         network = node.networks?.limited(to: [unit]) ?? .init()
         isCutOff = obstacle != nil || !network.failed.isEmpty
         (served, isStalled, needsProxy) = (node.version, node.isStalled == true, !configuration.listeners.isEmpty)

@@ -121,7 +121,8 @@ package struct ReadinessCore: Sendable {
 
     private mutating func judgeChecks(_ state: ClusterState, on node: NodeID, now: Instant) -> Faults {
         let configuration: ClusterConfiguration = state.configuration
-        func serves(_ check: String) -> Bool {
+        /// A resignation lasts until the node has one of the check's resources again.
+        func endsResignation(_ check: String) -> Bool {
             let resources: [ResourceName] = (configuration.checks?.first { $0.name == check }?.resources ?? [])
                 .flatMap(configuration.members(of:))
             // No operator can move an instance of a cloned address back.
@@ -129,7 +130,7 @@ package struct ReadinessCore: Sendable {
                 || resources.flatMap(configuration.unitNames(of:))
                     .contains { state.assignments[$0]?.node == node && UnitName.isMovable($0) }
         }
-        resigned = resigned.filter { seen.checks[$0] != nil && !(seen.checks[$0] == .passing && serves($0)) }
+        resigned = resigned.filter { seen.checks[$0] != nil && !(seen.checks[$0] == .passing && endsResignation($0)) }
         var faults: Faults = Faults(uncertain: Set(seen.checks.filter { $1 == .uncertain }.keys))
         for case (let name, .failed(_, let hasResigned)) in seen.checks {
             faults.failed.insert(name)

@@ -61,6 +61,6 @@ public struct AddressRules: Hashable, Sendable {
 extension Resource {
     /// Whether it is a virtual IP, and not on `lo`, from which the guard removes it without a lease.
     public var isClaimable: Bool {
-        if case .virtualIP(let virtual) = kind { virtual.interface != "lo" } else { false }
+        if case .virtualIP(let virtual) = kind { !virtual.isOnLoopback } else { false }
     }
 }

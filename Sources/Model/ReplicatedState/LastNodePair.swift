@@ -17,7 +17,7 @@ extension Resource {
     /// A cut-off peer keeps its lease, so only a probe shows that an address is free, and `lo` cannot be probed.
     public func startsWithoutPeer(requiring requirement: Requirement) -> Bool {
         guard case .virtualIP(let address) = kind, copy == nil else { return requirement == .nothing }
-        return address.interface != "lo" && requirement != .fencing
+        return !address.isOnLoopback && requirement != .fencing
     }
 }
 

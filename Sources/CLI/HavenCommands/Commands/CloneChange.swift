@@ -54,17 +54,6 @@ struct CloneChange {
     }
 
     func commit(force: Bool) throws(CommandFailure) {
-        // Before the advice about other options, as for Pacemaker's globally unique addresses.
-        if case .virtualIP(let virtual)? = configuration.resources.first(where: { $0.name == clone.resource })?.kind,
-            virtual.interface != "lo"
-        {
-            let remedy: String =
-                "to spread its clients over several nodes, use haven lb listener create, or nic=lo and a routing daemon"
-            throw CommandFailure(
-                .failed,
-                "\(clone.resource) is a virtual IP, which runs on one node at a time; \(remedy)"
-            )
-        }
         let unknown: Setting? = parts.meta.compactMap { Setting($0) }.first { Resource.metaAttributes[$0.name] == nil }
         if let unknown { throw CommandFailure(.usage, ResourceClone.options.unknown(unknown.name).description) }
         let members: [Resource] = parts.meta.isEmpty ? [] : try configuration.resources(named: [clone.resource])

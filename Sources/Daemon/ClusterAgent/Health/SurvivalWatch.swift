@@ -41,7 +41,7 @@ struct SurvivalSample: Sendable {
         for link in links { add(link.local, prefix: nil) }
         // An address on `lo` has no network of its own; its clients are routed.
         for case .virtualIP(let virtual) in configuration.resources.filter(\.enabled).map(\.kind)
-        where result.count < Self.mostNetworks && virtual.interface != "lo" {
+        where result.count < Self.mostNetworks && !virtual.isOnLoopback {
             add(virtual.address, prefix: virtual.prefix)
         }
         for link in links where link.state != .down {

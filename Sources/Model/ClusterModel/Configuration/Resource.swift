@@ -189,6 +189,9 @@ public struct VirtualIP: Hashable, Codable, Sendable {
         self.prefixLength = prefixLength
         self.interface = interface
     }
+
+    /// Whether clients reach it only through a route; no neighbor can probe it.
+    public var isOnLoopback: Bool { interface == "lo" }
 }
 
 /// A process that the agent starts, in a process group of its own.

@@ -9,7 +9,11 @@ extension ClusterConfiguration {
     /// - Throws: when there is nothing of that name, or its copies would begin to differ.
     mutating func add(_ clone: ResourceClone, isNew: Bool = false) throws(EditError) {
         let known = clones?.first { $0.resource == clone.resource }
-        if !isNew, (clone.unique == true) != (known?.unique == true) { throw .copiesDiffer(clone.resource) }
+        // Creating a virtual IP again would not help; the validation has the remedy.
+        if !isNew, resource(named: clone.resource)?.isAddress != true, (clone.unique == true) != (known?.unique == true)
+        {
+            throw .copiesDiffer(clone.resource)
+        }
         if known == nil, groups?.contains(where: { $0.name == clone.resource }) != true {
             _ = try position(of: clone.resource, in: resources)
         }

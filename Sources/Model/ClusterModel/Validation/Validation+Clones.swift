@@ -80,10 +80,11 @@ extension ClusterConfiguration {
         _ place: ConfigurationPlace,
         _ findings: inout Findings
     ) {
-        guard virtual.interface == "lo" else {
+        guard virtual.isOnLoopback else {
             let remedy: String =
                 name == clone.resource
-                ? "to let a routing daemon announce it from every node, set nic=lo"
+                ? "to spread its clients over several nodes, use haven lb listener create, or set nic=lo and let a "
+                    + "routing daemon announce it"
                 : "remove it from the group and colocate it: haven constraint colocation add \(name) with "
                     + "\(clone.resource)"
             let text: String = "\(name) is a virtual IP, which can run on only one node at a time"
