@@ -1,7 +1,7 @@
-"""Usage: clients.py [--open-loop] KIND:ADDRESS:PORT...   Runs on the lab's client, beside a copy of endure/probes.py.
+"""Usage: clients.py INTERVAL KIND:ADDRESS:PORT...   Runs on the lab's client, beside a copy of endure/probes.py.
 
-Each endpoint gets requests on new connections, and sessions. The kinds are http, tls, postgresql, browser: HTTP with
-idle sessions too, and writer: a pool of which only one server may be in use.
+Each endpoint gets sessions, and every INTERVAL seconds a request on a new connection. The kinds are http, tls,
+postgresql, browser: HTTP with idle sessions too, and writer: a pool of which only one server may be in use.
 """
 
 import http.client
@@ -14,12 +14,10 @@ from pathlib import Path
 from typing import Any
 
 import psycopg2  # type: ignore[import-untyped]
-from endure.probes import background, load, probe_addresses, record
+from endure.probes import background, probe_addresses, record
 
 # Seconds.
 PAUSE: float = 0.15
-# Between the starts of two requests that do not wait for each other.
-OPEN_LOOP_INTERVAL: float = 0.05
 # Long enough for one retransmission of a SYN.
 REQUEST_TIMEOUT: int = 2
 SESSION_TIMEOUT: int = 10
@@ -33,6 +31,8 @@ DATABASE_HOSTS: tuple[str, ...] = ("10.99.0.11", "10.99.0.12")
 # A TLS session stays on one server. Each gets one, so that chance does not decide whether a fault cuts any.
 TLS_SERVERS: tuple[str, ...] = ("ctl1", "ctl2", "ctl3")
 FAILURES: tuple[type[Exception], ...] = (OSError, http.client.HTTPException, psycopg2.Error)
+# What a request gets after the server's FIN; EPIPE if a reset has followed that.
+CLOSINGS: tuple[type[Exception], ...] = (http.client.RemoteDisconnected, BrokenPipeError)
 TLS: ssl.SSLContext = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
 
@@ -84,24 +84,15 @@ class PostgreSQL:
 
 
 class Client:
-    def __init__(self, endpoint: str, is_open_loop: bool) -> None:
+    def __init__(self, endpoint: str) -> None:
         kind, address, port = endpoint.split(":")
-        self._is_open_loop: bool = is_open_loop
-        # What a request gets after the server's FIN; EPIPE if a reset has followed that. The results of the
-        # closed-loop client were recorded with EPIPE as a cut.
-        self._closings: tuple[type[Exception], ...] = (http.client.RemoteDisconnected,) + (
-            (BrokenPipeError,) if is_open_loop else ()
-        )
         self._name: str = endpoint
         self._kind: str = kind
         self._address: str = address
         self._port: int = int(port)
 
-    def start(self) -> None:
-        if self._is_open_loop:
-            background(self._send_without_waiting)
-        else:
-            background(load, self._name, self._request, PAUSE)
+    def start(self, interval: float) -> None:
+        background(self._send_requests, interval)
         for server in TLS_SERVERS if self._kind == "tls" else ("",):
             background(self._keep_session, server)
         for offset in IDLE_OFFSETS if self._kind == "browser" else ():
@@ -112,15 +103,16 @@ class Client:
     def _connect(self, timeout: int) -> Web | PostgreSQL:
         return (PostgreSQL if self._kind == "postgresql" else Web)(self._kind, self._address, self._port, timeout)
 
-    def _request(self, _: int) -> str:
+    def _request(self) -> str:
         with suppress(*FAILURES), closing(self._connect(REQUEST_TIMEOUT)) as connection:
             return "ok" if connection.use() else "failed"
         return "failed"
 
-    def _send_without_waiting(self) -> None:
+    def _send_requests(self, interval: float) -> None:
+        """No request waits for an earlier one, so one that is stuck does not look like an outage."""
         while True:
-            background(lambda: record("requests", self._name, self._request(0)))
-            time.sleep(OPEN_LOOP_INTERVAL)
+            background(lambda: record("requests", self._name, self._request()))
+            time.sleep(interval)
 
     def _keep_session(self, first_server: str, pause: float = PAUSE, offset: float = 0) -> None:
         time.sleep(offset)
@@ -137,7 +129,7 @@ class Client:
                             time.sleep(PAUSE)
             except FAILURES as error:
                 # An HTTP server may close an idle connection.
-                is_idle_close = self._kind in ("http", "browser") and isinstance(error, self._closings)
+                is_idle_close = self._kind in ("http", "browser") and isinstance(error, CLOSINGS)
                 if was_open and not is_idle_close:
                     record("cuts", self._name, type(error).__name__)
             time.sleep(PAUSE)
@@ -153,7 +145,6 @@ class Client:
 
 
 if __name__ == "__main__":
-    for argument in sys.argv[1:]:
-        if argument != "--open-loop":
-            Client(argument, "--open-loop" in sys.argv).start()
+    for argument in sys.argv[2:]:
+        Client(argument).start(float(sys.argv[1]))
     probe_addresses()

@@ -22,6 +22,10 @@ class Site:
     is_fenced: bool = False
     # Haven's timing profile after the takeover; only the sites of the comparison have one.
     profile: str = ""
+    # Whether keepalived leaves an address where it is when a node of higher priority returns.
+    has_nopreempt: bool = False
+    # Seconds between two requests to an endpoint.
+    request_interval: float = 0.15
 
     @property
     def hosts(self) -> tuple[str, ...]:
@@ -60,7 +64,17 @@ SITES: tuple[Site, ...] = (
 )
 # The same two balancers and API servers under each old stack, with default and with tuned timers.
 COMPARED_SITES: tuple[Site, ...] = tuple(
-    Site(name + suffix, 2, (*programs, "haproxy"), (f"browser:{VIP}:80",), NGINX, "", programs == PACEMAKER, profile)
+    Site(
+        name + suffix,
+        2,
+        (*programs, "haproxy"),
+        (f"browser:{VIP}:80",),
+        NGINX,
+        is_fenced=programs == PACEMAKER,
+        profile=profile,
+        has_nopreempt=programs != PACEMAKER,
+        request_interval=0.05,
+    )
     for name, programs in (("vrrp", ("keepalived",)), ("fenced", PACEMAKER))
     for suffix, profile in (("", "lan"), ("-tuned", "fast"))
 )

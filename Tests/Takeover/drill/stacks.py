@@ -86,8 +86,8 @@ class Keepalived(Stack):
         return not any(self.lab.on(host, "systemctl is-active keepalived").returncode for host in self.lab.hosts)
 
     def boot(self, leader: str) -> None:
-        # With nopreempt, the node that boots first keeps the address.
-        if self.site.profile:
+        # The node that boots first keeps the address.
+        if self.site.has_nopreempt:
             self.lab.power("on", [HOLDER])
             wait_for("the virtual IP", lambda: self.lab.on(HOLDER, f"ip -o address show to {VIP}").stdout)
         super().boot(leader)

@@ -82,10 +82,9 @@ class Observation:
         lab = self._lab
         lab.trace("acknowledged")
         site = self._stage.site
-        command = f"/usr/bin/python3 -B {lab.directory}/clients.py {' '.join(site.endpoints)}"
-        if site.profile:
-            # Outages of a tenth of a second must not be those of the client.
-            command = f"chrt --fifo 1 {command} --open-loop"
+        arguments = " ".join((str(site.request_interval), *site.endpoints))
+        # At real-time priority, so that no outage is the client's own.
+        command = f"chrt --fifo 1 /usr/bin/python3 -B {lab.directory}/clients.py {arguments}"
         started = lab.on("client", f"ip neigh flush all; setsid {command} >>{lab.directory}/clients.log 2>&1 & echo $!")
         must(started)
         try:
