@@ -1,3 +1,4 @@
+import CLinux
 import ClusterModel
 import Glibc
 import ImportReport
