@@ -16,7 +16,7 @@ export SWIFT
 # Printed while this file is read, so before anything is installed or built. The times are for two cores.
 ifeq ($(MAKECMDGOALS)$(HAVEN_BIN),lab)
 $(info make lab installs missing Debian packages, builds Haven, and injects faults into a cluster in network namespaces.)
-$(info The first build takes $(if $(filter release,$(if $(IS_FIRST_TOUR),,$(CONFIGURATION))),13 to 22,3 to 6) minutes, and the tour 3.)
+$(info The first build takes $(if $(filter release,$(if $(IS_FIRST_TOUR),,$(CONFIGURATION))),11 to 22,3 to 6) minutes, and the tour 3.)
 else ifeq ($(MAKECMDGOALS)$(FILTER),test)
 $(info make test installs missing Debian packages, builds Haven and its tests, and runs them.)
 $(info The first build takes 8 to 16 minutes, less after make lab, and the tests 17 to 35. FILTER=regex selects tests.)
