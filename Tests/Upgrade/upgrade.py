@@ -151,7 +151,9 @@ class Cluster:
 
 def set_up(cluster, old):
     report("Setting up a cluster with the old programs")
-    cluster.lab("up")
+    # Through an overlay, as on /tmp, a host would not see a replaced program. Labs without --share have no overlays.
+    os.makedirs(cluster.installations)
+    cluster.lab("up", *(["--share", cluster.installations] if "--share" in cluster.lab("up", "--help") else []))
     for node in NODES:
         cluster.install(node, old)
         cluster.on(node, "sh", "-c", 'setsid python3 -B "$0" serve 8080 >/dev/null 2>&1 &', TRAFFIC)
