@@ -1,7 +1,6 @@
 import AdminAPI
 import ArgumentParser
 import ClusterSetup
-import LinuxIO
 import Primitives
 import ReplicatedState
 
@@ -170,12 +169,11 @@ struct QuorumCommand: ParsableCommand {
 
         /// The agent restarts as the only voter; until it is back, `--wait` and the next command would fail.
         private func awaitRestart(_ session: Session) {
-            let deadline: Instant = Clock.monotonic() + Self.restartTimeout
-            while Clock.monotonic() < deadline {
-                if (try? session.query(.quorumStatus))?.isQuorate == true { return }
-                Pause.until(Clock.monotonic() + .milliseconds(100))
+            let warnings: [String] = Polling.remainder(after: Self.restartTimeout, every: .milliseconds(100)) {
+                (try? session.query(.quorumStatus))?.isQuorate == true
+                    ? [] : ["Warning: this node has no quorum yet; see haven quorum status"]
             }
-            session.printError("Warning: this node has no quorum yet; see haven quorum status")
+            warnings.forEach(session.printError)
         }
     }
 }
