@@ -4,14 +4,22 @@ import shutil
 from pathlib import Path
 
 from .lab import Lab, execute, must
-from .probes import ROLE_FILE, VIPS
+from .probes import RATE_WINDOW, ROLE_FILE, VIPS
 
 SOURCES = Path(__file__).parent
 WRITERS = ("Single", "Member")
+# The traces of the promoted roles: of State, which any node can take, and of the database.
+ROLES: tuple[str, ...] = ("promoted", "primary")
+AGENTS: str = "/usr/lib/ocf/resource.d"
 
 
 def probe(lab: Lab, arguments: str) -> str:
     return f"/usr/bin/python3 -I -S {lab.directory}/probes.py {arguments}"
+
+
+def database(lab: Lab, side: str) -> str:
+    addresses = " ".join(map(lab.service_address, lab.hosts))
+    return f"/usr/bin/python3 -B -E -S {lab.directory}/database.py {side} {addresses}"
 
 
 def member(lab: Lab, host: str) -> str:
@@ -32,6 +40,8 @@ def delay_file(lab: Lab, host: str) -> Path:
 
 def configuration(lab: Lab) -> list[str]:
     log = "log=file@/var/log/haven/access.log"
+    # Its tools wake the agent, so each window of the idle rates must have the same number of monitors.
+    monitor = f"op monitor interval={RATE_WINDOW:g}s timeout=60s"
     return [
         "cluster setup --start endure " + " ".join(member(lab, host) for host in lab.hosts),
         *(create_device(lab, host) for host in lab.hosts),
@@ -43,6 +53,7 @@ def configuration(lab: Lab) -> list[str]:
         "resource create Base ocf:heartbeat:Dummy",
         "resource group add Group Base Member VIP1",
         f"resource create State ocf:pacemaker:Stateful state={ROLE_FILE} notify_delay=0 promotable notify=true",
+        f"resource create Rows ocf:endure:Rows trace={lab.directory}/roles.trace {monitor} promotable notify=true",
         f"lb listener create web bind={VIPS[0]}:80 mode=http {log}",
         f"lb listener create raw bind={VIPS[1]}:7000 mode=tcp {log}",
         f"lb listener create dashboard bind={VIPS[0]}:8404 service=dashboard",
@@ -57,12 +68,21 @@ def configuration(lab: Lab) -> list[str]:
 
 
 def build(lab: Lab) -> None:
-    shutil.copy(SOURCES / "probes.py", lab.directory)
+    for name in ("probes.py", "database.py"):
+        shutil.copy(SOURCES / name, lab.directory)
+    # The database imports the copy of the probes as endure.probes.
+    (lab.directory / "endure").symlink_to(".")
+    provider = lab.directory / "agents" / "endure"
+    provider.mkdir(parents=True)
+    shutil.copy(SOURCES / "rows-agent", provider / "Rows")
     sources = (f"{SOURCES}/slow_disk.c", f"{SOURCES}/heap_trace.c")
     must(execute("gcc", "-shared", "-fPIC", "-o", f"{lab.directory}/preload.so", *sources))
     for name, script in (
         ("alert", 'echo "$(date +%s.%N) $HAVEN_ALERT_ID $HAVEN_ALERT_TEXT" >>"$0.trace"'),
         ("boot", "exec " + probe(lab, "host")),
+        # A host cannot write to /usr/lib.
+        ("agents.boot", f"mount -t overlay overlay -o ro,lowerdir={provider.parent}:{AGENTS} {AGENTS}"),
+        ("database.boot", "exec " + database(lab, "server")),
     ):
         (lab.directory / name).write_text(f"#!/bin/sh\n{script}\n")
         (lab.directory / name).chmod(0o755)
@@ -77,10 +97,14 @@ def build(lab: Lab) -> None:
             ln -s {delay_file(lab, host)} /etc/sync-delay
             echo /etc/preload.so >/etc/ld.so.preload
             install {lab.directory}/boot /etc/haven/boot.d/probe
+            install {lab.directory}/*.boot /etc/haven/boot.d
+            /etc/haven/boot.d/agents.boot
+            setsid -f /etc/haven/boot.d/database.boot >/dev/null 2>&1
             setsid -f /etc/haven/boot.d/probe >/dev/null 2>&1""",
             )
         )
     for command in configuration(lab):
         must(lab.haven("ctl1", command, 120))
-    must(lab.on("client", f"setsid -f {probe(lab, 'client')} >/dev/null 2>&1"))
+    for client in (probe(lab, "client"), database(lab, "client")):
+        must(lab.on("client", f"setsid -f {client} >/dev/null 2>&1"))
     lab.trace("baseless")  # Member ran before it joined its group.

@@ -13,9 +13,10 @@ from random import Random
 
 from . import cluster
 from .fences import Effect, Window
-from .lab import Lab, must
+from .lab import Lab, clock, must
 from .ledger import STREAMS, Ledger
 from .plan import Fault
+from .recovery import DeadEnd
 
 SYNC_MILLISECONDS = (150, 300, 700, 1200, 2000)
 STALL_MILLISECONDS = 60_000
@@ -64,6 +65,10 @@ class Round:
         self.broken_proxies: set[str] = set()
         # Faults that had no effect, because their host was off or their command was refused.
         self.missed: list[Fault] = []
+        # The operator's statements that nodes are off.
+        self.declarations: list[Window] = []
+        # How the service stayed down although it had to return.
+        self.dead_ends: list[str] = []
         self._undo: list[Callable[[], bool]] = []
         self._sync_delays: dict[Fault, dict[str, int]] = {}
         self._disk_lock = threading.Lock()
@@ -85,6 +90,14 @@ class Round:
         while self._undo and time.monotonic() < deadline:
             time.sleep(1)
             self._undo = [step for step in self._undo if not step()]
+
+    @contextmanager
+    def noting_dead_end(self) -> Iterator[None]:
+        try:
+            yield
+        except DeadEnd as error:
+            self.dead_ends.append(str(error))
+            self._lab.save_state(f"dead-end-{clock(time.time())}")
 
     def _inject(self, fault: Fault) -> None:
         time.sleep(1 + fault.delay)

@@ -128,6 +128,9 @@ class Lab:
                 return f"{pid}@{started}"
         return ""
 
+    def powered(self) -> list[str]:
+        return [host for host in self.hosts if self.boot_id(host)]
+
     def haven(self, host: str, command: str, timeout: int = 30) -> Result:
         began = time.time()
         result = self.on(host, "haven " + command, timeout)

@@ -27,7 +27,7 @@ LAST_NODE_ROUNDS: int = 3
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--nodes", type=int, choices=range(3, 10), default=3)
+    parser.add_argument("--nodes", type=int, choices=range(2, 10), default=3, help="a pair has only site rounds")
     modes = parser.add_subparsers(dest="mode", required=True)
     faults = modes.add_parser("faults", help="rounds of random faults")
     faults.add_argument("--minutes", type=float, default=30)
@@ -42,7 +42,10 @@ def parse_arguments() -> argparse.Namespace:
     memory = modes.add_parser("memory", help="the agents' memory over many changes")
     memory.add_argument("--changes", type=int, default=10_000)
     modes.add_parser("prove", help="show that every checker can fail")
-    return parser.parse_args()
+    options = parser.parse_args()
+    if options.nodes == 2 and options.mode != "faults":
+        parser.error(f"{options.mode} needs at least 3 nodes")
+    return options
 
 
 def new_lab(nodes: int, directory: Path) -> Lab:
@@ -50,7 +53,7 @@ def new_lab(nodes: int, directory: Path) -> Lab:
 
 
 def endure(options: argparse.Namespace, directory: Path) -> bool:
-    kinds = [kind for kind in plan.KINDS if options.only.search(kind)]
+    kinds = [kind for kind in plan.KINDS if options.only.search(kind) and (options.nodes > 2 or plan.SITE.match(kind))]
     if not kinds or options.minutes <= 0:
         raise SetupError("--only and --minutes leave no fault to inject; see --help")
     print(f"seed {options.seed}, {options.nodes} nodes, {options.minutes:g} minutes", flush=True)
@@ -65,13 +68,14 @@ def endure(options: argparse.Namespace, directory: Path) -> bool:
                 # A cluster that does not recover is replaced.
                 while remaining > 0 and not any(name.startswith(("health", "idle")) for name in failed):
                     last_node_serves = number % LAST_NODE_ROUNDS == 0
-                    trial.set_last_node_serves(last_node_serves)
                     began, random, status = (
                         time.monotonic(),
                         Random(f"{options.seed}/{number}"),
                         trial.inspection.status,
                     )
-                    faults = trial.new_round(plan.draw(random, kinds, lab.hosts, status))
+                    drawn = plan.draw(random, kinds, lab.hosts, status)
+                    trial.configure(drawn, last_node_serves)
+                    faults = trial.new_round(drawn)
                     leader = status["quorum"].get("leader")
                     rule = ", last-node-serves" if last_node_serves else ""
                     lab.report(f"round {number}, leader {leader}{rule}: " + "; ".join(map(str, faults.faults)))

@@ -44,10 +44,17 @@ KINDS: dict[str, tuple[int, tuple[float, ...]]] = {
     "stop:all": (1, ANY),
     "rollback": (1, (0,)),
     "remove": (1, ANY),
+    # The length is how long the remaining nodes are late.
+    **{f"site:{event}": (1, (3, 12)) for event in ("bypass", "accept-loss", "second-cut", "last-voter", "branch")},
+    # The length is how long the first ports are down. It can end during each of the first attempts of a fence race.
+    **{f"site:switch-{first}": (1, (8, 13, 18, 18, 28)) for first in ("heartbeat", "service", "bmc")},
 }
 # On its own, none of these may restart a resource.
 MILD = re.compile("blip|slow-disk|stall:all|bmc")
 MILD_ROUND_SHARE = 0.25
+# Each of these is a round of its own.
+SITE: re.Pattern[str] = re.compile("site:")
+SITE_ROUND_SHARE: float = 0.2
 
 
 @dataclass(frozen=True)
@@ -59,6 +66,14 @@ class Fault:
     length: float
     seed: int = 0
 
+    @property
+    def is_site(self) -> bool:
+        return bool(SITE.match(self.kind))
+
+    @property
+    def is_cold_start(self) -> bool:
+        return self.is_site and "switch" not in self.kind
+
     def __str__(self) -> str:
         return f"+{self.delay:.1f} {self.kind} {self.target}/{self.other} {self.length}s"
 
@@ -68,8 +83,13 @@ def draw(random: Random, kinds: list[str], hosts: list[str], status: dict[str, A
     nodes = {resource["name"]: resource.get("node") for resource in status["resources"]}
     aims = [status["quorum"].get("leader")] * 3 + [nodes.get(n) for n in ("VIP0", "VIP1", "Single", "State:promoted")]
     count = random.choice([1, 2, 2, 3, 3, 4])
-    if random.random() < MILD_ROUND_SHARE and (mild := list(filter(MILD.match, kinds))):
+    site = list(filter(SITE.match, kinds))
+    kinds = [kind for kind in kinds if kind not in site]
+    share = random.random()
+    if share < MILD_ROUND_SHARE and (mild := list(filter(MILD.match, kinds))):
         kinds, count = mild, 1
+    elif site and (share > 1 - SITE_ROUND_SHARE or not kinds):
+        kinds, count = site, 1
     weights = [KINDS[kind][0] for kind in kinds]
     spread = random.choice([0.3, 2, 6])
     faults: list[Fault] = []

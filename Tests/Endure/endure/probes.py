@@ -75,6 +75,23 @@ def report_verdicts() -> None:
         record("verdicts", socket.gethostname(), verdict_level(output), f"{time.time():.4f}", at=asked)
 
 
+def probe_role(name: str, role_file: Path) -> None:
+    """Records for as long as the file says that this host is promoted."""
+
+    def promoted() -> bool:
+        with suppress(OSError):
+            return role_file.read_text() == "Promoted\n"
+        return False
+
+    while True:
+        instance = f"{socket.gethostname()}@{time.time():.3f}"
+        # The role is read on both sides of the time, in case this process is delayed.
+        while promoted() and (now := time.time()) and promoted():
+            record(name, instance, at=now)
+            time.sleep(0.025)
+        time.sleep(0.025)
+
+
 def probe_host() -> None:
     """Starts at boot: records power, verdicts and the promoted role; echoes request lines as the listeners' server."""
 
@@ -83,11 +100,6 @@ def probe_host() -> None:
             with suppress(OSError):
                 line = self.request.recv(8192).split(b"\r")[0]
                 self.request.sendall(b"HTTP/1.0 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(line), line))
-
-    def promoted() -> bool:
-        with suppress(OSError):
-            return ROLE_FILE.read_text() == "Promoted\n"
-        return False
 
     def report_power() -> None:
         boot = f"{time.time():.3f}"
@@ -99,13 +111,7 @@ def probe_host() -> None:
     background(report_verdicts)
     socketserver.ThreadingTCPServer.request_queue_size = 128
     background(socketserver.ThreadingTCPServer(("", 8080), Echo).serve_forever)
-    while True:
-        instance = f"{socket.gethostname()}@{time.time():.3f}"
-        # The role is read on both sides of the time, in case this process is delayed.
-        while promoted() and (now := time.time()) and promoted():
-            record("promoted", instance, at=now)
-            time.sleep(0.025)
-        time.sleep(0.025)
+    probe_role("promoted", ROLE_FILE)
 
 
 def load(name: str, request: Callable[[int], str], pause: float) -> None:

@@ -4,14 +4,21 @@ import shlex
 import time
 
 from .cluster import probe
-from .faults import drop_rules
-from .lab import Lab, must
+from .database import ROWS_FILE
+from .faults import Round, drop_rules
+from .inspection import check_service
+from .lab import Lab, must, wait_for
 from .ledger import SERVER
 from .plan import Fault
 from .probes import ROLE_FILE, VERDICT_INTERVAL, VIPS
+from .recovery import await_service
+from .rows import primary
 from .traces import MILD_OUTAGE
 from .trial import Trial
 from .verdicts import CLIENT_LAG, DETECTION
+
+# Seconds for which the planted dead end is waited out.
+PLANTED_OUTAGE: float = 2
 
 
 def second_owner(address: str) -> str:
@@ -55,6 +62,22 @@ def break_invariants(lab: Lab) -> None:
     must(lab.haven("ctl1", "stonith fence ctl3"))
 
 
+def lose_row(lab: Lab) -> None:
+    """A write in progress may bring the row back, so it is deleted until it stays away."""
+    host = wait_for("the database's primary", lambda: primary(lab))
+    row = (lab.directory / "rows.trace").read_text().split()[1]
+    script = f"sed -i '/^{row}$/d' {ROWS_FILE}; sleep 1; ! grep -qx {row} {ROWS_FILE}"
+    wait_for("the loss of a row", lambda: lab.on(host, script).returncode == 0)
+
+
+def keep_service_down(lab: Lab, faults: Round) -> None:
+    must(lab.haven("ctl1", "resource disable Single --wait"))
+    wait_for("the stop of Single", lambda: any(check_service(lab, ["Single"])))
+    with faults.noting_dead_end():
+        await_service(lab, ["Single"], None, PLANTED_OUTAGE)
+    must(lab.haven("ctl1", "resource enable Single --wait"))
+
+
 def judge_restless_host(trial: Trial) -> set[str]:
     """One host keeps up the activity of a fault, in each of the idle rates."""
     lab = trial.lab
@@ -84,8 +107,11 @@ def prove(trial: Trial) -> bool:
     lab = trial.lab
     noticed = judge_restless_host(trial)
     trial.ledger.expected[0] = True
+    faults = trial.new_round([Fault("blip:one", "ctl1", "ctl2", delay=0, length=0)])
+    keep_service_down(lab, faults)
+    lose_row(lab)
     break_invariants(lab)
-    noticed |= trial.judge("proof", trial.new_round([Fault("blip:one", "ctl1", "ctl2", delay=0, length=0)]))
+    noticed |= trial.judge("proof", faults)
     must(lab.haven("ctl1", "property set maintenance-mode=true"))
     must(lab.control("partition", "ctl1/" + ",".join(lab.others("ctl1"))))
     time.sleep(4)

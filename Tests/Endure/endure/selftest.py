@@ -1,12 +1,20 @@
-"""Tests the judges of fences, verdicts and idle rates without a lab."""
+"""Tests the judges of fences, verdicts, idle rates and the guarantees without a lab."""
 
 import json
+import subprocess
 import unittest
+from collections.abc import Sequence
+from unittest import mock
 
 from .fences import Effect, FenceJudge, Window
 from .idle import IdleJudge, Rates
-from .lab import Sample, SetupError
-from .probes import packet_kind, verdict_level
+from .inspection import without_branch_restarts
+from .lab import Lab, Sample, SetupError
+from .ledger import losses
+from .probes import VIPS, packet_kind, verdict_level
+from .recovery import DeadEnd, Operator, await_service
+from .rows import Action, RowJudge, Write
+from .traces import second_holders
 from .verdicts import false_verdicts
 
 HOSTS = ["a", "b", "c"]
@@ -138,3 +146,106 @@ class IdleTests(unittest.TestCase):
             ("eth2", ipv4 + "06", "bmc"),
         ):
             self.assertEqual(packet_kind(interface, bytes(12) + bytes.fromhex(content)), kind, content)
+
+
+def may_lose(*actions: Action, splits: Sequence[Window] = (), declared: str = "", later: Sequence[Write] = ()) -> bool:
+    """The primary a alone has row 7, acknowledged at 10 s. b has run since 0 s. A declaration is made at 15 s."""
+    lost = Write(10, 7, ["a"])
+    history = [Action(0, "b", "start", 0), Action(1, "a", "promote", 0), *actions]
+    declarations = [Window(Effect.OFF, list(declared), 15, 16)]
+    return RowJudge([lost, *later], history, splits, declarations).objection(lost) is None
+
+
+class RowTests(unittest.TestCase):
+    DEMOTION: Action = Action(12, "a", "demote", 7)
+    RESTART: Action = Action(13, "b", "start", 6)
+    PROMOTION: Action = Action(20, "b", "promote", 6)
+
+    def test_a_crash_excuses_only_what_a_running_replica_lacked(self) -> None:
+        self.assertTrue(may_lose(self.PROMOTION))
+        self.assertFalse(may_lose(self.RESTART, self.PROMOTION))
+        self.assertFalse(may_lose(self.PROMOTION._replace(last_row=7)))
+        self.assertFalse(may_lose())
+
+    def test_a_demotion_loses_only_what_was_written_in_a_split(self) -> None:
+        self.assertFalse(may_lose(self.DEMOTION, self.PROMOTION))
+        self.assertTrue(may_lose(self.DEMOTION, self.PROMOTION, splits=[cut(9, 11)]))
+        self.assertFalse(may_lose(self.DEMOTION, self.PROMOTION, splits=[cut(2, 4)]))
+
+    def test_all_holders_must_be_declared_off_before_the_promotion(self) -> None:
+        stale = (self.DEMOTION, self.RESTART, self.PROMOTION)
+        self.assertEqual([may_lose(*stale, declared=hosts) for hosts in ("", "a", "c")], [False, True, False])
+        self.assertFalse(may_lose(*stale, declared="a", later=[Write(11, 8, ["a", "c"])]))
+        self.assertFalse(may_lose(self.DEMOTION, self.RESTART, self.PROMOTION._replace(at=14), declared="a"))
+
+
+class ChangeTests(unittest.TestCase):
+    def test_a_lost_change_needs_an_exception_and_a_finding(self) -> None:
+        for discardable, reported, violations in (({2}, {2}, 0), ({2}, {4}, 1), ({4}, {2}, 1)):
+            self.assertEqual(len(list(losses({2: True, 4: True}, {4}, discardable, reported))), violations)
+
+
+class CrashTests(unittest.TestCase):
+    def test_an_announcement_excuses_one_orderly_exit(self) -> None:
+        notice = "the cluster continues on another branch of the log: the agent restarts on it"
+        ended, killed = "the agent ended (exit code 1)", "the agent ended (signal 11)"
+        self.assertEqual(without_branch_restarts([ended, notice, "x", ended, ended]), [ended, notice, "x", ended])
+        self.assertEqual(without_branch_restarts([notice, killed, ended]), [notice, killed, ended])
+
+
+def is_overlap(seconds: float, address: str = VIPS[0], split: float = 0, rule: bool = True, site: bool = True) -> bool:
+    """Two hosts answer from 10 s on, and the network is split for the first `split` seconds of that."""
+    probes = range(int(10 * seconds) + 1)
+    replies = [Sample(10 + number / 10, [address, str(number), host]) for number in probes for host in "ab"]
+    return any(second_holders(replies, [cut(10, 10 + split)] if split else [], rule, site))
+
+
+class AddressTests(unittest.TestCase):
+    def test_last_node_serves_allows_a_split_and_four_seconds_in_site_rounds(self) -> None:
+        self.assertEqual([is_overlap(seconds) for seconds in (3.5, 4.5)], [False, True])
+        self.assertEqual([is_overlap(seconds, split=9) for seconds in (12.5, 13.5)], [False, True])
+
+    def test_other_rounds_allow_a_split_and_two_seconds_after_it(self) -> None:
+        self.assertTrue(is_overlap(0, site=False))
+        self.assertEqual([is_overlap(seconds, split=9, site=False) for seconds in (10.5, 11.5)], [False, True])
+
+    def test_fencing_allows_nothing(self) -> None:
+        self.assertTrue(is_overlap(0, split=9, rule=False))
+        self.assertTrue(is_overlap(0, split=9, address=VIPS[1]))
+
+
+def recovery(*asked: str, powered: str = "a", needed: str = "", text: bool = True, is_allowed: bool = True) -> str:
+    """The status asks for each name in turn. Returns the dead end, unless the nodes `needed` get confirmed."""
+    pending, confirmed = list(asked), set()
+
+    def haven(_host: str, command: str, _timeout: int = 0) -> subprocess.CompletedProcess[str]:
+        line = f"haven stonith confirm {pending[0]} --yes"
+        if f"haven {command}" == line:
+            confirmed.add(pending.pop(0))
+        return subprocess.CompletedProcess(command, 0, line if text else "", "")
+
+    lab = mock.Mock(Lab, haven=haven, powered=lambda: list(powered))
+    lab.query = lambda _, command: {"level": 7} if command == "status" else {"confirmable": pending[:1]}
+    with (
+        mock.patch("endure.recovery.check_service", lambda *_: iter(set(needed) - confirmed)),
+        mock.patch("endure.recovery.pause"),
+        mock.patch("endure.recovery.time.monotonic", side_effect=range(100)),
+    ):
+        try:
+            await_service(lab, (), Operator(lab, "stonith confirm", []) if is_allowed else None, 10)
+        except DeadEnd as error:
+            return str(error)
+    return ""
+
+
+class OperatorTests(unittest.TestCase):
+    def test_the_operator_confirms_as_often_as_the_status_asks(self) -> None:
+        self.assertEqual(recovery("b", "c", needed="bc"), "")
+
+    def test_dead_ends(self) -> None:
+        self.assertIn("was not asked", recovery(needed="b"))
+        self.assertIn("ran `haven stonith confirm b --yes`", recovery("b", needed="bc"))
+        self.assertIn("did not find", recovery("b", needed="b", text=False))
+        self.assertIn("which is on", recovery("b", needed="b", powered="ab"))
+        self.assertIn("no need for an operator", recovery("b", needed="b", is_allowed=False))
+        self.assertIn("all nodes powered off", recovery(needed="b", powered=""))

@@ -3,9 +3,9 @@
 import itertools
 import math
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
-from .cluster import WRITERS
+from .cluster import ROLES, WRITERS
 from .faults import Round
 from .fences import Effect, FenceJudge, Window
 from .lab import Lab, Sample, clock
@@ -19,13 +19,36 @@ POWER_SILENCE = 3.0
 POWER_PRECISION = 0.5
 # The longest time without an answer under a mild fault, beyond the length of a blip.
 MILD_OUTAGE = 4.0
+# For how long an address may have two holders with `last-node-serves`, unless its network is split.
+CLAIM_OVERLAP: float = 4.0
+# Second answers that are closer together belong to one overlap.
+OVERLAP_GAP: float = 1.0
+
+
+def second_holders(
+    replies: Sequence[Sample], splits: Sequence[Window], last_node_serves: bool, is_site: bool
+) -> Iterator[str]:
+    first: dict[str, str] = {}
+    began = latest = -math.inf
+    for at, (address, number, holder) in replies:
+        if first.setdefault(number, holder) == holder:
+            continue
+        # Nodes that cannot probe each other may each take the address that is not tied to fencing.
+        if last_node_serves and address == VIPS[0]:
+            if any(w.begin <= at <= (w.end if is_site else w.recovered) for w in splits):
+                continue
+            began, latest = began if at - latest < OVERLAP_GAP else at, at
+            if is_site and at - began <= CLAIM_OVERLAP:
+                continue
+        yield f"{first[number]} and {holder} answered for {address} at {clock(at)}"
+        return
 
 
 class Traces:
     def __init__(self, lab: Lab, faults: Round, previous: "Traces | None") -> None:
         self._lab, self._round = lab, faults
         self.end = time.time()
-        names = (*WRITERS, "promoted", "baseless", "arp", "requests", "power", "verdicts")
+        names = (*WRITERS, *ROLES, "baseless", "arp", "requests", "power", "verdicts")
         self.samples: dict[str, list[Sample]] = {name: lab.trace(name) for name in names}
         self._begin: float = previous.end if previous else self.end
         # The last sample of each boot of each host.
@@ -69,14 +92,8 @@ class Traces:
             yield f"Member ({instance}) ran without the preceding group member at {clock(at)}"
 
     def check_addresses(self, last_node_serves: bool) -> Iterator[str]:
-        first: dict[str, str] = {}
-        for at, (address, number, holder) in self.samples["arp"]:
-            # Nodes that cannot probe each other may each take the address that is not tied to fencing.
-            if last_node_serves and address == VIPS[0] and any(w.covers(at) for w in self._round.partitions):
-                continue
-            if first.setdefault(number, holder) != holder:
-                yield f"{first[number]} and {holder} answered for {address} at {clock(at)}"
-                return
+        is_site = any(fault.is_site for fault in self._round.faults)
+        return second_holders(self.samples["arp"], self._round.partitions, last_node_serves, is_site)
 
     def check_answers(self) -> Iterator[str]:
         for at, (client, verdict) in self.samples["requests"]:

@@ -7,11 +7,13 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 
 from . import cluster, idle
+from .events import SiteRound, properties
 from .faults import Round
 from .inspection import Inspection
 from .lab import Lab, SetupError, clock, must
 from .ledger import Ledger
 from .plan import Fault
+from .rows import Rows
 from .traces import Traces
 
 # Seconds. A failed fence is repeated after up to a minute.
@@ -31,20 +33,25 @@ class Trial:
         self.lab, self._counts = lab, counts
         self.ledger = Ledger(lab, counts)
         self.inspection = Inspection(lab)
+        self._rows: Rows = Rows(lab)
         self.traces = Traces(lab, self.new_round(), None)
         self.checks_growth = True
         self.idle_judge: idle.IdleJudge | None = None
         self._last_node_serves: bool = False
+        self._properties: dict[str, str] = {"last-node-serves": "false"} | properties([])
         # The names of all checkers that have run.
         self.checkers: set[str] = set()
 
     def new_round(self, faults: Sequence[Fault] = ()) -> Round:
-        return Round(self.lab, self.ledger, faults, self.inspection.status.get("version", 0))
+        kind = SiteRound if any(fault.is_site for fault in faults) else Round
+        return kind(self.lab, self.ledger, faults, self.inspection.status.get("version", 0))
 
-    def set_last_node_serves(self, is_on: bool) -> None:
-        if is_on != self._last_node_serves:
-            must(self.lab.haven("ctl1", f"property set last-node-serves={str(is_on).lower()} --wait"))
-            self._last_node_serves = is_on
+    def configure(self, faults: Sequence[Fault], last_node_serves: bool) -> None:
+        wanted = {"last-node-serves": str(last_node_serves).lower()} | properties(faults)
+        if wanted != self._properties:
+            settings = " ".join(f"{name}={value}" for name, value in wanted.items())
+            must(self.lab.haven("ctl1", f"property set {settings} --wait"))
+            self._properties, self._last_node_serves = wanted, last_node_serves
             # A rollback returns to this version.
             self.inspection.status |= self.lab.query("ctl1", "status")
 
@@ -67,23 +74,26 @@ class Trial:
         return failed
 
     def _checks(self, faults: Round) -> Iterator[tuple[str, Iterable[str]]]:
-        unhealthy = eventually(self.inspection.check_health, RECOVERY_TIMEOUT)
+        yield "operator", faults.dead_ends
+        unhealthy = eventually(lambda: self.inspection.check_health(bool(self.ledger.discardable)), RECOVERY_TIMEOUT)
         yield "health", unhealthy
         if not unhealthy:
             yield "failure", self.inspection.check_failures()
             yield "changes", eventually(self.ledger.check, CONVERGENCE_TIMEOUT)
             self.ledger.settle()
+            yield "rows", self._rows.check(faults.partitions, faults.declarations)
             yield "timeline", eventually(self.inspection.check_timeline, CONVERGENCE_TIMEOUT)
             if self.checks_growth:
                 yield "growth", eventually(self.inspection.check_growth, CONVERGENCE_TIMEOUT)
             if self.idle_judge:
                 found = self.idle_judge.violations(idle.measure(self.lab, idle.MOST_WINDOWS))
                 yield from ((f"idle-{kind}", violations) for kind, violations in found.items())
-        yield "crash", self.inspection.check_crashes(faults.signalled, faults.broken_proxies)
+        may_branch = any(fault.is_cold_start for fault in faults.faults)
+        yield "crash", self.inspection.check_crashes(faults.signalled, faults.broken_proxies, may_branch)
         traces = self.traces = Traces(self.lab, faults, self.traces)
         yield "fence", traces.check_fences()
         yield "twice", traces.check_overlap(*cluster.WRITERS)
-        yield "promoted", traces.check_overlap("promoted")
+        yield "promoted", traces.check_overlap(*cluster.ROLES)
         yield "address", traces.check_addresses(self._last_node_serves)
         yield "answer", traces.check_answers()
         yield "verdict", traces.check_verdicts()
