@@ -6,6 +6,7 @@ package enum Fixture: String, CaseIterable, Sendable {
     case second = "2f510368"
     case third = "fa9ad1b4"
     case fourth = "f804b3f4"
+    case fifth = "ae9454c6"
 
     package var directory: String { "\(Checkout.root)/Tests/Fixtures/\(rawValue)" }
 
@@ -16,6 +17,7 @@ package enum Fixture: String, CaseIterable, Sendable {
         case .second: 3
         case .third: 4
         case .fourth: 5
+        case .fifth: 6
         }
     }
 

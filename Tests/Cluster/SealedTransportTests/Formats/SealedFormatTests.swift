@@ -60,6 +60,31 @@ struct SealedFormatTests {
         #expect(content == JoinRequestContent(part: 0, payload: [1, release.protocolLevel]))
     }
 
+    @Test(arguments: Fixture.allCases.filter { $0.protocolLevel >= 6 })
+    func `A bootstrap query is opened`(release: Fixture) throws {
+        let secret: [UInt8] = Array(1...32)
+        let query = BootstrapQuery(cluster: "openstack", node: "ctl1", volume: Random128(high: 1, low: 2), plan: 3)
+        try release.record("bootstrap-query.txt") {
+            [Hex.encode(try #require(BootstrapExchange(query, secret: secret)).datagram)]
+        }
+        var (responder, bytes) = (BootstrapResponder(secret), try Self.datagram("bootstrap-query.txt", of: release))
+        let request = responder.open(&bytes, count: bytes.count, now: .zero)
+        #expect(request?.query == query)
+    }
+
+    @Test(arguments: Fixture.allCases.filter { $0.protocolLevel >= 6 })
+    func `Every bootstrap answer is read and written as before`(release: Fixture) throws {
+        let answers: [BootstrapAnswer] = [
+            .empty("ctl2", volume: Random128(high: 4, low: 5)), .token("token"), .wait("wait"), .refused("refused"),
+            .otherSecret(isMember: true), .otherSecret(isMember: false), .isConfigured(true), .isConfigured(false),
+        ]
+        let written: [String] = answers.map { Hex.encode($0.encoded) }
+        try release.record("bootstrap-answers.txt") { written }
+        let stored: [String] = try release.lines("bootstrap-answers.txt")
+        #expect(stored == written)
+        #expect(stored.compactMap { Hex.decode($0).flatMap(BootstrapAnswer.init(parsing:)) } == answers)
+    }
+
     @Test(arguments: Fixture.allCases)
     func `A join response is sealed as before`(release: Fixture) throws {
         let attempt = Random128(high: 3, low: 4)

@@ -77,6 +77,13 @@ struct BinaryFormatTests {
         ]
     }
 
+    /// The field that protocol level 6 added to the consensus.
+    private static var servingHeartbeat: Heartbeat {
+        var beat: Heartbeat = heartbeat
+        beat.service = ServiceStanding(isSurvivor: true, seconds: 73)
+        return beat
+    }
+
     /// Exhaustive, so that a new kind of message does not compile before it is considered here.
     private static func name(_ envelope: PeerEnvelope) -> String {
         switch envelope {
@@ -150,6 +157,9 @@ struct BinaryFormatTests {
         if release.protocolLevel >= 5 { envelopes.append(.core(.fence(try Self.smallest("peer-fence", release)))) }
         var named: [(String, PeerEnvelope)] = envelopes.map { (Self.name($0), $0) }
         if release.protocolLevel >= 5 { named += Self.pledging.map { ($0, .core(.consensus($1))) } }
+        if release.protocolLevel >= 6 {
+            named.append(("heartbeat-with-service", .core(.consensus(.heartbeat(Self.servingHeartbeat)))))
+        }
         let rows = try named.map { ($0, try $1.encoded(level: release.protocolLevel)) }
         let stored = try Self.table("peer-messages.txt", of: release, recording: rows)
         #expect(Set(stored.keys) == Set(rows.map(\.0)))

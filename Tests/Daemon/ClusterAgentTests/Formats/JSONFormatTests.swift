@@ -85,7 +85,7 @@ struct JSONFormatTests {
         case .first: firstFormats
         case .second: firstFormats + secondFormats
         case .third: firstFormats + secondFormats + thirdFormats
-        case .fourth: firstFormats + secondFormats + thirdFormats + fourthFormats
+        case .fourth, .fifth: firstFormats + secondFormats + thirdFormats + fourthFormats
         }
     }
 
@@ -116,7 +116,7 @@ struct JSONFormatTests {
             try #require(WireCodec.codec.decodeCommand(Array($0.utf8)))
         }
         let current = try Sampler.samples(of: Command.self).filter { $0.change.level <= release.protocolLevel }
-        let counts: [Fixture: Int] = [.first: 25, .second: 30, .third: 39, .fourth: 40]
+        let counts: [Fixture: Int] = [.first: 25, .second: 30, .third: 39, .fourth: 40, .fifth: 45]
         #expect(Set(stored.map(kind)).count == counts[release])
         #expect(Set(current.map(kind)).subtracting(stored.map(kind)) == [], "a new kind needs a new protocol level")
     }

@@ -54,6 +54,11 @@ final class LaterReleaseNodeTests {
             let properties = state.configuration.properties
             #expect(properties.lastNodeServes == true && properties.heartbeatFallback == true)
         }
+        if release.protocolLevel >= 6 {
+            #expect(state.configuration.properties.refusesUnsafeStop == true)
+            #expect(state.configuration.groups?.map(\.name) == ["Batch", "Edge"])
+            #expect(state.standingOrders?.contains { $0.resource == "Batch" && $0.kind == .ban } == true)
+        }
         #expect(state.assignments["Worker"]?.node == NodeID(1))
         #expect(state.fences[NodeID(3)]?.outcome == .verified)
         #expect(state.keptVersions?.entries.map(\.version).max() == status.version)
@@ -82,10 +87,12 @@ final class LaterReleaseNodeTests {
             .second: [2_446_058_882_898, 2_444_372_156_178, 2_456_058_882_898],
             .third: [2_381_792_947_271, 2_380_124_495_560, 2_399_792_947_271],
             .fourth: [2_435_488_039_299, 2_433_233_147_158, 2_453_488_039_299],
+            .fifth: [1_111_444_589_901, 1_109_045_928_030, 1_129_444_589_901],
         ]
         let stored: [Instant] = [lease.end, lease.lastPass, lease.retention].compactMap { $0 }
         #expect(stored.map { Int($0.nanoseconds) } == times[release])
         guard case .list(let list) = GuardList.read(paths.guardList) else { throw CocoaError(.fileReadCorruptFile) }
-        #expect(list.addresses.map(\.description) == ["10.99.0.40"] && list.others.contains("Worker"))
+        let added: [String] = release.protocolLevel >= 6 ? ["10.99.0.41", "10.99.0.42", "10.99.9.40"] : []
+        #expect(list.addresses.map(\.description).sorted() == ["10.99.0.40"] + added && list.others.contains("Worker"))
     }
 }

@@ -11,6 +11,7 @@ struct StoredProcessTests {
         (.second, ProcessRecord.Identity(pid: 315, startTime: 238894)),
         (.third, ProcessRecord.Identity(pid: 277, startTime: 233408)),
         (.fourth, ProcessRecord.Identity(pid: 443, startTime: 238175)),
+        (.fifth, ProcessRecord.Identity(pid: 478, startTime: 105339)),
     ])
     func `The record of a process is read`(release: Fixture, process: ProcessRecord.Identity) throws {
         let root = try TemporaryDirectory()
