@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterModel
 import ClusterSetup
+import LinuxIO
 import Primitives
 
 /// `cluster bootstrap`.
@@ -13,6 +14,9 @@ struct BootstrapCommand: AgentCommand {
 
             A new cluster forms once the command runs on all listed nodes, in any order. A node that has lost its \
             state rejoins. On a member, the command only starts the agent, so it can run at every boot.
+
+            It then waits up to 30 s until the node votes, or 5 s if a member hears no majority. If the node does not \
+            vote by then, the command prints the cause as a warning and still exits with 0.
 
             Exit codes: 0 this host is a member; 1 it was refused, or the secret is wrong or weak; 3 the timeout passed.
             """
@@ -33,7 +37,7 @@ struct BootstrapCommand: AgentCommand {
     @Option(help: ArgumentHelp("How long to wait for the other nodes.", valueName: "time"))
     var timeout: String = "1h"
 
-    @Flag(help: "Do not start or enable the agent. Other nodes can join only through a running one.")
+    @Flag(help: "Do not start or enable the agent, or wait for its vote. Other nodes join only through a running one.")
     var noStart: Bool = false
 
     @Argument(help: "The cluster name.")
@@ -44,6 +48,7 @@ struct BootstrapCommand: AgentCommand {
 
     func run(_ session: Session) throws(CommandFailure) {
         let limit: Milliseconds = try TimeOption("--timeout", 1000...86_400_000, "a time from 1s to 24h").read(timeout)
+        let deadline: Instant = Clock.monotonic() + limit.duration
         let member: BootstrapMember?
         do throws(SetupError) { member = try BootstrapMember(of: name) } catch {
             throw CommandFailure(.failed, error.description)
@@ -68,6 +73,11 @@ struct BootstrapCommand: AgentCommand {
         } catch .timedOut(let reason) {
             throw CommandFailure(.unreachable, reason)
         } catch { throw CommandFailure(.failed, error.description) }
+        guard let own: Node = try? Identity.load(AgentPaths.standard.identity).own else { return }
+        var wait: VoteWait = VoteWait(node: own)
+        wait.timeout = min(wait.timeout, deadline - Clock.monotonic())
+        if member != nil { wait.minorityTimeout = VoteWait.bootTimeout }
+        wait.run(session)
     }
 
     private func resolveNodes() throws(CommandFailure) -> [Node] {

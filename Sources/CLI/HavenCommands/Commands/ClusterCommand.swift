@@ -96,7 +96,7 @@ struct ClusterCommand: ParsableCommand {
             abstract: "Join this host to a cluster, with a token from standard input."
         )
 
-        @Flag(help: "Start the agent afterwards.")
+        @Flag(help: "Start the agent afterwards, and wait until the node votes; warn if it does not.")
         var start = false
 
         @OptionGroup var script: ActionOptions

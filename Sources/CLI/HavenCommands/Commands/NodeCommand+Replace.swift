@@ -16,7 +16,7 @@ extension NodeCommand {
         @Argument(help: ArgumentHelp("NODE[=ADDRESS[,ADDRESS]]", valueName: "node"))
         var node: String
 
-        @Flag(help: "Start its agent afterwards.")
+        @Flag(help: "Start its agent afterwards, and wait until the node votes; warn if it does not.")
         var start: Bool = false
 
         @Flag(help: "Print a token for haven cluster join instead of contacting the host.")

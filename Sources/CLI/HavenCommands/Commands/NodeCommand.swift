@@ -39,7 +39,7 @@ struct NodeCommand: ParsableCommand {
         @Option(help: "A member votes and runs resources, a witness only votes, a satellite only runs resources.")
         var role = NodeRole.member
 
-        @Flag(help: "Start its agent afterwards.")
+        @Flag(help: "Start its agent afterwards, and wait until the node votes; warn if it does not.")
         var start = false
 
         @Flag(help: "Print a token for haven cluster join instead of contacting the host.")

@@ -68,7 +68,9 @@ enum ClusterMembership {
                 // The node has joined, so failing here would make the other side undo half of it.
                 session.printError("\(error); to start the agent at boot: haven cluster enable")
             }
-            if start { try service.start() }
+            guard start else { return }
+            try service.start()
+            if let node: Node = identity.own { VoteWait(node: node).run(session) }
         }
     }
 

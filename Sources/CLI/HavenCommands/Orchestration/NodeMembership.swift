@@ -83,7 +83,9 @@ struct NodeMembership {
         if let missing: MissingAddresses = MissingAddresses.on(node, over: shell) {
             session.printError(missing.joinWarning)
         }
-        if !starts { session.print("start the agent on that node with: haven cluster start") }
+        guard starts else { return session.print("start the agent on that node with: haven cluster start") }
+        // The join on that host waits too, but its warning is not shown, and an older version returns at once.
+        VoteWait(node: node).run(session)
     }
 
     /// The leader has the node; this node's agent may hear of it a moment later.

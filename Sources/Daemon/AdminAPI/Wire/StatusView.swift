@@ -136,6 +136,8 @@ public struct QuorumView: Hashable, Codable, Sendable {
         public var isProvenDead: Bool?
         /// Whether it is heard and has lost its disk: its vote counts for nothing until the others have listed it anew.
         public var isForgetful: Bool?
+        /// Whether it is heard, but its running incarnation is not a committed voter yet; nil for no.
+        public var isPending: Bool?
 
         /// States a voter.
         public init(node: NodeName, incarnation: Incarnation?, isHeard: Bool, lastHeard: Milliseconds?) {

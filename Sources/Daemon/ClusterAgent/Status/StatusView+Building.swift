@@ -77,6 +77,9 @@ struct StatusBuilder {
             view.isProvenDead = consensus.deathFacts.cover(voter)
             let isForgetful = isSelf ? consensus.isNewcomer : peer?.counts == false
             view.isForgetful = view.isHeard && isForgetful ? true : nil
+            let running: Incarnation? = isSelf ? core.incarnation : peer?.incarnation
+            let isCommitted: Bool = consensus.activeVoterSets.allSatisfy { $0.incarnation(of: voter.node) == running }
+            view.isPending = view.isHeard && !isCommitted ? true : nil
             return view
         }
         var view = QuorumView(
