@@ -3,6 +3,7 @@ import ClusterModel
 public import Consensus
 public import NodeCore
 public import Primitives
+import Recovery
 import ReplicatedState
 
 /// Decides on the commands with which an operator restores a lost quorum.
@@ -39,6 +40,21 @@ public enum QuorumOverride {
             core.wantedDead.contains(where: { $0.node == node })
         else { return nil }
         return node
+    }
+
+    /// The nodes for which the status suggests `haven stonith confirm` or `haven quorum unblock`.
+    public static func confirmable(core: NodeCore) -> [NodeName] {
+        var nodes: [NodeID] = core.notices.compactMap { notice in
+            switch notice {
+            case .fenceFailing(let node, _), .noFenceDevice(let node), .blocked(_, .needsConfirmation(let node)),
+                .blocked(_, .needsFenceDevice(let node)), .blocked(_, .mayBeKept(let node)),
+                .blocked(_, .mayBeStale(let node)), .blocked(_, .leftRunning(let node)):
+                node
+            default: nil
+            }
+        }
+        if !core.consensus.isQuorate { nodes = core.otherNodes.filter { !core.isHeard($0) } }
+        return Set(nodes).sorted().map(core.nodeName)
     }
 
     /// A note for each node that must still be fenced before there is quorum.

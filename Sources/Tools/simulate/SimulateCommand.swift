@@ -9,7 +9,7 @@ struct SimulateCommand: ParsableCommand {
         abstract: "Runs whole clusters in virtual time, under faults, and checks every promise after every event.",
         subcommands: [
             RunCommand.self, ReplayCommand.self, PlantedBugsCommand.self, PartitionsCommand.self,
-            ReadinessCommand.self,
+            ReadinessCommand.self, SitesCommand.self,
         ],
         defaultSubcommand: RunCommand.self
     )

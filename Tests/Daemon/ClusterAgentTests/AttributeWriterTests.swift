@@ -1,6 +1,7 @@
 import AdminAPI
 import Primitives
 import ReplicatedState
+import RequestCore
 import Testing
 
 @testable import ClusterAgent

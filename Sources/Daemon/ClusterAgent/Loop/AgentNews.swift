@@ -3,6 +3,7 @@ import ClusterModel
 import NodeCore
 import Primitives
 import Recovery
+import RequestCore
 import ResourceRunner
 import Supervision
 

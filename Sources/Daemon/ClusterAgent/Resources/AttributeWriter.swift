@@ -1,6 +1,7 @@
 import AdminAPI
 import Primitives
 import ReplicatedState
+import RequestCore
 
 /// Takes the node attributes that resource agents set, and decides when each caller gets its reply.
 ///
@@ -80,17 +81,6 @@ struct AttributeWriter {
             }
         }
         return due
-    }
-}
-
-extension AttributeDesk.End {
-    /// The outcome of a batch, from the leader's response.
-    init(_ response: AdminResponse) {
-        switch response {
-        case .done: self = .done
-        case .failed(let failure) where failure.kind == .refused: self = .refused
-        default: self = .unknown
-        }
     }
 }
 

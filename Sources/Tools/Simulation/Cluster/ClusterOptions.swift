@@ -40,6 +40,8 @@ public struct ClusterOptions: Sendable {
     var failedChecksHang: Bool = false
     /// Whether operators send their commands to any node, as requests.
     var sendsRequests: Bool = false
+    /// Whether the observer checks the invariants, which assume that no disk is reverted.
+    var checksInvariants: Bool = true
     /// How slow and lossy the hardware is.
     public var hardware: SimulatedHardware = SimulatedHardware()
     /// Mistakes to be found.

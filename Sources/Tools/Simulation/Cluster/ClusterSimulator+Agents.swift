@@ -131,7 +131,7 @@ extension ClusterSimulator {
         var effects: [NodeEffect] = []
         swap(&effects, &self.effects)
         agent.core.receive(input, now: host.clock.local(now), wallClock: wallClock(index), into: &effects)
-        if agent.core.observedAppliedIndex() > host.applied {
+        if options.checksInvariants, agent.core.observedAppliedIndex() > host.applied {
             observer.applied(on: index, hosts, table, unwritten: effects)
             followDrains(agent, index)
             let grace: Duration = agent.core.state.graceTimes.fence
@@ -183,20 +183,21 @@ extension ClusterSimulator {
             case .run(let operation): begin(operation, index)
             case .abortStop(let id): endOperation(index, hosts[index].disk.incarnation, id, .cancelled)
             case .cancel(let operation): cancel(operation, index)
-            case .fence(let node, let incarnation, _): fence(index, node, incarnation)
+            case .fence(let node, let incarnation, let plan): fence(index, node, incarnation, plan)
             case .powerOn(let node, _): powerOnByController(index, node)
             case .readPower(let query, _): readPower(index, query)
             case .deferKills(let deadline): hosts[index].killDeadline = deadline
             // A simulated controller has the order already: the worst case.
             case .withdrawFence, .abortFence: break
             case .checkFenceDevices(let number, let checks): checkControllers(index, number, checks)
-            case .fenceForQuorum(let node, let incarnation, _):
+            case .fenceForQuorum(let node, let incarnation, let plan):
                 observer.fencesForQuorum(node, incarnation, by: hosts[index], at: now)
                 if let target = self.index(of: node) {
                     observer.checkNeed(toFence: hosts[target], by: hosts[index], at: now)
                 }
-                powerOffByController(index, node, incarnation)
+                powerOffByController(index, node, incarnation, plan)
             case .answer(let change, let outcome): SimulatedRequests.take(outcome, of: change, index, &self)
+            case .changed where succeeded != nil: queue.insert(.request(index, agent.core.incarnation, .attributes), at: now)
             case .changed, .keepAnnouncing: break
             case .event(let event): observe(agent, index, event)
             case .releaseGuard: hosts[index].watchdog.end()
@@ -220,7 +221,7 @@ extension ClusterSimulator {
     /// find that something is wrong.
     private mutating func mustStop(_ index: Int, _ reason: String) {
         if hosts[index].agent?.core.isTooOld == true { return endTooOld(index, reason) }
-        guard hosts[index].disk.incarnation <= hosts[index].falselyDead || hosts[index].isRepeated else {
+        guard hosts[index].disk.incarnation <= hosts[index].falselyDead || hosts[index].isRepeated || hasReverts else {
             return observer.fail("\(hosts[index].id): \(reason)")
         }
         note(index, "stops everything: \(reason)")

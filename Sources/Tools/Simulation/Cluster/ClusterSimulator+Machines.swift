@@ -63,6 +63,7 @@ extension ClusterSimulator {
             case .timedOut: .timedOut
             }
         if operation.kind == .start { observer.needsActivityCheck = true }
+        if outcome == .succeeded { succeeded?.append((index, operation)) }
         if operation.kind == .start, outcome == .succeeded { announce(operation.resource, from: host) }
         if outcome != (operation.kind == .probe ? .notRunning : .succeeded) {
             note(index, "\(operation.kind.rawValue) \(operation.resource.name): \(outcome)")

@@ -93,8 +93,8 @@ extension ClusterSimulator {
     }
 
     /// Gives a machine an empty store and an identity in the leader's history, and starts its agent.
-    private mutating func join(_ index: Int) -> Bool {
-        guard let core = leadingHost?.agent?.core else { return false }
+    mutating func join(_ index: Int, through sponsor: SimulatedHost? = nil) -> Bool {
+        guard let core = (sponsor ?? leadingHost)?.agent?.core else { return false }
         let host = hosts[index]
         // It is told that it is too old, and its operator installs what the others have and tries again.
         if host.level < core.state.protocolLevel { setLevel(index, core.state.protocolLevel) }
@@ -252,6 +252,7 @@ extension ClusterSimulator {
         let host = hosts[index]
         note(index, "goes over to branch \(mark.generation) of n\(mark.founder.rawValue)")
         observer.left(host)
+        if let state: ClusterState = host.agent?.core.stateDiscarded(for: mark) { discarded.append(state.configuration) }
         endAgent(index, surviving: 0)
         if host.active.isEmpty { host.leaseWord = nil }
         host.replaceDisk(with: DurableState(isNewcomer: true, branch: DurableBranch(mark: mark)))

@@ -51,6 +51,8 @@ public struct ClusterSimulator {
         var incarnation: Incarnation
         /// When the asker hears of its end.
         var endsAt: TrueTime
+        /// Whether the asker then powers the target on.
+        var powersOn: Bool
     }
 
     /// What the run is made of.
@@ -84,6 +86,10 @@ public struct ClusterSimulator {
     public internal(set) var starts = 0
     /// The entries that each node has reported as new; set it to `[:]` to begin recording them.
     public var reportedEntries: [NodeID: [Change]]?
+    /// The operations that have succeeded, with the index of their host; set it to `[]` to begin recording them.
+    var succeeded: [(host: Int, operation: Operation)]?
+    /// The configurations that nodes saved when they yielded to another branch.
+    var discarded: [ClusterConfiguration] = []
     /// Notifications of clone instances so far.
     public internal(set) var notifications: Int = 0
     /// Stops so far, by resource.
@@ -99,6 +105,8 @@ public struct ClusterSimulator {
     var operatorsRest = false
     /// When the last operation that hangs is given up.
     var hangsEndAt: TrueTime = 0
+    /// Whether a disk was ever reverted to a snapshot.
+    var hasReverts: Bool = false
     /// Requests of operators so far.
     private(set) var requestCount: UInt64 = 0
 
@@ -169,6 +177,7 @@ public struct ClusterSimulator {
         now = time
         eventCount += 1
         carryOut(event)
+        guard options.checksInvariants else { return true }
         observer.check(hosts, at: now)
         if let reason = observer.violation { throw failure(reason) }
         return true
@@ -238,11 +247,13 @@ public struct ClusterSimulator {
             queue.insert(event, at: pause.until)
             return false
         }
+        if hasReverts, !admitsSession(of: from, at: index) { return false }
         let known = agent.sessions[Int(from.rawValue)]
         guard fromSession >= known else { return false }
         if fromSession > known {
             guard let level = levelOfSession(index, from) else { return false }
             agent.sessions[Int(from.rawValue)] = fromSession
+            agent.revertCounts[from] = self.index(of: from).map { hosts[$0].reverts }
             feed(index, .peerSession(from, fromSession, SimulatedHost.session(from, fromSession), level: level))
         }
         return hosts[index].agent != nil

@@ -12,6 +12,8 @@ public struct SimulatedHardware: Sendable {
     public var lostProbes: Int = 0
     /// Whether the switch answers broadcast ARP with the hardware address of the last holder.
     public var cachesARP: Bool = false
+    /// Whether a fenced host boots whatever becomes of the node that fenced it, and whatever `stonith-action` is.
+    var bootsAfterEveryFence: Bool = true
 
     /// Hardware without delays or losses.
     public init() {}
@@ -28,19 +30,30 @@ public struct SimulatedHardware: Sendable {
 
 /// The switch ports of a host: when they begin to forward, and what each end has learned.
 struct SwitchPorts: Sendable {
-    private(set) var heartbeatsFrom: TrueTime = 0
-    private(set) var serviceFrom: TrueTime = 0
+    /// Until when a fault outside the host blocks each port.
+    struct Outage: Sendable {
+        var heartbeats: TrueTime = 0
+        var service: TrueTime = 0
+        var bmc: TrueTime = 0
+    }
+
+    var outage: Outage = Outage()
+    private var heartbeatsReady: TrueTime = 0
+    private var serviceReady: TrueTime = 0
     /// The addresses that the switch's ARP cache attributes to this host.
     var cached: Set<IPAddress> = []
     var prober: SimulatedProber = SimulatedProber()
 
+    var heartbeatsFrom: TrueTime { max(heartbeatsReady, outage.heartbeats) }
+    var serviceFrom: TrueTime { max(serviceReady, outage.service) }
+
     mutating func hostBoots(at time: TrueTime, _ hardware: SimulatedHardware) {
-        heartbeatsFrom = time + hardware.portDelay.nanoseconds
-        serviceFrom = heartbeatsFrom
+        heartbeatsReady = time + hardware.portDelay.nanoseconds
+        serviceReady = heartbeatsReady
     }
 
     mutating func carrierReturns(at time: TrueTime, _ hardware: SimulatedHardware) {
         prober.noteOutage()
-        if hardware.portDelay > .zero { serviceFrom = time + hardware.portDelay.nanoseconds }
+        if hardware.portDelay > .zero { serviceReady = time + hardware.portDelay.nanoseconds }
     }
 }

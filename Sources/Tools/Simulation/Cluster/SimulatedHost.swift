@@ -23,6 +23,13 @@ final class SimulatedHost {
         var pollsRequests: Bool = false
         /// The newest session of each peer that this start has learned, by number of the node.
         var sessions: [Incarnation]
+        /// How often each peer had been reverted when that session began.
+        var revertCounts: [NodeID: Int] = [:]
+        /// Since when it has refused each peer that runs from an old disk image.
+        var refusals: [NodeID: TrueTime] = [:]
+        /// What resource agents have set and the log lacks, and the request that carries it.
+        var attributes: AttributeDesk?
+        var attributeRequest: Random128?
         /// When it last heard each node, by its number.
         private(set) var heard: [TrueTime]
         /// When each node last said that it holds a lease under this leader, by its number.
@@ -96,6 +103,8 @@ final class SimulatedHost {
     var newestStart: Incarnation = 0
     /// Whether an earlier start had the number of this one.
     var isRepeated = false
+    /// How often its disk was reverted to a snapshot.
+    var reverts: Int = 0
     var isPowered = true
     /// When it was last powered on.
     var poweredOnAt: TrueTime = 0

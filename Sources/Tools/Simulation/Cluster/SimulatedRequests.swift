@@ -10,6 +10,8 @@ import RequestCore
 enum SimulatedRequests {
     enum Event: Sendable {
         case poll
+        /// The state or the leader has changed, so attributes may be due.
+        case attributes
         case request(Random128, AdminRequest, from: NodeID)
         case response(Random128, AdminResponse)
     }
@@ -59,6 +61,7 @@ enum SimulatedRequests {
                 &cluster
             )
         case .response(let id, let response): execute(agent.requests.takeAnswer(id, response), index, &cluster)
+        case .attributes: recordAttributes(index, &cluster)
         case .poll:
             agent.pollsRequests = false
             execute(agent.requests.advance(core: agent.core, now: now), index, &cluster)
@@ -81,8 +84,40 @@ enum SimulatedRequests {
         let now: Instant = cluster.hosts[index].clock.local(cluster.now)
         cluster.note(index, "takes request \(number): \(request)")
         agent.unanswered[id] = (request, now + request.declaration.timeout(agent.core.state.configuration.properties))
+        let done: RequestDesk.Action = .respond(id, .done(version: agent.core.state.version, notes: []), to: .here)
+        if case .unblock(let names) = request {
+            let actions: [RequestDesk.Action] =
+                switch QuorumOverride.unblock(dead: names, core: agent.core) {
+                case .refused(let failure): [.respond(id, .failed(failure), to: .here)]
+                case .allowed(let dead): [.feed(.actAlone(dead, branchID: cluster.random.next())), done]
+                }
+            return execute(actions, index, &cluster)
+        }
+        if case .confirmOff(let name) = request, !agent.core.consensus.isQuorate,
+            let node: NodeID = QuorumOverride.fenceTarget(named: name, core: agent.core)
+        {
+            let origin: RequestOrigin = RequestOrigin(id: id, node: agent.core.id, uid: 0)
+            return execute([.feed(.confirmedOff(node, origin)), done], index, &cluster)
+        }
         execute(
             agent.requests.take(request, id: id, uid: 0, origin: .here, core: agent.core, now: now),
+            index,
+            &cluster
+        )
+    }
+
+    /// Sends the attributes that are due to the leader.
+    static func recordAttributes(_ index: Int, _ cluster: inout ClusterSimulator) {
+        guard cluster.hosts[index].isRunning, let agent: SimulatedHost.Agent = cluster.hosts[index].agent,
+            agent.core.consensus.leader != nil, cluster.hosts[index].attributeDesk != nil
+        else { return }
+        let now: Instant = cluster.hosts[index].clock.local(cluster.now)
+        let recorded: RecordedAttributes? = agent.core.state.recorded
+        guard let (changes, batch) = agent.attributes?.next(recorded, now: now) else { return }
+        let id: Random128 = Random128(high: cluster.seed, low: cluster.nextRequest().low << attemptBits)
+        agent.attributeRequest = id
+        execute(
+            agent.requests.take(.record(changes, batch), id: id, uid: 0, origin: .here, core: agent.core, now: now),
             index,
             &cluster
         )
@@ -101,6 +136,8 @@ enum SimulatedRequests {
                 send(.request(id, request, from: agent.core.id), from: agent.core.id, to: leader, &cluster)
             case .respond(let id, let response, .peer(let peer)):
                 send(.response(id, response), from: agent.core.id, to: peer, &cluster)
+            case .respond(let id, let response, .here) where id == agent.attributeRequest:
+                _ = agent.attributes?.ended(.init(response), now: cluster.hosts[index].clock.local(cluster.now))
             case .respond(let id, let response, .here):
                 guard let request: AdminRequest = agent.unanswered.removeValue(forKey: id)?.request else {
                     return cluster.observer.fail("S13: \(agent.core.id) responds to a request twice")
@@ -122,7 +159,8 @@ enum SimulatedRequests {
 
     private static func send(_ event: Event, from: NodeID, to: NodeID, _ cluster: inout ClusterSimulator) {
         guard let target: Int = cluster.index(of: to),
-            let incarnation: Incarnation = cluster.hosts[target].agent?.core.incarnation
+            let incarnation: Incarnation = cluster.hosts[target].agent?.core.incarnation,
+            cluster.hosts.allSatisfy({ $0.id != from && $0.id != to || $0.port.outage.heartbeats <= cluster.now })
         else { return }
         let copies = cluster.network.copies(from: from, to: to, random: &cluster.random)
         for case let delay? in [copies.first, copies.second] {

@@ -1,11 +1,12 @@
-import Primitives
-import ReplicatedState
+package import AdminAPI
+package import Primitives
+package import ReplicatedState
 
 /// What resource agents on this node have said of nodes and has not got into the log yet.
 ///
 /// Agents are answered at once, as by Pacemaker's attrd, and see their own words from then on: a stop that had to wait for
 /// a leader would time out, and its node would be powered off for it.
-struct AttributeDesk {
+package struct AttributeDesk {
     private struct Key: Hashable {
         var owner: AttributeOwner
         var name: String
@@ -19,15 +20,15 @@ struct AttributeDesk {
     }
 
     /// The most words that wait.
-    static let mostWishes = 512
+    package static let mostWishes = 512
     /// How many go into the log at once.
-    static let largestBatch = 32
+    package static let largestBatch = 32
     /// How long after a failure it is tried again.
-    static let retryInterval = Duration.seconds(1)
+    package static let retryInterval = Duration.seconds(1)
     /// How often the leader may refuse a batch before it is given up.
-    static let mostRefusals = 5
+    package static let mostRefusals = 5
     /// The longest dampening.
-    static let longestDelay: Milliseconds = 600_000
+    package static let longestDelay: Milliseconds = 600_000
 
     private let node: NodeID
     private let life: Random128
@@ -47,14 +48,14 @@ struct AttributeDesk {
     ///   - node: The own node.
     ///   - life: The life of this machine.
     ///   - incarnation: That of this agent: its batches count as later than those of earlier ones.
-    init(node: NodeID, life: Random128, incarnation: Incarnation) {
+    package init(node: NodeID, life: Random128, incarnation: Incarnation) {
         self.node = node
         self.life = life
         lastBatch = incarnation << 32
     }
 
     /// When `next` should be called at the latest.
-    var nextDeadline: Instant? {
+    package var nextDeadline: Instant? {
         if let written { return written.until }
         guard underWay == nil, let due = wishes.values.map(\.due).min() else { return nil }
         return max(due, nextTry ?? due)
@@ -68,7 +69,7 @@ struct AttributeDesk {
     ///   - recorded: What the log says.
     ///   - now: The present moment.
     /// - Returns: Why none was taken; nil when all were.
-    mutating func take(
+    package mutating func take(
         _ changes: [AttributeChange],
         delay: Duration,
         _ recorded: RecordedAttributes?,
@@ -94,7 +95,7 @@ struct AttributeDesk {
     }
 
     /// What agents on this node see: the log, less what it says of an earlier life of this machine, and their own words.
-    func seen(over recorded: RecordedAttributes?) -> RecordedAttributes {
+    package func seen(over recorded: RecordedAttributes?) -> RecordedAttributes {
         var result = recorded ?? RecordedAttributes()
         if isOutlived(recorded) { result.transient[node] = nil }
         for (key, wish) in wishes { result.make(AttributeChange(key.owner, key.name, wish.value)) }
@@ -102,7 +103,7 @@ struct AttributeDesk {
     }
 
     /// Whether some of these words are not known to be in the log as this node has applied it.
-    func isWaiting(for changes: [AttributeChange]) -> Bool {
+    package func isWaiting(for changes: [AttributeChange]) -> Bool {
         changes.contains { wishes[Key(owner: $0.owner, name: $0.name)] != nil }
     }
 
@@ -114,7 +115,7 @@ struct AttributeDesk {
     ///
     /// A batch without changes has everybody forget what was said in an earlier life of this machine. What is decided by
     /// that in the meantime does no harm: a resource is started here before it can be promoted, and then its agent speaks.
-    mutating func next(_ recorded: RecordedAttributes?, now: Instant) -> ([AttributeChange], AttributeBatch)? {
+    package mutating func next(_ recorded: RecordedAttributes?, now: Instant) -> ([AttributeChange], AttributeBatch)? {
         if let written {
             let known = recorded?.batches[node]
             let isApplied = known?.life == life && known.map { $0.number >= written.number } == true
@@ -131,7 +132,7 @@ struct AttributeDesk {
     }
 
     /// How a batch ended.
-    enum End: Sendable {
+    package enum End: Sendable {
         /// It is in the log.
         case done
         /// The leader does not take it.
@@ -143,7 +144,7 @@ struct AttributeDesk {
     /// A batch ended.
     ///
     /// - Returns: Whether it was given up, so that somebody is told.
-    mutating func ended(_ end: End, now: Instant) -> Bool {
+    package mutating func ended(_ end: End, now: Instant) -> Bool {
         refusals = end == .refused ? refusals + 1 : 0
         let isGivenUp = refusals >= Self.mostRefusals
         if end == .done {
@@ -162,5 +163,16 @@ struct AttributeDesk {
         let sent = underWay ?? [:]
         wishes = wishes.filter { sent[$0.key] != $0.value.number }
         (underWay, written, nextTry) = (nil, nil, nil)
+    }
+}
+
+extension AttributeDesk.End {
+    /// The outcome of a batch, from the leader's response.
+    package init(_ response: AdminResponse) {
+        switch response {
+        case .done: self = .done
+        case .failed(let failure) where failure.kind == .refused: self = .refused
+        default: self = .unknown
+        }
     }
 }

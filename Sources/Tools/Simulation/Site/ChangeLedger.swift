@@ -1,0 +1,70 @@
+import ClusterModel
+import Primitives
+
+/// The changes of the configuration that operators were promised; each sets a node attribute of its own.
+struct ChangeLedger: Sendable {
+    private struct Entry: Sendable {
+        let attribute: String
+        /// The hosts whose status has shown it.
+        var holders: Set<Int>
+        /// Whether the guarantees let the cluster discard it, and whether it must then save it.
+        var mayBeDiscarded: Bool = false
+        var mustBeSaved: Bool = true
+    }
+
+    private var entries: [Entry] = []
+    private var count: Int = 0
+
+    mutating func nextAttribute() -> String {
+        count += 1
+        return "change-\(count)"
+    }
+
+    /// Records a change that a host has acknowledged; `splits` is whether the set-up lets both sides of a split change.
+    mutating func acknowledge(_ attribute: String, on index: Int, splits: Bool) {
+        let rivals: [Int] = entries.indices.filter { !entries[$0].holders.contains(index) }
+        var entry: Entry = Entry(attribute: attribute, holders: [index])
+        if splits, !rivals.isEmpty {
+            for rival in rivals { entries[rival].mayBeDiscarded = true }
+            entry.mayBeDiscarded = true
+        }
+        entries.append(entry)
+    }
+
+    /// Notes which changes the status of a host shows.
+    mutating func see(on index: Int, _ configuration: @autoclosure () -> ClusterConfiguration) {
+        for place in entries.indices where !entries[place].holders.contains(index) {
+            if configuration().has(entries[place].attribute) { entries[place].holders.insert(index) }
+        }
+    }
+
+    /// The site continues with these hosts, and so without the changes that none of them has.
+    mutating func forfeit(unlessOn hosts: [Int]) {
+        for place in entries.indices where entries[place].holders.isDisjoint(with: hosts) {
+            entries[place].mayBeDiscarded = true
+        }
+    }
+
+    /// The disk of a host is lost or reverted.
+    mutating func erase(_ index: Int) {
+        for place in entries.indices where entries[place].holders.remove(index) != nil {
+            if entries[place].holders.isEmpty { entries[place].mayBeDiscarded = true }
+            entries[place].mustBeSaved = false
+        }
+    }
+
+    /// The first change that is neither in force nor properly discarded, as a violation.
+    func violation(inForce: ClusterConfiguration, saved: [ClusterConfiguration]) -> String? {
+        for entry in entries where !inForce.has(entry.attribute) {
+            guard entry.mayBeDiscarded else { return "G3: the acknowledged \(entry.attribute) is lost" }
+            if entry.mustBeSaved, !saved.contains(where: { $0.has(entry.attribute) }) {
+                return "G3: \(entry.attribute) was discarded without a report"
+            }
+        }
+        return nil
+    }
+}
+
+extension ClusterConfiguration {
+    fileprivate func has(_ attribute: String) -> Bool { nodes.contains { $0.attributes?[attribute] != nil } }
+}

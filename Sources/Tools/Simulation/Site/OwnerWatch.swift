@@ -1,0 +1,55 @@
+import ClusterModel
+import Primitives
+
+/// G1: how long two nodes may serve.
+struct OwnerWatch: Sendable {
+    /// How long two hosts may answer for an address with `last-node-serves`, in nanoseconds.
+    private static let longestOverlap: TrueTime = 4_000_000_000
+    /// How long a split brain may outlast its cause.
+    private static let longestMerge: TrueTime = 15_000_000_000
+
+    private let setup: SiteSetup
+    /// The hosts that were reverted or declared off, and have not rejoined since, each with those that went on.
+    private var stale: [Int: [Int]] = [:]
+    private var splitUntil: TrueTime = 0
+    private var addressSplitUntil: TrueTime = 0
+    private var overlapSince: TrueTime?
+
+    init(_ setup: SiteSetup) { self.setup = setup }
+
+    /// Whether the set-up accepts two owners of everything now.
+    func acceptsSplitBrain(at now: TrueTime) -> Bool { now < splitUntil }
+
+    mutating func declaredOff(_ index: Int, beside others: [Int]) { stale[index] = others }
+
+    /// Fence devices show a reverted node that the others may be serving.
+    mutating func reverted(_ index: Int, beside others: [Int]) { if setup.fencing != .devices { stale[index] = others } }
+
+    /// These hosts have become one cluster.
+    mutating func rejoined(_ hosts: [Int]) {
+        stale = stale.filter { !hosts.contains($0.key) || !$0.value.contains(where: hosts.contains) }
+    }
+
+    /// Returns a violation, if there is one.
+    mutating func check(_ hosts: [SimulatedHost], primaries: [Int], at now: TrueTime) -> String? {
+        let powered: [SimulatedHost] = hosts.filter { $0.isMember && $0.isPowered }
+        let isSplit: Bool = powered.count > 1 && powered.contains { $0.port.heartbeatsFrom > now || $0.pause != nil }
+        let staleRuns: Bool = stale.contains { index, others in
+            hosts[index].isPowered && (isSplit || hosts[index].bootedAt >= now || !others.contains { hosts[$0].isRunning })
+        }
+        if staleRuns || isSplit && setup.fencing == .disabled { splitUntil = now + Self.longestMerge }
+        if isSplit, setup.fencing == .noDevices, setup.nodes == 2 { addressSplitUntil = now + Self.longestMerge }
+        guard !acceptsSplitBrain(at: now) else { return nil }
+        if primaries.count > 1 { return "G1: the database has two primaries" }
+        if powered.count(where: { $0.active[SiteService.application.name] != nil }) > 1 {
+            return "G1: the application runs twice"
+        }
+        let owners: Int = powered.count {
+            $0.answers(for: SiteService.address.name, at: now) && (!setup.lastNodeServes || $0.isOnNetwork(at: now))
+        }
+        overlapSince = owners > 1 ? overlapSince ?? now : nil
+        guard let overlapSince else { return nil }
+        let isAccepted: Bool = setup.lastNodeServes && now < max(overlapSince + Self.longestOverlap, addressSplitUntil)
+        return isAccepted ? nil : "G1: the address has two owners"
+    }
+}

@@ -1,0 +1,57 @@
+import AdminAPI
+import ClusterModel
+import Consensus
+import NodeCore
+import Primitives
+import RequestCore
+
+/// An operator who reads only the status, and follows docs/guide/procedures.md.
+struct SimulatedOperator {
+    /// How often the status may ask for a confirmation, and how long each may take to show its effect.
+    private static let mostRounds: Int = 3
+    private static let effectTime: Duration = .seconds(45)
+
+    let site: SimulatedSite
+
+    /// Brings the services back; a procedure that ends without them is a violation.
+    func recover(until isServed: () -> Bool) throws(SimulationFailure) {
+        var last: String = "the status names no way out"
+        for _ in 0..<Self.mostRounds {
+            guard let index: Int = site.reachable.filter(site.runsResources).randomElement(using: &site.random) else {
+                return
+            }
+            let names: [NodeName] = confirmable(on: index)
+            if !names.isEmpty { last = try declareOff(names, on: index) ?? "the confirmation of \(names) has no effect" }
+            if try site.wait(Self.effectTime, until: isServed) { return }
+        }
+        throw site.cluster.failure("G5: the procedure ends with the service down: \(last)")
+    }
+
+    /// Pulls the cables of these nodes and says so, with either command; returns why that failed, or nil.
+    func declareOff(_ names: [NodeName], on index: Int) throws(SimulationFailure) -> String? {
+        let named: [Int] = site.members.filter { site.names[$0].map(names.contains) == true }
+        if named.contains(index) { return "the status asks to confirm the node that answers" }
+        for host in named {
+            site.cluster.powerOff(site.hosts[host].id)
+            site.hosts[host].isHeldDown = true
+        }
+        for host in named { site.owners.declaredOff(host, beside: site.powered) }
+        site.cluster.note(index, "OPERATOR: \(names.joined(separator: " ")) is off")
+        try site.wait(.seconds(3))
+        site.noteChanges()
+        site.forfeit(unlessOn: site.powered)
+        if Bool.random(using: &site.random) { return try site.request(.unblock(dead: names), on: index) }
+        for name in names {
+            if let failure: String = try site.request(.confirmOff(node: name), on: index) { return failure }
+        }
+        return nil
+    }
+
+    /// The names in the line that `haven status` gives on a node; the leader answers if there is one.
+    private func confirmable(on index: Int) -> [NodeName] {
+        guard let own: NodeCore = site.hosts[index].agent?.core else { return [] }
+        let leader: NodeCore? = own.consensus.leader.flatMap { site.cluster.index(of: $0) }
+            .flatMap { site.hosts[$0].agent?.core }
+        return QuorumOverride.confirmable(core: (leader ?? own).previewingStoredLog())
+    }
+}

@@ -1,0 +1,150 @@
+import AdminAPI
+import ClusterModel
+import NodeCore
+import Primitives
+import Recovery
+import ReplicatedState
+
+/// A simulated cluster with its clients, who write all the time and judge only what they can see.
+final class SimulatedSite {
+    /// The intervals of replication and of the clients' writes, in nanoseconds.
+    private static let tick: TrueTime = 200_000_000
+    private static let writeInterval: TrueTime = 1_000_000_000
+    /// Longer than the timeout of any request.
+    private static let longestRequest: Duration = .seconds(30)
+
+    let setup: SiteSetup
+    /// What the configuration has.
+    let services: Set<SiteService>
+    var cluster: ClusterSimulator
+    var random: SeededGenerator
+    var database: SimulatedDatabase
+    var changes: ChangeLedger = ChangeLedger()
+    var owners: OwnerWatch
+    /// The name of each host that is or was a node.
+    var names: [Int: NodeName]
+    private var nextTick: TrueTime = 0
+    private var nextWrite: TrueTime = 0
+
+    init(_ setup: SiteSetup, options: ClusterOptions, seed: UInt64) {
+        var random: SeededGenerator = SeededGenerator(seed: seed)
+        let cluster: ClusterSimulator = ClusterSimulator(options: options, seed: random.next())
+        let agent: DatabaseAgent = DatabaseAgent.allCases.randomElement(using: &random) ?? .lastPrimary
+        (self.setup, self.cluster, self.random) = (setup, cluster, random)
+        services = Set(SiteService.allCases.filter { options.configuration.resource(named: $0.name) != nil })
+        database = SimulatedDatabase(agent: agent, hosts: cluster.hosts)
+        owners = OwnerWatch(setup)
+        names = Dictionary(uniqueKeysWithValues: options.configuration.nodes.map(\.name).enumerated().map { ($0, $1) })
+        self.cluster.succeeded = []
+        self.cluster.note(nil, "\(setup), agent \(agent), stonith-action \(options.configuration.properties.fencedNodes ?? .reboot)")
+    }
+
+    var now: TrueTime { cluster.now }
+    var hosts: [SimulatedHost] { cluster.hosts }
+    var members: [Int] { hosts.indices.filter { hosts[$0].isMember } }
+    var powered: [Int] { members.filter { hosts[$0].isPowered } }
+    /// The nodes on which an operator can run a command.
+    var reachable: [Int] { powered.filter { hosts[$0].isRunning && hosts[$0].isOnNetwork(at: now) } }
+
+    /// Whether all nodes that have power reach each other and the clients.
+    var isWhole: Bool { powered.allSatisfy { hosts[$0].port.heartbeatsFrom <= now && hosts[$0].isOnNetwork(at: now) } }
+
+    func runsResources(_ index: Int) -> Bool { !setup.hasWitness || names[index] != "n\(setup.nodes)" }
+
+    /// The host that has the database's primary, or else the address.
+    var active: Int? {
+        database.primaries.first { hosts[$0].isPowered }
+            ?? powered.first { hosts[$0].answers(for: SiteService.address.name, at: now) }
+    }
+
+    /// Whether clients get a service; a database's agents may withhold theirs, unless `needsPrimary`.
+    func serves(_ service: SiteService, needsPrimary: Bool) -> Bool {
+        let connected: [Int] = powered.filter { hosts[$0].isOnNetwork(at: now) && runsResources($0) }
+        switch service {
+        case .address: return connected.contains { hosts[$0].answers(for: service.name, at: now) }
+        case .application: return connected.contains { hosts[$0].active[service.name] != nil }
+        case .database:
+            let peers: [Int] = connected.filter { hosts[$0].port.heartbeatsFrom <= now }
+            return database.isServed(by: peers, cluster) || !needsPrimary && database.isWithheld(by: connected, cluster)
+        }
+    }
+
+    /// Lets time pass until a condition holds; returns whether it did in time.
+    @discardableResult
+    func wait(_ duration: Duration, until isDone: () -> Bool = { false }) throws(SimulationFailure) -> Bool {
+        let end: TrueTime = now + duration.nanoseconds
+        while now < end {
+            try cluster.run(for: .nanoseconds(max(0, min(end, nextTick) - now))) { $0.succeeded?.isEmpty == false }
+            let succeeded: [(host: Int, operation: Operation)] = exchange(&cluster.succeeded, with: []) ?? []
+            let isTick: Bool = now >= nextTick
+            let hasStarted: Bool = succeeded.contains { $0.operation.kind == .start }
+            if isTick || hasStarted { noticeCrashes() }
+            for (index, operation) in succeeded { database.ran(operation, on: index, &cluster) }
+            if isTick || hasStarted { try judge(checksRows: hasStarted) }
+            guard isTick else { continue }
+            nextTick = now + Self.tick
+            if now >= nextWrite { write() }
+            if isDone() { return true }
+        }
+        return false
+    }
+
+    /// A client writes a row.
+    func write() {
+        nextWrite = now + Self.writeInterval
+        database.write(isOwed: !owners.acceptsSplitBrain(at: now), cluster)
+        noteChanges()
+    }
+
+    /// Notes which acknowledged changes each node shows.
+    func noteChanges() {
+        for index in powered {
+            if let agent: SimulatedHost.Agent = hosts[index].agent { changes.see(on: index, agent.core.state.configuration) }
+        }
+    }
+
+    /// Sends a request to a node, as the command does; returns why it failed, or nil.
+    func request(_ request: AdminRequest, on index: Int) throws(SimulationFailure) -> String? {
+        let before: Int = cluster.observer.responses
+        guard let agent: SimulatedHost.Agent = hosts[index].agent else { return "the agent does not run" }
+        SimulatedRequests.submit(request, index, &cluster)
+        try wait(Self.longestRequest) { cluster.observer.responses > before || hosts[index].agent !== agent }
+        guard cluster.observer.responses > before else { return "the agent did not answer" }
+        return if case .failed(let failure)? = cluster.observer.lastResponse { failure.message } else { nil }
+    }
+
+    /// The site continues with these hosts, and accepts the loss of what only others have.
+    func forfeit(unlessOn kept: [Int]) {
+        database.forfeit(unlessOn: kept)
+        changes.forfeit(unlessOn: kept)
+    }
+
+    /// G2 and G3, once all nodes are one cluster again.
+    func checkRecords() throws(SimulationFailure) {
+        try judge(checksRows: true)
+        for index in members {
+            guard let inForce: ClusterConfiguration = hosts[index].agent?.core.state.configuration else { continue }
+            if let violation: String = changes.violation(inForce: inForce, saved: cluster.discarded) {
+                throw cluster.failure(violation)
+            }
+        }
+    }
+
+    private func noticeCrashes() {
+        for index in powered { cluster.guardProcesses(index) }
+        database.advance(&cluster)
+    }
+
+    private func judge(checksRows: Bool) throws(SimulationFailure) {
+        if let violation: String = owners.check(hosts, primaries: database.primaries, at: now) {
+            throw cluster.failure(violation)
+        }
+        guard checksRows, !owners.acceptsSplitBrain(at: now) else { return }
+        for index in database.primaries {
+            let lost: [Int] = database.lostRows(on: index)
+            guard lost.isEmpty else {
+                throw cluster.failure("G2: the primary lacks acknowledged rows: \(lost.count) on \(hosts[index].id)")
+            }
+        }
+    }
+}

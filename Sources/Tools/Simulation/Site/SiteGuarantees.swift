@@ -1,0 +1,44 @@
+/// G4: what must run without an operator, by the table in the quorum guide.
+///
+/// It reads only what a person at the site could see: power, cables, and whether clients were served.
+struct SiteGuarantees {
+    /// What a step did to a site that was serving everything on a whole network.
+    enum Loss {
+        /// The site was not in that state, or lost more than one node.
+        case other
+        /// A disturbance has passed.
+        case none
+        case cleanStop
+        /// One node crashed or was cut off.
+        case oneNode
+    }
+
+    /// The services that must run, and whether the database's agents must have a candidate.
+    let services: Set<SiteService>
+    let needsPrimary: Bool
+
+    init(_ site: SimulatedSite, after loss: Loss, hadPrimary: Bool) {
+        let (members, powered): ([Int], [Int]) = (site.members, site.powered)
+        let connected: [Int] = powered.filter { site.hosts[$0].isOnNetwork(at: site.now) }
+        let hearing: [Int] = connected.filter { site.hosts[$0].port.heartbeatsFrom <= site.now }
+        let isComplete: Bool = hearing == members
+        let hasMajority: Bool = hearing.count * 2 > members.count
+        let canFence: Bool =
+            site.setup.fencing == .devices && members.allSatisfy { site.hosts[$0].port.outage.bmc <= site.now }
+        var expected: Set<SiteService> = []
+        if hasMajority && (loss != .other || site.setup.fencing != .devices || canFence) { expected = [.address] }
+        if site.setup.lastNodeServes { expected = [.address] }
+        if hasMajority && canFence { expected = [.address, .application] }
+        let recovers: Bool =
+            switch loss {
+            case .other: false
+            case .none: site.isWhole
+            case .cleanStop: hasMajority || members.count == 2 || canFence
+            case .oneNode:
+                (hasMajority || site.isWhole) && (canFence || site.setup.fencing == .disabled && members.count == 2)
+            }
+        if isComplete || recovers { expected = site.services }
+        services = connected.contains(where: site.runsResources) ? expected.intersection(site.services) : []
+        needsPrimary = isComplete && !site.database.hasForfeited || hadPrimary && loss == .cleanStop
+    }
+}
