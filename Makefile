@@ -241,11 +241,13 @@ fuzz: ground
 	  .build-fuzz/corpus/$(PARSER) Tests/Tools/FuzzingTests/Corpus/$(PARSER)
 
 # Simulates whole clusters in virtual time under faults, on all CPUs; fails if an invariant is violated. SEEDS=A..+N
-# runs N seeds from A; without it, it runs 1,000 that follow from the commit.
-# ARGS="--nodes 5 --mode safety --seconds 60 --verbose" passes options. See docs/internals/simulation.md.
+# runs N seeds from A; without it, it runs 1,000 that follow from the commit. Then it runs every pair of a site's events,
+# or PAIRS percent of them, and a sequence for each seed.
+# ARGS="--nodes 5 --mode safety --seconds 60 --verbose" passes options, and leaves the sites out. See docs/internals/simulation.md.
 COMMIT_SEED = $(shell echo $$((10000000000 + 1000 * 0x0$$(git rev-parse HEAD 2>/dev/null | cut -c1-6))))
 simulate: simulator
 	.build-simulate/release/simulate run --seeds $(or $(SEEDS),$(COMMIT_SEED)..+1000) $(ARGS)
+	$(if $(ARGS),,.build-simulate/release/simulate sites --seeds $(or $(SEEDS),$(COMMIT_SEED)..+1000) --pairs $(or $(PAIRS),100))
 
 # Enables each planted bug in turn; the simulation must detect every one.
 planted-bugs: simulator

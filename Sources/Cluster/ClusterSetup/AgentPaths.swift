@@ -27,6 +27,8 @@ public struct AgentPaths: Sendable, Hashable {
     /// What was put aside when the node went over to another history, one directory for each, named by the incarnation
     /// that ended there.
     public var histories: String { state + "/histories" }
+    /// The permanent attributes of the last branch that this node yielded; 0600.
+    public var formerAttributes: String { state + "/attributes.json" }
     /// What this node decided when it led.
     public var decisions: String { state + "/decisions" }
     /// Which management controllers were seen, by fence device.

@@ -79,9 +79,13 @@ struct BranchClaim: Hashable, Sendable {
         if hasLog != other.hasLog { return hasLog }
         let (hadOther, otherHadThis) = (gaveWay.contains(other.mark.id), other.gaveWay.contains(mark.id))
         if hadOther != otherHadThis { return hadOther }
-        if let service, let rival = other.service, service.isSurvivor != rival.isSurvivor { return service.isSurvivor }
         let parted: UInt64 = mark.changesShared(with: other.mark)
         let (isChanged, isOtherChanged) = (changes > parted, other.changes > parted)
+        if let service, let rival = other.service, service.isSurvivor != rival.isSurvivor,
+            isChanged == isOtherChanged || !service.yieldsToChanges || !rival.yieldsToChanges
+        {
+            return service.isSurvivor
+        }
         if isChanged != isOtherChanged { return isChanged }
         if let service, let rival = other.service, service.seconds != rival.seconds {
             return service.seconds > rival.seconds

@@ -5,16 +5,20 @@ import Primitives
 struct ServiceStanding: Hashable, Sendable {
     /// The lowest protocol level of a session whose heartbeats carry it.
     static let protocolLevel: UInt8 = 6
+    private static let changesFirstLevel: UInt8 = 7
     static let idle: ServiceStanding = ServiceStanding(isSurvivor: false, seconds: 0)
 
     /// Whether it serves, and its agent has run since the two last had a quorum together.
     let isSurvivor: Bool
     /// For how long it has served without a break, rounded up.
     let seconds: UInt32
+    /// Whether changes outrank `isSurvivor`; not in a session below protocol level 7, where the peer decides otherwise.
+    var yieldsToChanges: Bool = true
 }
 
 extension ServiceStanding {
-    init(parsing reader: inout ByteReader) throws(WireError) {
+    init(parsing reader: inout ByteReader, level: UInt8) throws(WireError) {
+        yieldsToChanges = level >= Self.changesFirstLevel
         isSurvivor = try reader.readFlag("survivor flag")
         seconds = try reader.readUInt32()
     }

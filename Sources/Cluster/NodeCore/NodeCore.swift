@@ -51,6 +51,8 @@ public struct NodeCore: Sendable {
     var levelGate: ProtocolLevelGate
     var timers: ExpiryTimers = ExpiryTimers()
     var yieldedBranches: YieldedBranches = YieldedBranches()
+    var hasCountedStoredChanges: Bool = false
+    var formerAttributes: FormerAttributes = FormerAttributes()
 
     @usableFromInline var peers: PeerRegistry = PeerRegistry()
     var contacts: ContactDiscovery
@@ -59,6 +61,7 @@ public struct NodeCore: Sendable {
 
     var quorumFencing: QuorumFencing = QuorumFencing()
     var coldStart: ColdStart = ColdStart()
+    var confirmations: Confirmations
     var absences: Absences = Absences()
     var fences: FenceRouter
     var systemUUIDs: SystemUUIDRecorder = SystemUUIDRecorder()
@@ -90,6 +93,7 @@ public struct NodeCore: Sendable {
     ///   - level: The newest level of the protocol that it speaks: below the newest it is as an older build.
     ///   - initialLevel: The cluster's level before the first log entry; the same on every node.
     ///   - isAdmitted: The value that an earlier agent had since the host booted.
+    ///   - formerAttributes: The `attributesToKeep` of the last agent that yielded its branch.
     ///   - seed: For what must differ between nodes.
     ///   - now: The node's monotonic clock.
     public init?(
@@ -103,6 +107,7 @@ public struct NodeCore: Sendable {
         level: UInt8 = ProtocolLevel.newest,
         initialLevel: UInt8? = nil,
         isAdmitted: Bool = false,
+        formerAttributes: PermanentAttributes? = nil,
         seed: UInt64,
         now: Instant
     ) {
@@ -143,7 +148,8 @@ public struct NodeCore: Sendable {
         )
         self.contacts = ContactDiscovery(own: id, contacts: contacts, now: now)
         fences = FenceRouter(own: id)
-        quorumFencing.restoreConfirmations(from: durable)
+        confirmations = Confirmations(durable)
+        self.formerAttributes.saved = formerAttributes
         coldStart.isAdmitted = isAdmitted
         coldStart.restore(durable, codec: codec)
     }
@@ -248,6 +254,7 @@ public struct NodeCore: Sendable {
             step(.arbiterAnswered(address, sent: sent), now: now, into: &effects)
         case .change(let change, let origin): propose(change, origin, now: now, into: &effects)
         case .actAlone(let voters, let branchID):
+            countStoredChanges(now: now, into: &effects)
             step(.actAlone(voters, branchID: branchID), now: now, into: &effects)
         case .continueAlone: if isLastOfPair { step(.continueAlone, now: now, into: &effects) }
         case .leave: beginLeaving(now: now, into: &effects)
@@ -276,7 +283,9 @@ public struct NodeCore: Sendable {
         if let deadline = consensus.nextDeadline, deadline <= now { step(.tick, now: now, into: &effects) }
         favorServingNode(now: now, into: &effects)
         reviewHandover(now: now, into: &effects)
+        if !confirmations.nodes.isEmpty { reviewConfirmations(now: now, into: &effects) }
         reviewColdStart(now: now, into: &effects)
+        if state.bypassed != nil { returnAttributes(now: now, into: &effects) }
         if let deadline = disk.deadline, deadline <= now {
             if disk.check(isOutpaced: consensus.isOutpaced, now: now) { step(.testWrite, now: now, into: &effects) }
             diskChanged(from: nil, now: now, into: &effects)
@@ -296,6 +305,9 @@ public struct NodeCore: Sendable {
         if case .consensus = message {} else { step(.contact(peer), now: now, into: &effects) }
         switch message {
         case .consensus(let message):
+            if case .heartbeat(let heartbeat) = message, heartbeat.branch.id != consensus.branch.id {
+                countStoredChanges(now: now, into: &effects)
+            }
             step(.message(from: peer, message), now: now, into: &effects)
             guard case .heartbeat(let heartbeat) = message else { break }
             if leadership.isElected, leadership.heartbeat(from: peer, hearsLeader: !consensus.isDeaf(peer), now: now) {
@@ -320,6 +332,8 @@ public struct NodeCore: Sendable {
         case .fence(let message):
             guard consensus.sharesHistory(with: peer) else { return }
             routeFences(now: now, into: &effects) { $0.receive(message, from: peer, $1, into: &$2) }
+        case .attributes(let attributes):
+            if consensus.sharesHistory(with: peer) { take(attributes, from: peer, now: now, into: &effects) }
         case .contacts(let list): take(list, from: peer, now: now, into: &effects)
         }
     }

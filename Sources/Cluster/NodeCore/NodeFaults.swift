@@ -33,6 +33,10 @@ package struct NodeFaults: Hashable, Sendable {
     @Planted package var claimForever: Bool
     /// A minority that has booted trusts its voter set.
     @Planted package var leadAfterBoot: Bool
+    /// A majority keeps its own attributes when a bypassed node returns.
+    @Planted package var keepStaleAttributes: Bool
+    /// A half counts its turn in a fence race from the loss, even if its devices were silent.
+    @Planted package var countTurnFromLoss: Bool
 
     /// All off.
     package init() {}

@@ -38,7 +38,7 @@ public enum NodeInput: Sendable {
     case drained(through: UInt64)
     /// The next planned stops of the target are made without a drain. Only the leader takes it.
     case skipDrain(DrainTarget)
-    /// An operator confirms that a node is off which this node must see fenced to regain quorum.
+    /// An operator confirms that a node is off, while there is no quorum.
     case confirmedOff(NodeID, RequestOrigin)
     /// This process itself did not run for so long.
     case stalled(Duration)
@@ -94,6 +94,8 @@ public enum PeerMessage: Hashable, Sendable {
     indirect case contacts(ContactList)
     /// The delegation of a fence.
     indirect case fence(FenceMessage)
+    /// What a bypassed node has kept of its branch, for the leader.
+    indirect case attributes(PermanentAttributes)
 }
 
 extension PeerMessage {
@@ -105,6 +107,7 @@ extension PeerMessage {
         switch self {
         case .contacts: Self.contactsLevel
         case .fence: FenceMessage.protocolLevel
+        case .attributes: PermanentAttributes.protocolLevel
         case .consensus, .sheet, .report: ProtocolLevel.first
         }
     }

@@ -66,10 +66,22 @@ public struct FenceGrace: Sendable {
     }
 
     /// Takes the answer to a query; nil if the power could not be read.
-    public mutating func answered(_ query: PowerQuery, isOff: Bool?, now: Instant) {
-        guard waits[query.node]?.power == .asked(query) else { return }
+    ///
+    /// - Returns: Whether the query belongs to a wait.
+    @discardableResult
+    public mutating func answered(_ query: PowerQuery, isOff: Bool?, now: Instant) -> Bool {
+        guard waits[query.node]?.power == .asked(query) else { return false }
         waits[query.node]?.power = isOff.map { $0 ? .off : .due(now + CoreTimes.powerPollInterval) } ?? .unreadable
+        return true
     }
+
+    /// Reads the power of a node again, after its devices have passed a check.
+    public mutating func resumePolling(of node: NodeID, now: Instant) {
+        if waits[node]?.power == .unreadable { waits[node]?.power = .due(now) }
+    }
+
+    /// Whether a node has been read as off.
+    public func readsOff(_ node: NodeID) -> Bool { waits[node]?.power == .off }
 
     /// Ends the wait of a node, so that its next loss gets a whole grace.
     public mutating func reset(_ node: NodeID) { waits[node] = nil }

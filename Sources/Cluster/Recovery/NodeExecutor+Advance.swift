@@ -280,6 +280,8 @@ extension NodeExecutor {
     private func mayStart(_ name: ResourceName) -> Bool {
         guard lease.isHeld, probed, !leaving, let sheet, version >= sheet.version, let graph else { return false }
         if addressesInUse.contains(name) { return false }
+        // Its agent computes a score from the attributes.
+        if awaitedEntry != nil, cells[name]?.resource.isPromotableInstance == true { return false }
         return !isObstructed(name) && !isHeld(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)
     }
 

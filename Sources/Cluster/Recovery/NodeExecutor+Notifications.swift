@@ -4,11 +4,11 @@ import ReplicatedState
 
 /// Telling the agents of copies here what is done to others (`notify=true`).
 extension NodeExecutor {
-    /// The log entry that has to be applied here before agents are told something; nil for none.
+    /// The log entry that has to be applied here before agents are notified or a promotable instance starts; nil for none.
     ///
     /// Redis is told that another copy leads, and asks which: the answer is in the log.
     public var awaitedEntry: LogIndex? {
-        guard let sheet, let index = sheet.after, sheet.notify != nil, index > applied else { return nil }
+        guard let sheet, let index = sheet.after, index > applied else { return nil }
         return index
     }
 

@@ -17,7 +17,9 @@ extension RecoveryCore {
     }
 
     private func isStartAwaited(of unit: Resource, on node: NodeID, _ round: Round) -> Bool {
-        guard let copy: ResourceCopy = unit.copy, copy.promoted != nil, !copy.isPromotion else { return false }
+        guard unit.isPromotableInstance, let copy: ResourceCopy = unit.copy else { return false }
+        // Also for a disabled clone, whose agents will need them later.
+        if round.state.nodeWithNewerData(for: unit.name) != nil { return true }
         if let given: Assignment = round.state.assignments[unit.name] {
             return given.node == node && runState(of: unit.name, given) != .running
         }

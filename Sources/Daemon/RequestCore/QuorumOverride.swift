@@ -6,21 +6,26 @@ public import Primitives
 import Recovery
 import ReplicatedState
 
-/// Decides on the commands with which an operator restores a lost quorum.
+/// Decides on the two commands with which an operator says that nodes are off.
+///
+/// `haven stonith confirm` and `haven quorum unblock` both do what the situation needs. They differ only for a majority
+/// that lacks the last node: it holds promotions after a confirmation, and not after an unblock.
 public enum QuorumOverride {
     /// The decision on an unblock.
     public enum Verdict: Equatable {
         /// This node may continue without these voters.
         case allowed([Voter])
+        /// No branch is needed, or not here: confirm this node, and then unblock the rest if there are any.
+        case confirm(NodeName, rest: [NodeName])
         case refused(AdminFailure)
     }
 
     /// Checks `haven quorum unblock` before anything is changed.
     public static func unblock(dead names: [NodeName], core: NodeCore) -> Verdict {
-        var dead: [Voter] = []
+        var named: [NodeID] = []
         for name in names {
-            guard let node = core.otherNode(named: name) else { return .refused(.noOtherNode(name, core)) }
-            dead.append(Voter(node: node, incarnation: core.newestIncarnation(of: node)))
+            guard let node: NodeID = core.storedNode(named: name) else { return .refused(.noOtherNode(name, core)) }
+            named.append(node)
         }
         // The query changes nothing, but reading a log entry is a mutating call.
         var reader: NodeCore = core
@@ -28,38 +33,70 @@ public enum QuorumOverride {
             let text: String = "this node is being removed from the cluster: its newest configuration does not list it"
             return .refused(AdminFailure(.refused, text, remedy: "run haven quorum unblock on another node"))
         }
-        if let objection = core.consensus.objectionToActingAlone(confirmed: NodeSet(dead.map(\.node))) {
-            return .refused(failure(for: objection, name: core.nodeName))
+        let dead: NodeSet = NodeSet(
+            (named + core.confirmedNodes).filter { !core.hasLostItsLog($0) } + core.removedNodes
+        )
+        let objection: ActingAloneObjection? = core.consensus.objectionToActingAlone(confirmed: dead)
+        if let first: NodeName = names.first, isConfirmation(of: named, despite: objection, core) {
+            return .confirm(first, rest: Array(names.dropFirst()))
         }
-        return .allowed(dead)
+        if let objection { return .refused(failure(for: objection, name: core.previewingStoredLog().nodeName)) }
+        return .allowed(dead.nodes.map { Voter(node: $0, incarnation: core.newestIncarnation(of: $0)) })
     }
 
-    /// The node that `haven stonith confirm` names, if this half of the voters needs it fenced to regain quorum.
-    public static func fenceTarget(named name: NodeName, core: NodeCore) -> NodeID? {
-        guard let node = core.state.configuration.node(named: name)?.id, !core.isHeard(node),
-            core.wantedDead.contains(where: { $0.node == node })
-        else { return nil }
-        return node
+    /// What both commands say when a node begins a branch.
+    public static func branchNote(for node: String) -> String {
+        "\(node) continues alone, without what only the missing nodes have; they rejoin it when they are reachable"
     }
 
-    /// The nodes for which the status suggests `haven stonith confirm` or `haven quorum unblock`.
+    /// The nodes whose confirmation would bring resources back, as the status names them.
     public static func confirmable(core: NodeCore) -> [NodeName] {
-        var nodes: [NodeID] = core.notices.compactMap { notice in
+        guard core.consensus.isQuorate else { return core.unconfirmed(of: core.state.configuration.nodes).map(\.name) }
+        let nodes: [NodeID] = core.notices.compactMap { notice in
             switch notice {
             case .fenceFailing(let node, _), .noFenceDevice(let node), .blocked(_, .needsConfirmation(let node)),
                 .blocked(_, .needsFenceDevice(let node)), .blocked(_, .mayBeKept(let node)),
                 .blocked(_, .mayBeStale(let node)), .blocked(_, .leftRunning(let node)):
                 node
+            case .blocked(_, .waitsForFence(let node)) where core.state.configuration.isInMaintenance(node): node
             default: nil
             }
         }
-        if !core.consensus.isQuorate { nodes = core.otherNodes.filter { !core.isHeard($0) } }
         return Set(nodes).sorted().map(core.nodeName)
     }
 
-    /// A note for each node that must still be fenced before there is quorum.
-    public static func remainingTargets(core: NodeCore) -> [String] {
-        core.wantedDead.map { "there is no quorum until \(core.nodeName($0.node)) is off too" }
+    /// Checks `haven stonith confirm` on the node that takes it without a quorum; returns the node, and what follows.
+    static func confirm(_ name: NodeName, core: NodeCore) throws(Refusal) -> (node: NodeID, notes: [String]) {
+        guard let node: NodeID = core.storedNode(named: name) else { throw Refusal(.noOtherNode(name, core)) }
+        if core.isHeard(node), !core.hasLostItsLog(node) { throw .isReachable(name) }
+        if !core.isHeard(node),
+            core.consensus.hears.nodes.contains(where: { core.consensus.peer($0)?.hears.contains(node) == true })
+        {
+            throw .isHeardElsewhere(name)
+        }
+        let rest: [NodeName] = core.unconfirmed(of: core.storedNodes).filter { $0.id != node }.map(\.name)
+        guard rest.isEmpty else {
+            let line: String = QuorumView.confirmation(of: rest)
+            return (node, ["there is no quorum until \(rest.joined(separator: ", ")) is off too: \(line)"])
+        }
+        let own: NodeName = core.previewingStoredLog().nodeName(core.id)
+        return (node, core.needsBranch ? [branchNote(for: own)] : [])
+    }
+
+    /// Whether confirming these nodes does what an unblock would, without a restart or on the right node.
+    private static func isConfirmation(
+        of named: [NodeID],
+        despite objection: ActingAloneObjection?,
+        _ core: NodeCore
+    ) -> Bool {
+        switch objection {
+        case .quorate, .led, .unfit, .knowsMore: return true
+        case .meeting, .alone, .unconfirmed, .heard: return false
+        case nil:
+            if case .bypass? = core.coldStartWait { return false }
+            return !core.needsBranch && core.confirmationTaker == core.id
+                && core.unconfirmed(of: core.storedNodes).allSatisfy { named.contains($0.id) }
+        }
     }
 
     private static func failure(for objection: ActingAloneObjection, name: (NodeID) -> NodeName) -> AdminFailure {
@@ -87,5 +124,22 @@ public enum QuorumOverride {
         case .knowsMore(let node):
             AdminFailure(.refused, "\(name(node)) has a newer log", remedy: "run this command there")
         }
+    }
+}
+
+extension Refusal {
+    static func isReachable(_ name: NodeName) -> Refusal {
+        Refusal("\(name) is reachable, so it is not off", remedy: "stop it cleanly: haven cluster stop on \(name)")
+    }
+
+    static func isHeardElsewhere(_ name: NodeName) -> Refusal {
+        let remedy: String = "its link to this node is down: haven link status"
+        return Refusal("another node can reach \(name), so it is not off", remedy: remedy)
+    }
+}
+
+extension NodeCore {
+    fileprivate func storedNode(named name: NodeName) -> NodeID? {
+        storedNodes.first { $0.name == name && $0.id != id }?.id
     }
 }

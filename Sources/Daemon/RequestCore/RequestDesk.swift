@@ -22,6 +22,8 @@ public struct RequestDesk {
     public enum Action {
         /// Give this input to `NodeCore`.
         case feed(NodeInput)
+        /// Record that a user has confirmed a node as off, because no log can say so yet.
+        case noteConfirmation(NodeName, uid: UInt32)
         /// Send the request to the leader.
         case forward(Random128, AdminRequest, uid: UInt32, to: NodeID)
         /// Deliver a response.
@@ -48,6 +50,9 @@ public struct RequestDesk {
         var barrier: LogIndex?
         var notes: [String] = []
         var move: MoveWatch?
+
+        /// The node that forwarded it.
+        var source: NodeID? { if case .peer(let peer) = origin { peer } else { nil } }
 
         /// The log's ID for an attempt; every leader derives the same one.
         func changeID(of attempt: UInt64) -> Random128 { Random128(high: id.high, low: id.low &+ attempt) }
@@ -107,7 +112,7 @@ public struct RequestDesk {
             deadline: now + declaration.timeout(core.state.configuration.properties),
             localFallback: declaration.isChange ? nil : now + election
         )
-        switch coordinator.admit(id, new, terms: terms, isLeading: core.isLeading) {
+        switch coordinator.admit(id, new, terms: terms, isLeading: core.isLeading || core.takesWithoutQuorum(request)) {
         case .admitted: return advance(core: core, now: now)
         case .ignored: break
         case .answered(let response): actions.append(.respond(id, response, to: origin))
@@ -153,7 +158,7 @@ public struct RequestDesk {
         var hasEarlierEdit: Bool = false
         for (id, var request) in coordinator.pending {
             let leader: NodeID? = Self.leader(for: request.request, core, now: now)
-            let isLeading: Bool = core.isLeading && leader != nil
+            let isLeading: Bool = core.isLeading && leader != nil || core.takesWithoutQuorum(request.request)
             let isOrdered: Bool = request.request.isEdit(upTo: core.state.version)
             switch coordinator.step(
                 id,
@@ -189,6 +194,10 @@ public struct RequestDesk {
 
     /// The leader that can serve a request now; for a change it needs a quorum, or the entry would commit later.
     private static func leader(for request: AdminRequest, _ core: NodeCore, now: Instant) -> NodeID? {
+        // A confirmation is what gives the cluster its quorum.
+        if case .confirmOff = request, !core.consensus.isQuorate {
+            return core.hasSuspects ? nil : core.confirmationTaker
+        }
         // A new cluster is about to raise its protocol level, and would refuse most changes until then.
         if core.state.protocolLevel == ProtocolLevel.first, core.level > ProtocolLevel.first, core.levelHolds.isEmpty {
             return nil
@@ -196,8 +205,6 @@ public struct RequestDesk {
         let leader: NodeID? = core.consensus.leader
         guard request.declaration.isChange else { return leader }
         if leader == core.id { return core.consensus.decides(at: now) ? leader : nil }
-        // A confirmation is what gives the leader its quorum.
-        if case .confirmOff = request { return leader }
         return core.consensus.isQuorate ? leader : nil
     }
 
@@ -222,6 +229,9 @@ public struct RequestDesk {
 
     /// Plans a change on the leader, and proposes its log entries.
     private mutating func begin(_ request: inout Pending, core: NodeCore, now: Instant) {
+        if case .confirmOff(let name) = request.request, !core.consensus.isQuorate {
+            return confirmWithoutQuorum(name, request, core: core)
+        }
         request.settled = request.attempt
         if !core.faults.forgetKnownAnswers, takeKnownAnswer(&request, core.state) { return }
         if case .edit(_, let expected?) = request.request, expected > core.state.version {
@@ -249,7 +259,7 @@ public struct RequestDesk {
         if plan.changes.isEmpty { return confirmUnchanged(&request, core: core, now: now) }
         coordinator.proposed(request.id)
         var waiting: Set<Random128> = []
-        let source: NodeID = if case .peer(let peer) = request.origin { peer } else { core.id }
+        let source: NodeID = request.source ?? core.id
         for change in plan.changes {
             request.attempt += 1
             let id: Random128 = request.changeID(of: request.attempt)
@@ -257,6 +267,15 @@ public struct RequestDesk {
             actions.append(.feed(.change(change, RequestOrigin(id: id, node: source, uid: request.uid))))
         }
         request.stage = .proposed(waiting)
+    }
+
+    private mutating func confirmWithoutQuorum(_ name: NodeName, _ request: Pending, core: NodeCore) {
+        do throws(Refusal) {
+            let (node, notes): (NodeID, [String]) = try QuorumOverride.confirm(name, core: core)
+            let origin: RequestOrigin = RequestOrigin(id: request.id, node: request.source ?? core.id, uid: request.uid)
+            actions += [.noteConfirmation(name, uid: request.uid), .feed(.confirmedOff(node, origin))]
+            respond(request, .done(version: core.state.version, notes: notes))
+        } catch { respond(request, .failed(error.failure)) }
     }
 
     /// Succeeds only once the log is applied, because it may hold a change whose outcome was reported as unknown.
@@ -365,6 +384,13 @@ public struct RequestDesk {
 }
 
 extension NodeCore {
+    /// Whether it is too early to tell which nodes are missing.
+    fileprivate var hasSuspects: Bool { otherNodes.contains { consensus.state(of: $0) == .suspect } }
+
+    fileprivate func takesWithoutQuorum(_ request: AdminRequest) -> Bool {
+        if case .confirmOff = request { !hasSuspects && confirmationTaker == id } else { false }
+    }
+
     /// Whether a change would unmanage or delete an address that this leader has claimed and not adopted yet.
     ///
     /// It would stay assigned to the lost holder, and go down when the claim ends.

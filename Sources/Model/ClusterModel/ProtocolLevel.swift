@@ -27,7 +27,7 @@ public enum ProtocolLevel {
     /// The oldest level that this build speaks.
     public static let oldest: UInt8 = 1
     /// The newest level that this build speaks.
-    public static let newest: UInt8 = 6
+    public static let newest: UInt8 = 7
     /// The level of a cluster whose log says nothing of it.
     public static let first: UInt8 = 1
 }

@@ -60,14 +60,14 @@ extension ClusterState {
         case .addressRecords(let records): update(records)
         case .bypass(let nodes): beginBypass(of: nodes)
         case .bypassEnded(let node): endBypass { $0 == node }
+        case .attributesReturned(let node, let attributes): adopt(attributes, from: node)
+        case .branchForced: operatorChanges = (operatorChanges ?? 0) + 1
         case .stopAll: stopped = incarnations
         case .stopAllEnded: stopped = nil
         case .stopAllLeavingResources: stopAllLeavingResources()
         case .refresh(let resources): refresh(resources)
         case .adoptFound(let adoptions, let decided): adopt(found: adoptions, at: decided)
-        case .historyGaveWay(let history):
-            let others = (historiesGone ?? []).filter { $0 != history }
-            historiesGone = (others + [history]).suffix(Self.historiesGoneKept)
+        case .historyGaveWay(let branch): noteYielded(branch)
         case .raiseLevel(let wanted): raiseLevel(to: wanted, at: command.proposedAt)
         case .watchdog(let node, let incarnation, let watchdog): note(watchdog, of: node, incarnation)
         case .failure(let resource, let node, let reason, let stopFailed, let epoch, let number, let response, _):
@@ -83,9 +83,9 @@ extension ClusterState {
             countFailure(of: resource, on: node, record)
         case .found(let resource, let node, let incarnation, let besides):
             noteStray(resource, node, incarnation, besides: besides)
-        case .attributes(let changes, let batch): return record(changes, batch)
-        case .promotionBars(let bars): return update(bars)
-        case .seedAttributes(let state, let resources): return seed(state, for: resources)
+        case .attributes(let changes, let batch): return countingAttributes { $0.record(changes, batch) }
+        case .promotionBars(let bars): return countingAttributes { $0.update(bars) }
+        case .seedAttributes(let state, let resources): return countingAttributes { $0.seed(state, for: resources) }
         case .limitStandby(let node, let isLimited): limitStandby(of: node, isLimited, at: command.proposedAt)
         case .cleanup(let resource, let node): return cleanup(resource, on: node)
         case .move(let resource, let node, let end): return move(resource, to: node, for: end, at: command.proposedAt)
@@ -104,6 +104,10 @@ extension ClusterState {
         case .installKey, .useKey, .retireKeys: return changeKeys(command.change) ?? .applied(version)
         }
         return .applied(version)
+    }
+
+    private mutating func noteYielded(_ branch: UInt64) {
+        historiesGone = ((historiesGone ?? []).filter { $0 != branch } + [branch]).suffix(Self.historiesGoneKept)
     }
 
     private mutating func announce(_ node: NodeID, _ incarnation: Incarnation) {
@@ -191,6 +195,7 @@ extension ClusterState {
         for new in wanted where runnable.contains(new.resource) && copied[new.resource] == nil && accepts(new, rules) {
             lastEpoch += 1
             assignments[new.resource] = Assignment(node: new.node, incarnation: new.incarnation, epoch: lastEpoch)
+            dropOutdatedScore(for: new)
             endPreferences(of: new.resource, except: new.node)
             // Under a new epoch nothing runs twice any more, and nothing is left as it was after a failure.
             strays?[new.resource]?.double = nil

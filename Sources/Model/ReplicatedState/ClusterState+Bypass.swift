@@ -1,4 +1,4 @@
-import ClusterModel
+public import ClusterModel
 public import Primitives
 
 /// The nodes that a majority has fenced and continued without, although they may have a newer log (RULE 4.2-f).
@@ -6,31 +6,58 @@ extension ClusterState {
     /// The lowest protocol level at which a majority does so.
     public static let bypassLevel: UInt8 = 6
 
-    /// Whether a majority can be without a quorum, and could fence the rest.
-    public var permitsBypass: Bool {
+    /// Whether a node that has booted can ask BMCs if others have continued without it.
+    public var holdsBackAfterBoot: Bool {
         protocolLevel >= Self.bypassLevel && configuration.properties.stonithEnabled
-            && !configuration.fenceDevices.isEmpty && configuration.voters.count > 2
+            && !configuration.fenceDevices.isEmpty && configuration.voters.count > 1
     }
 
-    /// A bypassed node whose instances of promotable clones may have newer data than any other; nil for none.
-    public var nodeWithNewerData: NodeID? {
-        bypassed?.first { isDataAwaited(from: $0) && configuration.node($0)?.role.runsResources == true }
+    /// Whether a majority can be without a quorum, and could fence the rest.
+    public var permitsBypass: Bool { holdsBackAfterBoot && configuration.voters.count > 2 }
+
+    /// The bypassed node that a unit of a promotable clone waits for, because it may have newer data; nil for none.
+    ///
+    /// An instance waits for its attributes, from which the agent computes a score. A promotion waits for its instance.
+    public func nodeWithNewerData(for unit: ResourceName) -> NodeID? {
+        bypassed?.first { node in
+            guard isDataAwaited(from: node), configuration.node(node)?.role.runsResources == true else { return false }
+            return UnitName.isPromotion(unit)
+                || awaitsAttributes(from: node) && configuration.resource(named: unit)?.isPromotableInstance == true
+        }
     }
 
-    func isDataAwaited(from node: NodeID) -> Bool {
+    /// Whether a node was bypassed, and no operator has accepted the loss of its data.
+    public func isDataAwaited(from node: NodeID) -> Bool {
         bypassed?.contains(node) == true && writtenOff?.contains(node) != true
     }
 
     mutating func beginBypass(of nodes: [NodeID]) {
-        endBypass(where: nodes.contains)
+        writtenOff?.removeAll(where: nodes.contains)
         bypassed = Set(nodes).union(bypassed ?? []).sorted()
+        beginAttributeHandover(from: nodes)
         endBypass { [configuration] in configuration.node($0) == nil }
+    }
+
+    /// An operator accepts the loss of a node's data, but it may still boot on its own branch.
+    mutating func writeOff(_ node: NodeID) {
+        writtenOff = (writtenOff ?? []) + [node]
+        outrankWrittenOffAttributes()
     }
 
     mutating func endBypass(where isOver: (NodeID) -> Bool) {
         bypassed?.removeAll(where: isOver)
-        if bypassed?.isEmpty == true { bypassed = nil }
+        if bypassed?.isEmpty == true { (bypassed, attributeHandover) = (nil, nil) }
         writtenOff?.removeAll(where: isOver)
         if writtenOff?.isEmpty == true { writtenOff = nil }
     }
+}
+
+extension Resource {
+    /// Whether it is an instance of a promotable clone, and not the promoted role.
+    public var isPromotableInstance: Bool { copy.map { $0.promoted != nil && !$0.isPromotion } ?? false }
+}
+
+extension ClusterConfiguration {
+    /// Whether the instances of some clone can be promoted.
+    public var hasPromotableClone: Bool { clones?.contains { $0.promoted != nil } == true }
 }

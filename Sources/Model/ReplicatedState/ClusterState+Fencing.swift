@@ -41,8 +41,7 @@ extension ClusterState {
             incarnations[node] == incarnation && probes?.leftRunning.removeValue(forKey: node) != nil
         if isProvenDead(node, incarnation), !hadResources {
             guard isDataAwaited(from: node) else { return .refused("\(known.name) is already known to be off") }
-            // The operator accepts the loss of its data, but it may still boot on its own branch.
-            writtenOff = (writtenOff ?? []) + [node]
+            writeOff(node)
             return .applied(version)
         }
         open(FenceRecord(confirming: incarnation, by: command), of: node)

@@ -90,6 +90,10 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var bypassed: [NodeID]?
     /// Those of them whose data an operator has written off; nil for none.
     public var writtenOff: [NodeID]?
+    /// What they have handed over; nil without such nodes, and below protocol level 7.
+    var attributeHandover: AttributeHandover?
+    /// The serial of `PermanentAttributes`; nil before their first change at protocol level 7.
+    var attributeSerial: UInt64?
     /// Since when nodes are in standby or maintenance, in milliseconds since 1970; nil for none.
     public var inactiveSince: [NodeID: Int64]?
     /// Whether the cluster was upgraded from protocol level 5; nil for no.

@@ -134,6 +134,10 @@ public enum Change: Hashable, Codable, Sendable {
     case bypass([NodeID])
     /// Records that such a node has returned with its data.
     case bypassEnded(NodeID)
+    /// Counts an operator's branch as a change, because clients write to its database and must not lose that to one edit.
+    case branchForced
+    /// Hands over what the agents had recorded on the branch of such a node.
+    indirect case attributesReturned(NodeID, PermanentAttributes)
     /// Probes these resources, or (nil) all, again on every node.
     case refresh([ResourceName]?)
     /// Assigns units to the nodes on which probes found them, if the configuration still has that version.
@@ -163,6 +167,7 @@ extension Change {
     /// The lowest level of a cluster in whose log this entry may stand.
     public var level: UInt8 {
         switch self {
+        case .attributesReturned, .branchForced: PermanentAttributes.protocolLevel
         case .addressRecords: AddressRecords.protocolLevel
         case .bypass, .bypassEnded: ClusterState.bypassLevel
         case .liveReading: LiveReading.protocolLevel

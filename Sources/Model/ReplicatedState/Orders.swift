@@ -26,7 +26,7 @@ public struct OrderSheet: Hashable, Codable, Sendable {
     public var notify: [CloneNotification]?
     /// The actions on instances here that have been announced, with their lists; nil for none, and below protocol level 5.
     public var permits: [CloneNotification]?
-    /// The log entry that the node must have applied before it tells them; nil for none.
+    /// The log entry that the node must have applied before it tells them or starts a promotable instance; nil for none.
     ///
     /// What agents elsewhere have noted until now is in the log up to there.
     public var after: LogIndex?

@@ -119,6 +119,9 @@ public struct AttributeBatch: Hashable, Codable, Sendable {
     /// Higher than that of every earlier batch of this life.
     public var number: UInt64
 
+    /// The agent that sent it, from the upper half of `number`.
+    var incarnation: Incarnation { number >> 32 }
+
     /// States all three.
     public init(node: NodeID, life: Random128, number: UInt64) {
         self.node = node
@@ -220,6 +223,17 @@ extension ClusterState {
         }
         recorded = result
         return .applied(version)
+    }
+
+    /// Drops the score that an earlier agent of a node has recorded for an instance that now starts there.
+    ///
+    /// It describes a process that is gone, and the node's notice of its reboot may come after the leader has used it.
+    mutating func dropOutdatedScore(for start: NewAssignment) {
+        guard protocolLevel >= PermanentAttributes.protocolLevel, recorded?.transient[start.node] != nil,
+            recorded?.batches[start.node]?.incarnation ?? 0 < start.incarnation,
+            let unit: Resource = configuration.resource(named: start.resource), unit.isPromotableInstance
+        else { return }
+        recorded?.make(AttributeChange(.node(start.node, .reboot), "master-\(UnitName.configured(unit.name))", nil))
     }
 
     /// A node that is off, or has left, has nothing of what its agents noted, unless it has started anew since.

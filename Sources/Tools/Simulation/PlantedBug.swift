@@ -34,6 +34,8 @@ public struct PlantedBug: Sendable {
         case cluster(nodes: [Int], TrialMode)
         /// One fault of the service in a small cluster.
         case readiness(ReadinessCheck)
+        /// Steps at a site, judged by the guarantees.
+        case site(SiteSetup, [SiteStep])
         /// A story of consensus that chance tells too seldom.
         case story(@Sendable (SimulationOptions, UInt64) throws(SimulationFailure) -> Void)
         /// A story of whole nodes that chance tells too seldom.
@@ -85,6 +87,10 @@ public struct PlantedBug: Sendable {
                 var simulator = Simulator<QuorumRecorder>(options: options(nodes, mistake), seed: seed)
                 _ = try QuorumFaultPlan().run(&simulator)
             case .readiness(let check): try check.run(seed: seed, mistake: mistake)
+            case .site(let setup, let steps):
+                var scenario: SiteScenario = SiteScenario(setup, steps, seed: seed)
+                if case .recovery(let plant)? = mistake { plant(&scenario.faults) }
+                try scenario.run()
             case .story(let tell): try tell(options(3, mistake), seed)
             case .clusterStory(let nodes, let fencing, let tell):
                 var options = ClusterOptions(ClusterOptions.example(nodes: nodes, fencing: fencing))

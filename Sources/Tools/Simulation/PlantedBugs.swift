@@ -9,7 +9,8 @@ extension PlantedBug {
     /// Every mistake that can be planted.
     ///
     /// F1 to F10 are the counterexamples in docs/internals/quorum-and-leases.md. F4 is `lease end ignored`.
-    public static let all: [PlantedBug] = leases + log + quorum + recovery + proof + keeping + readiness + transport
+    public static let all: [PlantedBug] =
+        leases + log + quorum + recovery + proof + keeping + readiness + sites + transport
 
     private static let transport = [
         datagrams("F8: one nonce on several links", .repeatsCounters),

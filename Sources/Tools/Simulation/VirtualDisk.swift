@@ -1,5 +1,6 @@
 import Consensus
 import Primitives
+import ReplicatedState
 
 /// A disk that writes batches one after the other and loses those that were not done when the power went.
 struct VirtualDisk: Sendable {
@@ -8,6 +9,8 @@ struct VirtualDisk: Sendable {
     private(set) var waiting: [PersistBatch] = []
     /// Raised at every start; written before the agent says anything.
     var incarnation: Incarnation = 0
+    /// What the node has kept of the last branch that it yielded.
+    var formerAttributes: PermanentAttributes?
 
     mutating func enqueue(_ batch: PersistBatch) { waiting.append(batch) }
 

@@ -32,7 +32,8 @@ struct SitesCommand: ParsableCommand {
         func run() throws {
             let all: [SiteScenario] = SiteScenario.pairs(from: seeds.seeds.lowerBound)
             // 37 shares no factor with 100, so the sample is spread over the steps.
-            let scenarios: [SiteScenario] = (all.filter { $0.seed &* 37 % 100 < pairs } + seeds.seeds.map(SiteScenario.init))
+            let scenarios: [SiteScenario] =
+                (all.filter { $0.seed &* 37 % 100 < pairs } + seeds.seeds.map(SiteScenario.init))
                 .filter { scenario in only.map(scenario.description.contains) ?? true }
             guard !scenarios.isEmpty else { throw ValidationError("no scenario contains that text") }
             let sum: Mutex<(time: Duration, violations: Int)> = Mutex((.zero, 0))

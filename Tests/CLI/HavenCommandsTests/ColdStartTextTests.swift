@@ -17,8 +17,10 @@ struct ColdStartTextTests {
             If they are permanently lost: haven quorum unblock a b
             """
         #expect(QuorumText.text(view).hasSuffix(end))
+        view.confirmable = ["a", "b"]
+        #expect(QuorumText.text(view).hasSuffix("5480.\nIf they are off: haven stonith confirm a b --yes"))
         view.isPeerServing = true
-        #expect(!QuorumText.text(view).contains("unblock"))
+        #expect(!QuorumText.text(view).contains("haven "))
         (view.mayHaveContinued, view.bypassing, view.fencingFailure) = (nil, ["a"], "no route")
         #expect(QuorumText.text(view).contains("fences them and continues: a\nThey cannot be fenced: no route\n"))
     }

@@ -67,6 +67,16 @@ struct BranchTests {
         }
     }
 
+    @Test(arguments: [true, false])
+    func `Changes outrank the survivor, unless the peer decides by protocol level 6`(isNewest: Bool) {
+        let survivor = BranchClaim(mark: .origin, changes: 4, service: .init(isSurvivor: true, seconds: 9))
+        let changed = BranchClaim(mark: Self.mark(2), changes: 5, service: .init(isSurvivor: false, seconds: 1))
+        var (heardSurvivor, heardChanged) = (survivor, changed)
+        heardSurvivor.service?.yieldsToChanges = isNewest
+        heardChanged.service?.yieldsToChanges = isNewest
+        #expect(changed.prevails(over: heardSurvivor) == isNewest && survivor.prevails(over: heardChanged) != isNewest)
+    }
+
     /// Two of three are gone; the last one goes on alone by an operator's word and starts anew with that.
     private func wentOnAlone() throws -> (Bench, alone: Int) {
         var (bench, leader) = try Bench.led(3)

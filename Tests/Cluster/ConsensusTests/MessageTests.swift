@@ -143,6 +143,8 @@ struct MessageTests {
         #expect(try parse(newest) == .heartbeat(heartbeat) && newest.suffix(5) == [1, 0, 0, 1, 2])
         #expect(bytes(of: .heartbeat(heartbeat), level: 5) == bytes(of: .heartbeat(.silence), level: 5))
         #expect(throws: WireError.invalid("heartbeat flags")) { try parse(newest, level: 5) }
+        heartbeat.service?.yieldsToChanges = false
+        #expect(try parse(newest, level: 6) == .heartbeat(heartbeat))
     }
 
     @Test

@@ -110,17 +110,45 @@ struct QuorumFencingTests {
         #expect(seen == [.event(.quorumFencingFails(try #require(half.fencing.failure)))])
     }
 
+    @Test(arguments: [true, false])
+    func `A silent BMC is asked without a back-off, unlike one that rejects the login`(isSilent: Bool) throws {
+        var half = Half(targets: n2)
+        var now = at(0)
+        var pauses: [Duration] = []
+        for number in UInt64(1)...3 {
+            #expect(half.attempt(at: now) == [.check(number, [n2])])
+            if isSilent { now = now + .seconds(5) }
+            _ = effects { half.fencing.checkEnded(number, failure: "no", now: now, into: &$0) }
+            let next = try #require(half.fencing.deadline)
+            pauses.append(next - now)
+            now = next
+        }
+        #expect(pauses == (isSilent ? [0, 0, 0] : [5, 10, 20]).map { Duration.seconds($0) })
+    }
+
+    @Test(arguments: [true, false])
+    func `A confirmation without an effect ends when its node is back, or could have booted`(isBack: Bool) {
+        var confirmations = Confirmations(DurableState())
+        confirmations.insert(Voter(node: n2, incarnation: 4), by: origin(7), now: at(0))
+        confirmations.prune(now: at(1), isBack: { _ in false }, hasEffect: { _ in false })
+        #expect(confirmations.nodes == NodeSet([n2]))
+        let later = isBack ? at(1) : at(0) + CoreTimes.bootWait
+        confirmations.prune(now: later, isBack: { _ in isBack }, hasEffect: { _ in false })
+        let fence = Command(change: .fenceOrdered(node: n2, incarnation: 4, reason: "lost"), proposedAt: 5)
+        #expect(confirmations.nodes.isEmpty && confirmations.substituted(in: fence) == fence)
+    }
+
     @Test
     func `A confirmation replaces the fence of that incarnation, but not of a later one`() {
-        var fencing = QuorumFencing()
-        fencing.confirm(n2, 4, by: origin(7))
+        var confirmations = Confirmations(DurableState())
+        confirmations.insert(Voter(node: n2, incarnation: 4), by: origin(7), now: at(0))
         let covered = Command(change: .fenceOrdered(node: n2, incarnation: 4, reason: "lost"), proposedAt: 5)
         #expect(
-            fencing.substitutingConfirmation(in: covered)
+            confirmations.substituted(in: covered)
                 == Command(change: .fenceConfirmed(node: n2, incarnation: 4), request: origin(7), proposedAt: 5)
         )
         let later = Command(change: .fenceOrdered(node: n2, incarnation: 5, reason: "lost"), proposedAt: 5)
-        #expect(fencing.substitutingConfirmation(in: later) == later)
+        #expect(confirmations.substituted(in: later) == later)
     }
 
     @Test

@@ -272,7 +272,9 @@ struct ClusterHealthTests {
         var view = try healthy()
         (view.quorum.wantedDead, view.quorum.fencingFailure) = (["b"], "no response")
         #expect(
-            ClusterHealth(view).problems.map(\.remedy) == ["make sure that b is off, then run haven stonith confirm b"]
+            ClusterHealth(view).problems.map(\.remedy) == [
+                "make sure that b is off, then run haven stonith confirm b --yes"
+            ]
         )
     }
 
@@ -400,7 +402,7 @@ struct ClusterHealthTests {
         #expect(health.findings.count > health.problems.count)
         #expect(Set(health.entries.map(\.id)).isSuperset(of: health.findings.map(\.id)))
         let remedy = try #require(health.problems[0].remedy)
-        #expect(remedy.hasPrefix("check power, network and havend on b") && remedy.hasSuffix("stonith confirm b"))
+        #expect(remedy.hasPrefix("check power, network and havend on b") && remedy.hasSuffix("stonith confirm b --yes"))
     }
 
     @Test(arguments: [1, 2])

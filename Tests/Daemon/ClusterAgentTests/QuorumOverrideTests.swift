@@ -41,7 +41,12 @@ struct QuorumOverrideTests {
     }
 
     @Test
-    func `A minority takes no confirmation, because no fencing would give it quorum`() throws {
-        #expect(QuorumOverride.fenceTarget(named: "ctl2", core: try isolated()) == nil)
+    func `The status names every silent voter of a minority`() throws {
+        var core = try isolated()
+        var effects: [NodeEffect] = []
+        core.receive(.tick, now: Instant(nanoseconds: 5_000_000_000), wallClock: 0, into: &effects)
+        #expect(QuorumOverride.confirmable(core: core) == ["ctl2", "ctl3"])
+        let notes = try QuorumOverride.confirm("ctl2", core: core).notes
+        #expect(notes == ["there is no quorum until ctl3 is off too: haven stonith confirm ctl3 --yes"])
     }
 }

@@ -247,7 +247,6 @@ struct RequestDeskTests {
         }
         record.outcome = .verified
         (state.fences[node], state.incarnations[node]) = (record, 1)
-        #expect(objection()?.contains("already fenced") == true)
         // That one is over; the node has run since.
         state.incarnations[node] = 2
         #expect(objection()?.contains("about to be used") == true)

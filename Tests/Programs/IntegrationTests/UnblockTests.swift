@@ -20,7 +20,9 @@ extension IntegrationTests {
             }
             let told = try cluster.haven("ctl1", "quorum", "status")
             #expect(told.contains("1 more of these must be reachable for quorum: "), "\(told)")
-            #expect(told.contains("haven quorum unblock"), "\(told)")
+            #expect(told.contains("If they are off: haven stonith confirm ctl2 ctl3 --yes"), "\(told)")
+            let status = try cluster.haven("ctl1", "status", "--brief")
+            #expect(status.contains("haven stonith confirm ctl2 ctl3 --yes"), "\(status)")
             let unnamed = try cluster.refused(1, "ctl1", "quorum", "unblock", "ctl2", "--yes")
             #expect(unnamed.contains("ctl3"), "\(unnamed)")
             let unsure = try cluster.refused(2, "ctl1", "quorum", "unblock", "ctl2", "ctl3")
@@ -38,6 +40,20 @@ extension IntegrationTests {
             try expectAll(cluster, "stonith-timeout", "77s")
             #expect(try cluster.shell("ctl2", "ls /var/lib/haven/histories/*/state.db").contains("state.db"))
             #expect(try cluster.owners(of: TestCluster.virtualAddress) == ["ctl1"])
+        }
+
+        @Test
+        func `The line that the status gives brings the last node back, and says so`() throws {
+            let cluster = try TestCluster.current()
+            try cluster.waitUntil("all are there", on: "ctl1") { $0.quorum.voters.count == 3 && $0.online.count == 3 }
+            for host in ["ctl1", "ctl3"] { try cluster.lab.power(.off, host) }
+            try cluster.waitUntil("both are named", on: "ctl2") { $0.quorum.confirmable == ["ctl1", "ctl3"] }
+            let said = try cluster.haven("ctl2", "stonith", "confirm", "ctl1", "ctl3", "--yes")
+            #expect(said.contains("the cluster has quorum without ctl1, ctl3") && !said.contains("off too"), "\(said)")
+            try cluster.haven("ctl2", "property", "set", "stonith-timeout=66s")
+            #expect(try cluster.haven("ctl2", "quorum", "unblock", "ctl1", "--yes").contains("has quorum without ctl1"))
+            for host in ["ctl1", "ctl3"] { try cluster.lab.power(.on, host) }
+            try expectAll(cluster, "stonith-timeout", "66s")
         }
 
         /// The operator was wrong: the others were only cut off, and worked on.

@@ -134,6 +134,45 @@ struct ColdStartTests {
     }
 
     @Test
+    func `A second power cut does not stop a majority with the bypassed node`() throws {
+        var site = try stopped()
+        site.boot(n1, n2)
+        try #require(try site.starts("solo", within: 20))
+        try site.run(3)
+        for node in [n1, n2] { site.cluster.powerOff(node) }
+        site.boot(n2, last)
+        #expect(try site.starts("solo", within: 30))
+    }
+
+    @Test(arguments: [true, false])
+    func `A confirmation on any node of the majority replaces the wait and the fences`(onCoordinator: Bool) throws {
+        var site = try stopped { $0.configuration.properties.startupFenceGrace = 60_000 }
+        site.boot(n1, n2)
+        try site.run(2)
+        #expect(try site.outcome(of: .confirmOff(node: "n3"), on: onCoordinator ? n2 : n1) == nil)
+        #expect(
+            try site.starts("solo", within: 10) && site.cluster.fences == 0 && site.cluster.state.bypassed == [last]
+        )
+    }
+
+    @Test(arguments: [true, false])
+    func `The last node of a fenced pair waits after a boot while its peer is on and silent`(confirms: Bool) throws {
+        var site = try Site(nodes: 2, onLeader: true)
+        let (own, peer) = (site.holder, site.others[0])
+        site.cluster.leave(peer)
+        try site.run(5)
+        site.cluster.powerOff(own)
+        site.boot(own)
+        #expect(try !site.starts("solo", within: 10) && site.core(of: own)?.coldStartWait == .others([peer]))
+        if confirms {
+            #expect(try site.outcome(of: .confirmOff(node: "n\(peer.rawValue)"), on: own) == nil)
+        } else {
+            site.cluster.powerOff(peer)
+        }
+        #expect(try site.starts("solo", within: 15) && site.core(of: own)?.consensus.branch == .origin)
+    }
+
+    @Test
     func `A branch that never served does not stop one that does`() throws {
         var site = try stopped(takesChange: false)
         site.boot(n1, n2)

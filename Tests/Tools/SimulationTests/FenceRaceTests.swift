@@ -1,7 +1,8 @@
 import ClusterModel
 import Primitives
-import Simulation
 import Testing
+
+@testable import Simulation
 
 /// One order decides which half fences first.
 @Suite
@@ -34,6 +35,29 @@ struct FenceRaceTests {
         }
         site.isolateAll()
         #expect(try site.serves(on: site.holder, for: 35))
+        #expect(site.cluster.fences == 1)
+    }
+
+    @Test(arguments: [3, 12, 18, 29, 64], [true, false])
+    func `The order holds after both BMCs were unreachable`(seconds: Int64, hasDelay: Bool) throws {
+        var site = try Site(nodes: 2, onLeader: true) { $0.hardware.powerOffTime = .seconds(3) }
+        let index = Int(site.holder.rawValue) - 1
+        if hasDelay { site.cluster.configure { $0.fenceDevices[index].delay = 5000 } }
+        try site.run(1)
+        for node in site.cluster.voters { site.host(node).port.outage.bmc = site.cluster.now + seconds * 1_000_000_000 }
+        site.isolateAll()
+        #expect(try site.serves(on: site.holder, for: Double(seconds) + 25))
+        #expect(site.cluster.fences == 1)
+    }
+
+    @Test(arguments: [14, 33, 70])
+    func `The order holds after both BMCs have rejected logins`(seconds: Int) throws {
+        var site = try Site(nodes: 2, onLeader: true) { $0.hardware.powerOffTime = .seconds(3) }
+        for node in site.cluster.voters { site.cluster.setController(of: node, fails: true) }
+        site.isolateAll()
+        try site.run(Double(seconds))
+        for node in site.cluster.voters { site.cluster.setController(of: node, fails: false) }
+        #expect(try site.serves(on: site.holder, for: 80))
         #expect(site.cluster.fences == 1)
     }
 

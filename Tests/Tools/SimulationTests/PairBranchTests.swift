@@ -116,7 +116,10 @@ struct PairBranchTests {
     }
 
     @Test(arguments: [true, false], [true, false])
-    func `A node that boots unheard yields, and keeps its changes aside`(fencing: Bool, leaves: Bool) throws {
+    func `A node that boots unheard yields to a changed branch, and keeps its changes aside`(
+        fencing: Bool,
+        leaves: Bool
+    ) throws {
         var site = try blind(fencing: fencing)
         let idle = site.others[0]
         if leaves { site.cluster.leave(idle) }
@@ -124,13 +127,13 @@ struct PairBranchTests {
         site.isolateAll()
         site.reboot(idle)
         try site.run(35)
-        try #require(try site.edit(1, on: idle) == nil)
+        try #require(try site.edit(1, on: idle) == nil && site.edit(2, on: site.holder) == nil)
         let winner = try #require(site.core(of: site.holder)?.consensus.branch)
         #expect(site.core(of: idle)?.stateDiscarded(for: winner) != nil)
         site.cluster.heal()
         let holder = site.holder
         #expect(try !site.cluster.run(for: .seconds(15)) { !$0.places(of: "solo").contains(holder) })
-        #expect(site.marker(on: idle) == nil && site.isReunited)
+        #expect(site.marker(on: idle) == 2 && site.isReunited)
     }
 
     @Test(arguments: [true, false])
@@ -145,6 +148,20 @@ struct PairBranchTests {
         site.cluster.powerOn(site.holder)
         if edits { #expect(try site.keepsAddress(on: site.others[0], for: 15)) } else { try site.run(15) }
         #expect(site.marker(on: site.holder) == (edits ? 2 : 1) && site.isReunited)
+    }
+
+    @Test
+    func `A claim behind dead ports does not outrank the change of a holder that has rebooted`() throws {
+        var site = try keepalived()
+        let (idle, never) = (site.others[0], ClusterSimulator.never)
+        site.host(idle).port.outage = .init(heartbeats: never, service: never)
+        try site.run(5)
+        try #require(try site.edit(1, on: site.holder) == nil)
+        site.reboot(site.holder)
+        try site.run(10)
+        site.host(idle).port.outage = .init(service: site.cluster.now + 3_000_000_000)
+        try site.run(15)
+        #expect(site.marker(on: site.holder) == 1 && site.marker(on: idle) == 1 && site.isReunited)
     }
 
     @Test

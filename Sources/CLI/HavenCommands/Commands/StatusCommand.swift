@@ -139,8 +139,8 @@ struct QuorumCommand: ParsableCommand {
             abstract: "Force quorum on this node after too many voters were lost permanently.",
             discussion: """
                 Name every lost voter, after you have verified that it is powered off. If one of them is still \
-                running, its resources run twice. Changes that only the lost voters had committed are lost: a voter \
-                that returns discards its diverged log and joins this node. Reachable nodes join at once.
+                running, its resources run twice. What only the lost voters had may be lost. It does the same as \
+                haven stonith confirm, except that a majority without the node that stopped last promotes at once.
                 """
         )
 
@@ -155,7 +155,7 @@ struct QuorumCommand: ParsableCommand {
         func run(_ session: Session) throws(CommandFailure) {
             if isSure {
                 try session.carryOut(.unblock(dead: nodes))
-                return awaitRestart(session)
+                return QuorumWait(session: session).report(after: nodes)
             }
             let view: QuorumView = try session.query(.quorumStatus)
             session.print(QuorumText.text(view))
@@ -163,17 +163,6 @@ struct QuorumCommand: ParsableCommand {
                 nodes.isEmpty ? "" : "after you have verified that \(nodes.joined(separator: ", ")) is off, run: "
             let command = (["haven quorum unblock"] + nodes + ["--yes"]).joined(separator: " ")
             throw CommandFailure(.usage, seen + command)
-        }
-
-        private static let restartTimeout: Duration = .seconds(30)
-
-        /// The agent restarts as the only voter; until it is back, `--wait` and the next command would fail.
-        private func awaitRestart(_ session: Session) {
-            let warnings: [String] = Polling.remainder(after: Self.restartTimeout, every: .milliseconds(100)) {
-                (try? session.query(.quorumStatus))?.isQuorate == true
-                    ? [] : ["Warning: this node has no quorum yet; see haven quorum status"]
-            }
-            warnings.forEach(session.printError)
         }
     }
 }

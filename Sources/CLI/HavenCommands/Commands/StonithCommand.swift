@@ -207,15 +207,16 @@ struct StonithCommand: ParsableCommand {
     /// `stonith confirm`.
     struct Confirm: AgentCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Confirm manually that a lost node is powered off.",
+            abstract: "Confirm manually that lost nodes are powered off.",
             discussion: """
-                Its resources start elsewhere at once. If the node is not off, they run twice: check the host itself \
+                The cluster regains quorum if that needs no other node, and their resources start elsewhere at once. \
+                What only they had may be lost. If a node is not off, its resources run twice: check the host itself \
                 first.
                 """
         )
 
-        @Argument(help: "The node.")
-        var node: NodeName
+        @Argument(help: ArgumentHelp("The nodes.", valueName: "node"))
+        var nodes: [NodeName]
 
         @Flag(name: .customLong("yes"), help: "Confirm that you have verified that it is off.")
         var isSure = false
@@ -223,21 +224,33 @@ struct StonithCommand: ParsableCommand {
         @OptionGroup var script: ActionOptions
 
         func run(_ session: Session) throws(CommandFailure) {
-            let view = try session.status().nodes.first { $0.name == node }
-            let heard = view?.lastHeard.map { "last heard \(TimeText.duration($0)) ago" } ?? "never heard"
-            let evidence = "\(node) is \(view?.state.rawValue ?? "unknown"), \(heard)"
-            // Also to somebody who is sure: it may be another node than he thinks.
-            if let newest = try? session.query(.fenceHistory(node: node)).first {
-                session.print(FencingText.line(newest))
+            let status: StatusView = try session.status()
+            let evidence: String = nodes.map { node in
+                let view: NodeView? = status.nodes.first { $0.name == node }
+                let heard: String = view?.lastHeard.map { "last heard \(TimeText.duration($0)) ago" } ?? "never heard"
+                return "\(node) is \(view?.state.rawValue ?? "unknown"), \(heard)"
+            }.joined(separator: "; ")
+            // Also with --yes, because the operator may have named the wrong node.
+            for node in nodes {
+                if let newest = try? session.query(.fenceHistory(node: node)).first {
+                    session.print(FencingText.line(newest))
+                }
             }
             guard isSure else {
-                throw CommandFailure(
-                    .usage,
-                    "\(evidence); after you have verified that it is off, run: haven stonith confirm \(node) --yes"
-                )
+                let command: String = QuorumView.confirmation(of: nodes)
+                throw CommandFailure(.usage, "\(evidence); after you have verified that it is off, run: \(command)")
             }
             session.print(evidence)
-            try session.carryOut(.confirmOff(node: node))
+            var notes: [String] = []
+            for node in nodes {
+                // Without a quorum, an earlier note only asks for the later nodes.
+                notes = (status.quorum.isQuorate ? notes : []) + (try session.perform(.confirmOff(node: node)))
+            }
+            notes.forEach(session.print)
+            session.print("confirmed as off: \(nodes.joined(separator: ", "))")
+            if status.quorum.isQuorate { return }
+            let isIncomplete: Bool = status.quorum.confirmable?.allSatisfy(nodes.contains) == false
+            QuorumWait(session: session).report(after: nodes, isIncomplete: isIncomplete)
         }
     }
 }

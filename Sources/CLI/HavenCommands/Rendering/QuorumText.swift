@@ -34,7 +34,16 @@ enum QuorumText {
         } else if !view.isQuorate {
             lines += coldStart(view) ?? why(view)
         }
+        if !view.isQuorate, let nodes: [NodeName] = view.confirmable, !view.suspectsRunningPeer {
+            lines.append(confirmation(of: nodes, view))
+        }
         return TerminalText.joined(lines)
+    }
+
+    private static func confirmation(of nodes: [NodeName], _ view: QuorumView) -> String {
+        let haveRejoined: Bool = nodes.allSatisfy { name in view.voters.contains { $0.node == name && $0.isHeard } }
+        return "If \(haveRejoined ? "no host runs from their former disks" : "they are off"): "
+            + QuorumView.confirmation(of: nodes)
     }
 
     /// The state of a node that has no vote, and whether it will get one.
@@ -105,7 +114,8 @@ enum QuorumText {
                 lines.append("\(forgetful) lost its votes and log with its disk: the other voters decide without it.")
             }
             if names.isEmpty {
-                lines.append("All voters are reachable, but too many have lost their disks; run: haven quorum unblock")
+                let remedy: String = view.confirmable == nil ? "; run: haven quorum unblock" : "."
+                lines.append("All voters are reachable, but too many have lost their disks\(remedy)")
             } else {
                 lines.append("\(more) more of these must be reachable for quorum: \(names.joined(separator: ", "))")
                 lines += advice(view, lost: "NODE …")
@@ -136,16 +146,14 @@ enum QuorumText {
         return lines
     }
 
-    /// `unblock` would split the cluster if the missing voters run, so it is not offered against such evidence.
+    /// What to check first; an agent that names no nodes to confirm needs `unblock`.
     private static func advice(_ view: QuorumView, lost nodes: String) -> [String] {
         if view.distinctFaults.contains(where: { $0.fault != .portClosed }) { return [] }
         if view.isPeerServing == true {
             return ["Check the heartbeat network, and that firewalls allow UDP port \(PeerFault.port)."]
         }
-        return [
-            "First \(PeerFault.checklist(for: "them")).",
-            "If they are permanently lost: haven quorum unblock \(nodes)",
-        ]
+        return ["First \(PeerFault.checklist(for: "them"))."]
+            + (view.confirmable == nil ? ["If they are permanently lost: haven quorum unblock \(nodes)"] : [])
     }
 
     /// A majority of this node's voter set is reachable, but the set may have shrunk while the node was down.
@@ -158,11 +166,13 @@ enum QuorumText {
         let cause: String? = view.newerLogOn.map {
             "\($0) has a newer log, so this list of voters may be outdated; see haven quorum status on \($0)."
         }
+        let unblock: String =
+            "If they are permanently lost\(view.newerLogOn.map { ", on \($0)" } ?? ""): haven quorum unblock "
+            + absent.joined(separator: " ")
         return [
             cause ?? electing,
             "If this lasts, the cluster needs the node that stopped last. Start: \(absent.joined(separator: ", "))",
-            "If they are permanently lost\(view.newerLogOn.map { ", on \($0)" } ?? ""): haven quorum unblock \(absent.joined(separator: " "))",
-        ]
+        ] + (view.confirmable == nil ? [unblock] : [])
     }
 
     /// Each address of the arbiter, and why it has no say where it has none.

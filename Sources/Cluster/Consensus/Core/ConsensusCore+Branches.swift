@@ -240,6 +240,8 @@ extension ConsensusCore {
         if settings.isFounding, own.branchLeft == nil, heartbeat.leader != nil, !heartbeat.lacksQuorum {
             return yieldBranch(to: heartbeat.branch)
         }
+        // A learner first looks for its leader, or it would alternate between two branches that do not know each other.
+        if isNewcomer, clock - startedAt < timing.electionTimeout { return }
         // Followers wait for what their leaders find.
         guard heartbeat.leader == nil || heartbeat.leader == peer, heartbeat.meets == branch.id,
             metBranch != Self.nobody

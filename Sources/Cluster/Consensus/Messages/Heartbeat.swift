@@ -103,7 +103,7 @@ public struct Heartbeat: Hashable, Sendable {
         changes = try reader.readUInt64()
         meets = try reader.readUInt64()
         gaveWay = level >= 2 ? try Self.branches(&reader) : []
-        service = flags & 128 != 0 ? try ServiceStanding(parsing: &reader) : nil
+        service = flags & 128 != 0 ? try ServiceStanding(parsing: &reader, level: level) : nil
         guard lostAfter <= CoreTimes.longestAnnouncedTime, promise <= CoreTimes.longestAnnouncedTime else {
             throw .invalid("heartbeat times")
         }

@@ -172,7 +172,7 @@ struct AddressClaims: Sendable {
         // A promoted instance could be stale, and addresses alone need no branch.
         let startsAlone: Bool =
             waited + later >= CoreTimes.peerWait && configuration.resources.contains { !$0.isAddress }
-            && configuration.clones?.contains { $0.promoted != nil } != true
+            && !configuration.hasPromotableClone
         let grace: Duration = facts.state.graceTimes.branchGrace(in: configuration)
         if outage != nil, network.wasAnswered(within: grace, now: now) {
             if configuration.mayContinueAlone { peer = .serving }

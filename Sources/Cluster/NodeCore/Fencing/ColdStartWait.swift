@@ -6,4 +6,10 @@ public enum ColdStartWait: Hashable, Sendable {
     case others([NodeID])
     /// This node's majority is about to continue without these nodes.
     case bypass([NodeID])
+
+    var nodes: [NodeID] {
+        switch self {
+        case .others(let nodes), .bypass(let nodes): nodes
+        }
+    }
 }

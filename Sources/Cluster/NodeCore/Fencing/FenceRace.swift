@@ -32,12 +32,14 @@ struct FenceRace {
         otherDelay = delay(toFence: voters.filter { !targets.contains($0) }, adding: lead > 0 ? configured : .zero)
     }
 
-    /// The wait in addition to the grace and the site's delays.
-    func wait(rank: HalfRank, canServe: Bool) -> Duration {
+    /// The wait in addition to the grace and the site's delays; `slack` is how late an earlier half may begin.
+    func wait(rank: HalfRank, canServe: Bool, slack: Duration = .zero) -> Duration {
         guard let ownDelay, let otherDelay else { return .zero }
         let delays: RaceDelays = RaceDelays(ownDelay, otherDelay)
-        let gap: Duration = delays.addedGap
-        let longest: Duration = gap * HalfRank.last.rawValue + .milliseconds(delays.longest)
-        return gap * rank.rawValue + (canServe ? .zero : longest + FencingPlan.defaultRaceGap)
+        let gap: Duration = delays.decideOrder ? .zero : delays.addedGap + slack
+        let follows: Bool = delays.decideOrder && ownDelay.lowerBound >= otherDelay.upperBound
+        let longest: Duration = gap * HalfRank.last.rawValue + .milliseconds(delays.longest) + slack * 2
+        return gap * rank.rawValue + (follows ? slack : .zero)
+            + (canServe ? .zero : longest + FencingPlan.defaultRaceGap)
     }
 }

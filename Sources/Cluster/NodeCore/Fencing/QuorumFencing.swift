@@ -28,9 +28,13 @@ struct QuorumFencing: Sendable {
     private var retryAt: Instant?
     private var grace: FenceGrace = FenceGrace()
     private var graceDeadline: Instant?
+    private var contact: DeviceContact = DeviceContact()
+    /// The targets that have a turn to wait for once their devices answer.
+    private var beforeTurn: Set<NodeID> = []
     private var checkCount: UInt64 = 0
-    /// Operators' confirmations that replaced a fence, kept until they can be logged.
-    private var confirmations: [NodeID: (incarnation: Incarnation, origin: RequestOrigin?)] = [:]
+    private var checkBegan: Instant = .zero
+    /// How long the other half may pause between its attempts, if they have failed as this half's have.
+    private(set) var retrySlack: Duration = .zero
 
     /// When to poll; nil while a device check or a fence runs, even if another fence has failed.
     var deadline: Instant? { phase == .idle ? retryAt ?? graceDeadline : nil }
@@ -55,26 +59,37 @@ struct QuorumFencing: Sendable {
     mutating func setTargets(_ voters: [Voter]) {
         targets = voters
         graceDeadline = nil
-        for node in grace.nodes where !isTarget(node) { grace.reset(node) }
+        for node in grace.nodes where !isTarget(node) {
+            grace.reset(node)
+            contact.reset(node)
+            beforeTurn.remove(node)
+        }
     }
 
-    /// Whether any target may still return; see `FenceGrace.review` for `deadline`.
+    /// Whether any target may still return, or this half's turn has not come.
+    ///
+    /// The turn, and the devices' own delay, count from the end of the grace or from when the devices answer, whichever is
+    /// later. `graceEnd` gets the beginning of the wait.
     mutating func waits(
         for checks: [FenceCheck],
+        turn: Duration,
         now: Instant,
         into effects: inout [NodeEffect],
-        deadline: (Instant, Duration) -> Instant
+        graceEnd: (Instant) -> Instant
     ) -> Bool {
-        graceDeadline = nil
+        (graceDeadline, beforeTurn) = (nil, [])
         for check in checks {
-            guard
-                case .wait(let until, let query) = grace.review(
-                    check.node,
-                    plan: check.plan,
-                    now: now,
-                    deadline: deadline
-                )
-            else { continue }
+            let answersSince: Instant? = contact[check.node]
+            var lacksTurn: Bool = false
+            let verdict: FenceGrace.Verdict = grace.review(check.node, plan: check.plan, now: now) { since, delay in
+                guard let answersSince else {
+                    lacksTurn = delay + turn > .zero
+                    return graceEnd(since)
+                }
+                return max(graceEnd(since), answersSince) + delay + turn
+            }
+            if lacksTurn, !grace.readsOff(check.node) { beforeTurn.insert(check.node) }
+            guard case .wait(let until, let query) = verdict else { continue }
             if let query { effects.append(.readPower(query, check.plan)) }
             graceDeadline = .earlier(graceDeadline, until)
         }
@@ -82,7 +97,11 @@ struct QuorumFencing: Sendable {
     }
 
     mutating func powerRead(_ query: PowerQuery, isOff: Bool?, now: Instant) {
-        grace.answered(query, isOff: isOff, now: now)
+        guard grace.answered(query, isOff: isOff, now: now) else { return }
+        let hadContact: Bool = contact[query.node] != nil
+        contact.powerRead(of: query.node, succeeded: isOff != nil, now: now)
+        // A check that is under way must not end the turn.
+        if hadContact, contact[query.node] == nil { beforeTurn.insert(query.node) }
     }
 
     /// Returns whether to begin an attempt now.
@@ -93,7 +112,7 @@ struct QuorumFencing: Sendable {
             // Fences that have begun still report their end.
             if case .checking = phase { phase = .idle }
             lastFailure = nil
-            failures = 0
+            (failures, retrySlack) = (0, .zero)
             retryAt = nil
             return false
         }
@@ -118,14 +137,14 @@ struct QuorumFencing: Sendable {
             let reason: String =
                 switch refusal {
                 case .disabled: "stonith-enabled=false"
-                case .maintenance: "\(name) is in maintenance; if it is off, run: haven stonith confirm \(name)"
+                case .maintenance: "\(name) is in maintenance; if it is off, run: haven stonith confirm \(name) --yes"
                 case .noDevice: "no fence device for \(name)"
                 }
             // Status shows the reason, but no fence has failed, so there is no event.
             if refusal == .maintenance { lastFailure = reason }
             return fail(reason, now: now, into: &effects)
         }
-        checkCount += 1
+        (checkCount, checkBegan) = (checkCount + 1, now)
         phase = .checking(checkCount, of: checks.map(\.node))
         effects.append(.checkFenceDevices(number: checkCount, checks))
     }
@@ -133,7 +152,11 @@ struct QuorumFencing: Sendable {
     mutating func checkEnded(_ number: UInt64, failure: String?, now: Instant, into effects: inout [NodeEffect]) {
         guard case .checking(number, let checked) = phase else { return }
         if let failure { return fail(failure, now: now, into: &effects) }
-        phase = .checked(checked, at: now)
+        for node in checked where isTarget(node) {
+            contact.answered(node, now: now)
+            grace.resumePolling(of: node, now: now)
+        }
+        phase = beforeTurn.isEmpty ? .checked(checked, at: now) : .idle
     }
 
     /// Returns the voters to fence now: all targets, once this whole half has answered since the device check.
@@ -159,35 +182,19 @@ struct QuorumFencing: Sendable {
         if let failure, isTarget(node) { fail(failure, now: now, into: &effects) }
     }
 
-    /// Records an operator's confirmation that a target is off.
-    mutating func confirm(_ node: NodeID, _ incarnation: Incarnation, by origin: RequestOrigin) {
-        confirmations[node] = (incarnation, origin)
-    }
-
-    /// Restores the confirmations of `haven quorum unblock`, which restarts the agent before they can be logged.
-    mutating func restoreConfirmations(from durable: DurableState) {
-        guard durable.entriesOnBranch == 0 else { return }
-        for fact in durable.deaths.list where fact.proof == .poweredOff {
-            confirmations[fact.node] = (fact.incarnation, nil)
-        }
-    }
-
-    /// Turns the request for a fence into the operator's confirmation that has made it unnecessary, if there is one.
-    func substitutingConfirmation(in command: Command) -> Command {
-        guard case .fenceOrdered(let node, let incarnation, _) = command.change,
-            let confirmed: (incarnation: Incarnation, origin: RequestOrigin?) = confirmations[node],
-            confirmed.incarnation >= incarnation
-        else { return command }
-        let change: Change = .fenceConfirmed(node: node, incarnation: incarnation)
-        return Command(change: change, request: confirmed.origin, proposedAt: command.proposedAt)
-    }
-
     private mutating func fail(_ reason: String, now: Instant, into effects: inout [NodeEffect]) {
-        if case .checking = phase { phase = .idle }
+        var isSilent: Bool = false
+        if case .checking = phase { (phase, isSilent) = (.idle, now - checkBegan >= CoreTimes.powerQueryTimeout) }
         if reason != lastFailure { effects.append(.event(.quorumFencingFails(reason))) }
         lastFailure = reason
-        retryAt =
-            now + RecoveryLimits.pause(CoreTimes.retryPause, longest: CoreTimes.longestRetryPause, repetition: failures)
-        failures += 1
+        for target in targets { contact.reset(target.node) }
+        // BMCs lock accounts after rejected logins, but a silent one has seen none.
+        retryAt = isSilent ? checkBegan + CoreTimes.retryPause : now + backOff
+        failures = isSilent ? 0 : failures + 1
+        retrySlack = backOff
+    }
+
+    private var backOff: Duration {
+        RecoveryLimits.pause(CoreTimes.retryPause, longest: CoreTimes.longestRetryPause, repetition: failures)
     }
 }

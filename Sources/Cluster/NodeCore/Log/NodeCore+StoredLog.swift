@@ -37,6 +37,15 @@ extension NodeCore {
         return last.operatorChanges ?? 0 > shared ? last : nil
     }
 
+    /// Has consensus count the operator changes of the whole stored log, before a branch begins or meets another.
+    ///
+    /// The snapshot may lack some, and a branch that seems unchanged loses to one that is changed.
+    mutating func countStoredChanges(now: Instant, into effects: inout [NodeEffect]) {
+        guard awaitsLogReplay, !exchange(&hasCountedStoredChanges, with: true) else { return }
+        let status: Input = ConsensusSettings.ownStatus(of: previewingStoredLog().state, digest: codec.digest(state))
+        step(status, now: now, into: &effects)
+    }
+
     /// A copy for display whose state includes the stored log, the last entries of which may be uncommitted.
     ///
     /// It decodes the whole log, so the agent must not call it on its core thread.

@@ -18,7 +18,7 @@ struct SnapshotSchedule: Sendable {
         init(_ state: ClusterState) {
             (configured, ledger) = (state.configuration.resources, state.probes)
             served = state.configuration.properties.lastNodeServes == true ? state : nil
-            fencing = state.permitsBypass ? state : nil
+            fencing = state.holdsBackAfterBoot ? state : nil
         }
     }
 
@@ -41,7 +41,7 @@ struct SnapshotSchedule: Sendable {
         {
             isOutdated = true
         }
-        if before.fencing.map({ !$0.startsCold(like: state) }) ?? state.permitsBypass { isOutdated = true }
+        if before.fencing.map({ !$0.startsCold(like: state) }) ?? state.holdsBackAfterBoot { isOutdated = true }
         // With an older snapshot the agent would misjudge which running resources are its own.
         return cost.add(changes: changes, to: state.configuration)
             || state.probes?.abandoned.last != before.ledger?.abandoned.last

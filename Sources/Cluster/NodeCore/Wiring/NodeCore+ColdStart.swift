@@ -1,6 +1,6 @@
 import Consensus
 import Primitives
-import ReplicatedState
+public import ReplicatedState
 
 /// Connects `ColdStart` to consensus and fencing.
 extension NodeCore {
@@ -8,6 +8,32 @@ extension NodeCore {
     public var isAdmitted: Bool { coldStart.isAdmitted }
     /// What keeps a cluster with a shrunken voter set from coming up; nil for nothing.
     public var coldStartWait: ColdStartWait? { coldStart.wait }
+
+    /// What the shell must store before this node yields its branch; nil to keep what it has stored.
+    public var attributesToKeep: PermanentAttributes? {
+        let last: ClusterState = previewingStoredLog().state
+        return consensus.isNewcomer || last.awaitsAttributes(from: id) ? nil : last.attributesToKeep
+    }
+
+    /// Offers the attributes of this node's former branch to the leader.
+    mutating func returnAttributes(now: Instant, into effects: inout [NodeEffect]) {
+        guard let leader: NodeID = consensus.leader,
+            let attributes: PermanentAttributes = formerAttributes.takeDue(from: id, state, now: now)
+        else { return }
+        guard leader != id else { return take(attributes, from: id, now: now, into: &effects) }
+        effects.append(.send(.attributes(attributes), to: leader))
+    }
+
+    mutating func take(
+        _ attributes: PermanentAttributes,
+        from node: NodeID,
+        now: Instant,
+        into effects: inout [NodeEffect]
+    ) {
+        guard isLeading, consensus.decides(at: now), state.awaitsAttributes(from: node) else { return }
+        let attributes: PermanentAttributes = faults.keepStaleAttributes ? state.attributesToKeep : attributes
+        proposeOwn(.attributesReturned(node, attributes), now: now, into: &effects)
+    }
 
     /// Runs at every tick, and so at least once in a heartbeat interval.
     mutating func reviewColdStart(now: Instant, into effects: inout [NodeEffect]) {
@@ -17,7 +43,14 @@ extension NodeCore {
         if consensus.isQuorate {
             coldStart.admit()
         } else {
-            bypassed = coldStart.review(consensus.attendance, own: id, state: state, now: now, into: &effects)
+            bypassed = coldStart.review(
+                consensus.attendance,
+                own: id,
+                state: state,
+                confirmed: confirmations.nodes,
+                now: now,
+                into: &effects
+            )
         }
         if faults.leadAfterBoot, case .others? = coldStart.wait, consensus.branch == .origin { coldStart.admit() }
         if (coldStart.isAdmitted, coldStart.wait) != (before.isAdmitted, before.wait) { effects.append(.changed) }

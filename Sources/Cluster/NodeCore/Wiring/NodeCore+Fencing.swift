@@ -30,9 +30,14 @@ extension NodeCore {
             let startup: Duration =
                 state.supportsGrace ? state.configuration.properties.effectiveStartupFenceGrace.duration : .zero
             let startupEnd: Instant = checks.map { absences.graceEnd(of: $0.node, in: state) }.max() ?? now
-            let turn: Duration = race.wait(rank: consensus.halfRank, canServe: !settings.yields)
-            let waits: Bool = quorumFencing.waits(for: checks, now: now, into: &effects) { since, delay in
-                since + (since < startupEnd ? max(grace, startup) : grace) + delay + turn
+            let turn: Duration = race.wait(
+                rank: consensus.halfRank,
+                canServe: !settings.yields,
+                slack: quorumFencing.retrySlack
+            )
+            let early: Duration = faults.countTurnFromLoss ? turn : .zero
+            let waits: Bool = quorumFencing.waits(for: checks, turn: turn - early, now: now, into: &effects) { since in
+                since + (since < startupEnd ? max(grace, startup) : grace) + early
             }
             if waits { return }
         }
@@ -91,19 +96,6 @@ extension NodeCore {
         fenceForQuorum(now: now, into: &effects)
     }
 
-    /// Accepts an operator's confirmation instead of a fence that this half needs.
-    ///
-    /// It is logged once there is quorum.
-    mutating func confirmOff(_ node: NodeID, _ origin: RequestOrigin, now: Instant, into effects: inout [NodeEffect]) {
-        guard quorumFencing.isTarget(node), !isHeard(node) else { return }
-        let incarnation: Incarnation = newestIncarnation(of: node)
-        quorumFencing.confirm(node, incarnation, by: origin)
-        fences.executor.abort(node, upTo: incarnation, into: &effects)
-        coldStart.confirm(node)
-        proveDead(node, incarnation, now: now, into: &effects)
-        reviewColdStart(now: now, into: &effects)
-    }
-
     /// Passes the verified fences of the log to consensus.
     mutating func proveVerifiedFences(now: Instant, into effects: inout [NodeEffect]) {
         var unproven: [Voter] = []
@@ -146,7 +138,7 @@ extension NodeCore {
         fences.breakingLoops(state.fencingPlan(for: node, at: wallClock), of: node, state, now: now)
     }
 
-    private mutating func proveDead(
+    mutating func proveDead(
         _ node: NodeID,
         _ incarnation: Incarnation,
         now: Instant,

@@ -50,7 +50,7 @@ extension NodeCore {
             coversLater: state.supportsGrace,
             isTimed: state.protocolLevel >= SlowFences.protocolLevel
         )
-        let command: Command = quorumFencing.substitutingConfirmation(in: Command(change: entry, proposedAt: wallClock))
+        let command: Command = confirmations.substituted(in: Command(change: entry, proposedAt: wallClock))
         step(.propose(codec.encodeCommand(command), token: proposals.takeToken()), now: now, into: &effects)
     }
 
@@ -64,6 +64,10 @@ extension NodeCore {
             if leadsWithAllCommitted {
                 for branch in unrecorded { proposeOwn(.historyGaveWay(branch), now: now, into: &effects) }
             }
+        }
+        if confirmations.haveForcedBranch, isLeading {
+            confirmations.haveForcedBranch = false
+            if state.configuration.hasPromotableClone { proposeOwn(.branchForced, now: now, into: &effects) }
         }
         if state.protocolLevel < levelGate.supported, leadsWithAllApplied, let level: UInt8 = nextClusterLevel() {
             proposeOwn(.raiseLevel(level), now: now, into: &effects)

@@ -104,7 +104,7 @@ extension NodeCore {
         switch effect {
         case .propose(let change): proposeOwn(change, now: now, into: &effects)
         case .send(var sheet, let node):
-            if sheet.notify != nil { sheet.after = applier.appliedIndex }
+            if sheet.notify != nil || state.configuration.hasPromotableClone { sheet.after = applier.appliedIndex }
             if node == id {
                 take(sheet, from: id, now: now, into: &effects)
             } else {

@@ -34,6 +34,9 @@ extension HealthFindings {
         } else if heard == 1, quorum.voters.contains(where: { !$0.isHeard && $0.isProvenDead != true }) {
             remedy = "check the network and firewall (UDP port \(PeerFault.port)) of \(own); see haven quorum status"
         }
+        if let wayOut: String = quorum.wayOut {
+            remedy = [remedy, wayOut].compactMap(\.self).joined(separator: "; or ")
+        }
         if quorum.isPeerServing == true { causes.append(QuorumView.peerServingText) }
         let message: String = "no quorum on \(own) (\(heard) of \(quorum.voters.count) voters reachable)"
         return Finding(.noQuorum, .critical, message, cause: causes.joined(separator: "; "), remedy: remedy)

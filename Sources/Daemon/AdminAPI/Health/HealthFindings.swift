@@ -58,7 +58,7 @@ struct HealthFindings {
     mutating func joinLostPeer(_ status: StatusView) {
         guard !status.quorum.knowsResources, status.nodes.count(where: { $0.state != .online }) <= 1 else { return }
         for problem in problems where [.noQuorum, .nodeOffline, .fenceFailing].contains(problem.code) {
-            causes[problem.id] = .lostPeer
+            causes[problem.id] = .lostPeer(wayOut: status.quorum.wayOut)
         }
     }
 

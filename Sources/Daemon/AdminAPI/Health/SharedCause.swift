@@ -16,10 +16,13 @@ enum SharedCause: Hashable {
     /// Another program has a port of this listener, which shows in findings of several codes.
     case port(listener: String)
     /// The one missing node takes the quorum with it, which also shows in findings of several codes.
-    case lostPeer
+    case lostPeer(wayOut: String?)
 
     private var spansCodes: Bool {
-        if case .port = self { true } else { self == .lostPeer }
+        switch self {
+        case .port, .lostPeer: true
+        default: false
+        }
     }
 
     private struct Key: Hashable {
@@ -51,11 +54,11 @@ enum SharedCause: Hashable {
             if let rival: Finding = parts.first(where: { $0.code == .portShared }), problem.code != rival.code {
                 (problem.cause, problem.remedy) = (rival.message, rival.remedy)
             }
-            if key.cause == .lostPeer, let absence: Finding = parts.first(where: { $0.kind == .node }) {
+            if case .lostPeer(let wayOut) = key.cause, let absence: Finding = parts.first(where: { $0.kind == .node }) {
                 let fence: Finding? = parts.first { $0.code == .fenceFailing }
                 let causes: [String] = [fence?.cause, problem.cause].compactMap(\.self)
                 problem.cause = causes.isEmpty ? nil : causes.joined(separator: "; ")
-                problem.remedy = [absence.remedy, fence?.remedy].compactMap(\.self).joined(separator: "; or ")
+                problem.remedy = [absence.remedy, wayOut ?? fence?.remedy].compactMap(\.self).joined(separator: "; or ")
             }
             if parts.contains(where: { $0.node != problem.node }) { problem.node = nil }
             return problem

@@ -118,6 +118,8 @@ public struct QuorumView: Hashable, Codable, Sendable {
     public var mayHaveContinued: [NodeName]?
     /// The nodes without which its majority is about to continue; nil for none.
     public var bypassing: [NodeName]?
+    /// The nodes for which `haven stonith confirm` would restore the quorum or release resources; nil for none.
+    public var confirmable: [NodeName]?
 
     /// Whether the node can tell what runs in the cluster.
     public var knowsResources: Bool { isQuorate || isLastOfPair == true }

@@ -63,7 +63,8 @@ extension AgentLoop {
                     mark,
                     former: core.incarnation,
                     key: links.rotatedKey,
-                    discarding: core.stateDiscarded(for: mark)
+                    discarding: core.stateDiscarded(for: mark),
+                    keeping: core.attributesToKeep
                 )
             case .handOver(let reason):
                 exit = .fault("a service is failing too, so the other node must take over: \(reason)")

@@ -27,11 +27,6 @@ extension AgentLoop {
         case .local: break
         case .allNodes(_, let handle): handle(self, RequestHandler.PeerCall(id: id, uid: uid, peer: peer))
         case .leaderQuery, .change:
-            if case .confirmOff(let node) = request, !core.consensus.isQuorate,
-                let response = confirmForQuorum(node, RequestOrigin(id: id, node: peer, uid: uid))
-            {
-                return respond(response, id: id, to: peer)
-            }
             execute(
                 leaderRequests.take(request, id: id, uid: uid, origin: .peer(peer), core: core, now: Clock.monotonic())
             )
@@ -93,17 +88,25 @@ extension AgentLoop {
         peerRequests.stop([node], uid: uid, core: core, reply: reply)
     }
 
-    func unblock(_ names: [NodeName], uid: UInt32) -> AdminResponse {
+    func unblock(_ names: [NodeName], uid: UInt32, reply: @escaping AdminReply) {
         switch QuorumOverride.unblock(dead: names, core: core) {
-        case .refused(let failure): return .failed(failure)
+        case .refused(let failure): reply(.failed(failure))
+        case .confirm(let name, let rest):
+            submit(.confirmOff(node: name), uid: uid) { [inbox] response in
+                guard case .done = response, !rest.isEmpty else { return reply(response) }
+                inbox.put(.request(.unblock(dead: rest), uid: uid, reply: reply))
+            }
         case .allowed(let dead):
-            guard let branch = try? SystemRandom.random128() else { return .failed(.noRandomness) }
-            log.warning("an operator declares \(names.joined(separator: ", ")) dead: this node continues alone")
-            timeline.quorumForced(without: names, uid: uid, core: core)
+            guard let branch = try? SystemRandom.random128() else { return reply(.failed(.noRandomness)) }
+            noteForcedQuorum(without: names, uid: uid)
             feed(.actAlone(dead, branchID: branch.low))
-            let note: String = "this node continues alone; the others rejoin it when they are reachable"
-            return .done(version: core.state.version, notes: [note])
+            reply(.done(version: core.state.version, notes: [QuorumOverride.branchNote(for: "this node")]))
         }
+    }
+
+    private func noteForcedQuorum(without names: [NodeName], uid: UInt32) {
+        log.warning("an operator declares \(names.joined(separator: ", ")) off, so that the cluster regains quorum")
+        timeline.quorumForced(without: names, uid: uid, core: core)
     }
 
     /// Whether the leader can be asked to record node attributes.
@@ -136,7 +139,8 @@ extension AgentLoop {
         case .status:
             let local: LocalStatus = localStatus
             submit(request, uid: uid) { reply(local.added(to: $0)) }
-        case .confirmOff(let node) where !core.consensus.isQuorate: confirmWithoutQuorum(node, uid: uid, reply: reply)
+        // A node without a quorum applies no configuration, so there is nothing to wait for.
+        case .confirmOff where !core.consensus.isQuorate: submit(request, uid: uid, reply: reply)
         case .stopLeavingResources: stopCluster(after: request, uid: uid, reply: reply)
         // A cluster that cannot drain has nothing to skip.
         case .skipDrain where core.state.protocolLevel < request.declaration.protocolLevel || !statusBuilder.isQuorate:
@@ -206,27 +210,6 @@ extension AgentLoop {
         return builder
     }
 
-    /// Takes `haven stonith confirm` here or at the node that fences for this half; otherwise it waits for a leader.
-    private func confirmWithoutQuorum(_ name: NodeName, uid: UInt32, reply: @escaping AdminReply) {
-        if let id = try? SystemRandom.random128(),
-            let response = confirmForQuorum(name, RequestOrigin(id: id, node: core.id, uid: uid))
-        {
-            return reply(response)
-        }
-        guard let holder = core.consensus.announcedHolder else {
-            return submit(.confirmOff(node: name), uid: uid, reply: reply)
-        }
-        peerRequests.confirmOff(name, at: holder, uid: uid, core: core, reply: reply)
-    }
-
-    /// Returns nil unless this node needs that one fenced to regain quorum.
-    private func confirmForQuorum(_ name: NodeName, _ origin: RequestOrigin) -> AdminResponse? {
-        guard let node = QuorumOverride.fenceTarget(named: name, core: core) else { return nil }
-        log.warning("an operator confirmed that \(name) is off")
-        feed(.confirmedOff(node, origin))
-        return .done(version: core.state.version, notes: QuorumOverride.remainingTargets(core: core))
-    }
-
     private func submit(_ request: AdminRequest, uid: UInt32, reply: @escaping AdminReply) {
         guard let id = try? SystemRandom.random128() else { return reply(.failed(.noRandomness)) }
         replies[id] = reply
@@ -241,6 +224,7 @@ extension AgentLoop {
         for action in actions {
             switch action {
             case .feed(let input): feed(input)
+            case .noteConfirmation(let name, let uid): noteForcedQuorum(without: [name], uid: uid)
             case .forward(let id, let request, let uid, let peer):
                 links.send(.request(id, request, uid: uid), to: peer, now: Clock.monotonic())
             case .read(let id, let request, let origin):

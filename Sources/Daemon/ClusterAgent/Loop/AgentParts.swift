@@ -72,6 +72,7 @@ struct AgentParts {
                 durable: durable,
                 codec: WireCodec.codec,
                 isAdmitted: FileManager.default.fileExists(atPath: paths.admitted),
+                formerAttributes: .load(paths, log: log),
                 seed: session.low,
                 now: Clock.monotonic()
             )

@@ -52,6 +52,7 @@ enum PeerEnvelope {
         case sticks = 7
         case sticksTaken = 8
         case fence = 9
+        case attributes = 10
         case stalled = 16
         case network = 32
         case timeline = 33
@@ -106,6 +107,7 @@ enum PeerEnvelope {
         case .core(.sheet(let sheet)): try Self.write(.sheet, sheet.limited(to: level), into: &writer)
         case .core(.report(let report)): try Self.write(.report, report.limited(to: level), into: &writer)
         case .core(.fence(let message)): try Self.write(.fence, message, into: &writer)
+        case .core(.attributes(let attributes)): try Self.write(.attributes, attributes, into: &writer)
         case .core(.contacts(let list)): try Self.write(.contacts, list, into: &writer)
         case .request(let id, let request, let uid):
             writer.write(Kind.request.rawValue)
@@ -157,6 +159,7 @@ enum PeerEnvelope {
         case .sheet: self = .core(.sheet(try Self.read(OrderSheet.self, &reader)))
         case .report: self = .core(.report(try Self.read(NodeReport.self, &reader)))
         case .fence: self = .core(.fence(try Self.read(FenceMessage.self, &reader)))
+        case .attributes: self = .core(.attributes(try Self.read(PermanentAttributes.self, &reader)))
         case .contacts: self = .core(.contacts(try Self.read(ContactList.self, &reader)))
         case .alerts: self = .alerts(try reader.readBytes(reader.remaining))
         case .sticks, .sticksTaken:

@@ -36,7 +36,7 @@ extension AdminRequest {
         case .debugStart(let resource): .local { $0.debugStart(resource, uid: $1.uid, reply: $1.reply) }
         case .note(let changes, let delay): .local { $0.setAttributes(changes, delay: delay, reply: $1.reply) }
         case .stopNode(let name): .local { $0.stopNode(name, uid: $1.uid, reply: $1.reply) }
-        case .unblock(let dead): .local { $1.reply($0.unblock(dead, uid: $1.uid)) }
+        case .unblock(let dead): .local { $0.unblock(dead, uid: $1.uid, reply: $1.reply) }
         case .checkedEdit(let edit, let expected, let dryRun):
             .local { $0.check(edit, expected: expected, dryRun: dryRun, $1) }
 

@@ -23,8 +23,6 @@ final class PeerRequests {
 
     /// The most rounds and stops in progress.
     static let capacity: Int = 16
-    /// How long the node that fences for this half of the voters may take to accept a confirmation.
-    private static let confirmationTimeout: Duration = .seconds(5)
 
     private let links: PeerLinks
     private var rounds: [Round] = []
@@ -81,19 +79,6 @@ final class PeerRequests {
                 deadline: Clock.monotonic() + AgentService.stopPatience
             )
             stops.append(Stop(watch: watch, reply: reply))
-        }
-    }
-
-    /// Passes `haven stonith confirm` to the node that fences for this half of the voters.
-    func confirmOff(_ name: NodeName, at holder: NodeID, uid: UInt32, core: NodeCore, reply: @escaping AdminReply) {
-        let failure: AdminFailure = AdminFailure(
-            .failed,
-            "there is no quorum, and \(core.nodeName(holder)) did not accept the confirmation",
-            remedy: "see haven quorum status"
-        )
-        let timeout: Duration = Self.confirmationTimeout
-        start(.confirmOff(node: name), to: [holder], uid: uid, timeout: timeout, core: core, reply: reply) { round, _ in
-            reply(round.answers[holder] ?? .failed(failure))
         }
     }
 

@@ -98,6 +98,8 @@ struct StatusBuilder {
         view.isLastOfPair = core.isLastOfPair ? true : nil
         if case .others(let nodes)? = core.coldStartWait { view.mayHaveContinued = nodes.map(name) }
         if case .bypass(let nodes)? = core.coldStartWait { view.bypassing = nodes.map(name) }
+        let confirmable: [NodeName] = QuorumOverride.confirmable(core: core)
+        view.confirmable = confirmable.isEmpty ? nil : confirmable
         view.wantedDead = core.awaitedFences.map { name(of: $0.node) }
         view.fencingFailure = core.awaitedFences.isEmpty ? nil : core.quorumFencingFailure
         let silent: NodeSet = NodeSet(zip(set.voters, voters).filter { !$1.isHeard }.map(\.0.node))

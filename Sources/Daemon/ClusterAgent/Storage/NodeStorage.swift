@@ -41,8 +41,15 @@ final class NodeStorage {
         _ mark: BranchMark,
         former: Incarnation,
         key: BranchRecord.Key?,
-        discarding state: ClusterState?
+        discarding state: ClusterState?,
+        keeping attributes: PermanentAttributes?
     ) -> AgentExit {
+        do {
+            try attributes?.save(paths)
+        } catch {
+            let path: String = paths.formerAttributes
+            return .fault("the cluster continues on another branch, and \(path) cannot be written: \(error)")
+        }
         do {
             try BranchRecord(mark, former: former, key: key).write(paths)
         } catch {

@@ -61,7 +61,8 @@ struct EntryEvents {
         case .historyGaveWay: return notice("a diverged branch of the log was discarded")
         case .assign, .release, .announce, .left, .stopAllEnded, .watchdog, .attributes, .moveEnded, .installKey,
             .retireKeys, .addresses, .drain, .adopt, .fenceHosts, .policyAcknowledged, .seedAttributes, .limitStandby,
-            .systemUUIDs, .addressRecords, .liveReading, .bypassEnded, .promotionBars:
+            .systemUUIDs, .addressRecords, .liveReading, .bypassEnded, .attributesReturned, .branchForced,
+            .promotionBars:
             return nil
         }
     }

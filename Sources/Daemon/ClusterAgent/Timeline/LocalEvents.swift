@@ -113,7 +113,7 @@ struct LocalEvents {
     private func forcedQuorum(without dead: [NodeName], uid: UInt32, _ time: Int64) -> TimelineEvent {
         let user: String = Self.userName(uid, isLocal: true)
         let without: String = dead.isEmpty ? "" : " without \(dead.joined(separator: ", "))"
-        let message: String = "\(user) on \(name) forced quorum\(without) (haven quorum unblock)"
+        let message: String = "\(user) on \(name) forced quorum\(without) (haven quorum unblock or stonith confirm)"
         var event: TimelineEvent = own("unblock", .operatorAction, .warning, message, time)
         event.user = user
         event.affected = dead.isEmpty ? nil : dead

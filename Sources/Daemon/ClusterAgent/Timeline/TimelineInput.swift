@@ -28,7 +28,7 @@ enum Happening: Sendable {
     case members([MemberState])
     case quorum(QuorumWatch.Transition, unreachable: [NodeName])
     case elected(Term)
-    /// An operator ran `haven quorum unblock` on this node.
+    /// An operator declared nodes off while this node had no quorum.
     case quorumForced(dead: [NodeName], uid: UInt32)
     /// Why this node cannot write its log; nil when it can again.
     case storage(fault: String?)

@@ -97,19 +97,22 @@ extension ChangePlanner {
     /// An operator is the fence device, but only for a node that is silent, and where no device does it.
     func confirmOff(_ name: NodeName) throws(Refusal) -> Plan {
         let target: NodeID = try node(name)
-        if core.mayBeRunning(target) {
-            let remedy: String = "stop it cleanly: haven cluster stop on \(name)"
-            throw Refusal("\(name) is reachable, so it is not off", remedy: remedy)
-        }
+        if core.mayBeRunning(target) { throw .isReachable(name) }
         let incarnation: Incarnation = try newestIncarnation(of: target)
         let isHeardElsewhere: Bool = core.consensus.lostAndHeardByLeaseHolders.contains(target)
+        let change: Change = .fenceConfirmed(node: target, incarnation: incarnation)
+        if !isHeardElsewhere, state.isProvenDead(target, incarnation), state.probes?.leftRunning[target] == nil {
+            return state.isDataAwaited(from: target)
+                ? Plan([change], notes: ["the cluster no longer waits for the data of \(name)"])
+                : Plan([], notes: ["\(name) is already known to be off"])
+        }
         // An operator who knows that the node is off need not wait for its grace.
         if isHeardElsewhere || !core.notices.contains(.fenceAwaitsReturn(target)),
             let refusal: Refusal = Self.objection(toConfirming: target, name, isHeardElsewhere: isHeardElsewhere, state)
         {
             throw refusal
         }
-        return Plan([.fenceConfirmed(node: target, incarnation: incarnation)])
+        return Plan([change])
     }
 
     /// Why an operator cannot confirm that a node is off which the leader does not hear.
@@ -119,14 +122,8 @@ extension ChangePlanner {
         isHeardElsewhere: Bool,
         _ state: ClusterState
     ) -> Refusal? {
-        if isHeardElsewhere {
-            let remedy: String = "its link to this node is down: haven link status"
-            return Refusal("another node can reach \(name), so it is not off", remedy: remedy)
-        }
+        if isHeardElsewhere { return .isHeardElsewhere(name) }
         guard state.isLeftToDevices(node) else { return nil }
-        if state.fences[node]?.outcome == .verified, !state.mayRun(node) {
-            return Refusal("\(name) is already fenced, so there is nothing to confirm")
-        }
         let remedy: String = "check again in a few seconds: haven stonith history \(name)"
         return Refusal("\(name) has a fence device that has not failed and is about to be used", remedy: remedy)
     }

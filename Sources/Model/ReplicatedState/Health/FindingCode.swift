@@ -146,7 +146,7 @@ extension Finding.Code {
         .nodeWithoutLease: (.node, "check its firewall, and run haven link status there"),
         .maintenanceMode: (.maintenance, "haven property set maintenance-mode=false"),
         .linkDown: (.link, "see haven link status"),
-        .fenceFailing: (.fencing, "make sure that NAME is off, then run haven stonith confirm NAME"),
+        .fenceFailing: (.fencing, "make sure that NAME is off, then run haven stonith confirm NAME --yes"),
         .fenceSlow: (.fencing, "set pcmk_delay_base on the fence device of the node that is to survive"),
         .fenceDeviceFailing: (.fencing, "see haven stonith status"),
         .noFenceDevice: (.fencing, "haven stonith create"),

@@ -36,6 +36,7 @@ extension ClusterSimulator {
                 level: host.level,
                 initialLevel: options.clusterLevel,
                 isAdmitted: host.isAdmitted,
+                formerAttributes: disk.formerAttributes,
                 seed: random.next(),
                 now: local
             )
@@ -197,7 +198,8 @@ extension ClusterSimulator {
                 }
                 powerOffByController(index, node, incarnation, plan)
             case .answer(let change, let outcome): SimulatedRequests.take(outcome, of: change, index, &self)
-            case .changed where succeeded != nil: queue.insert(.request(index, agent.core.incarnation, .attributes), at: now)
+            case .changed where succeeded != nil:
+                queue.insert(.request(index, agent.core.incarnation, .attributes), at: now)
             case .changed, .keepAnnouncing: break
             case .event(let event): observe(agent, index, event)
             case .releaseGuard: hosts[index].watchdog.end()

@@ -104,6 +104,7 @@ extension ClusterSimulator {
         )
         // Above all that anybody may have heard of former lives of the node.
         host.disk.incarnation = core.incarnationFloor(ofNextLifeOf: host.id) ?? 0
+        host.disk.formerAttributes = nil
         host.contacts = core.state.configuration.nodes.map(\.id)
         host.isMember = true
         host.wasMember = true
@@ -252,7 +253,10 @@ extension ClusterSimulator {
         let host = hosts[index]
         note(index, "goes over to branch \(mark.generation) of n\(mark.founder.rawValue)")
         observer.left(host)
-        if let state: ClusterState = host.agent?.core.stateDiscarded(for: mark) { discarded.append(state.configuration) }
+        if let state: ClusterState = host.agent?.core.stateDiscarded(for: mark) {
+            discarded.append(state.configuration)
+        }
+        host.disk.formerAttributes = host.agent?.core.attributesToKeep ?? host.disk.formerAttributes
         endAgent(index, surviving: 0)
         if host.active.isEmpty { host.leaseWord = nil }
         host.replaceDisk(with: DurableState(isNewcomer: true, branch: DurableBranch(mark: mark)))

@@ -23,7 +23,8 @@ extension ClusterSimulator {
     }
 
     /// Sends a power-off on its way.
-    mutating func powerOffByController(_ index: Int, _ target: NodeID, _ incarnation: Incarnation, _ plan: FencingPlan) {
+    mutating func powerOffByController(_ index: Int, _ target: NodeID, _ incarnation: Incarnation, _ plan: FencingPlan)
+    {
         fences += 1
         note(index, "asks the controller of n\(target.rawValue) to power incarnation \(incarnation) off")
         guard let victim = self.index(of: target) else { return }
@@ -144,7 +145,9 @@ extension ClusterSimulator {
     mutating func checkControllers(_ index: Int, _ number: UInt64, _ checks: [FenceCheck]) {
         hosts[index].load.bmcRequests += checks.count
         let targets: [SimulatedHost?] = checks.map { self.index(of: $0.node).map { hosts[$0] } }
-        let isSilent: Bool = targets.contains { $0.map { $0.controller.failsUntil > now || timeToReach($0) == nil } ?? true }
+        let isSilent: Bool = targets.contains {
+            $0.map { $0.controller.failsUntil > now || timeToReach($0) == nil } ?? true
+        }
         let wait: TrueTime = targets.compactMap(\.self).map { timeToReach($0) ?? Self.bmcTimeout }.max() ?? 0
         let input: NodeInput = .fenceDevicesChecked(number: number, failure: isSilent ? "a BMC does not answer" : nil)
         let delay = wait + Int64.random(in: options.fenceDelay, using: &random) / 4

@@ -70,6 +70,8 @@ enum ClusterText {
         case .stopAllEnded: "end of stop all"
         case .bypass(let nodes): "bypass of \(nodes)"
         case .bypassEnded(let node): "return of \(node)"
+        case .branchForced: "forced branch"
+        case .attributesReturned(let node, _): "attributes of \(node)"
         case .historyGaveWay(let history): "end of history \(history)"
         case .raiseLevel(let level): "level \(level)"
         case .failure(let resource, let node, let reason, let stopFailed, _, let number, _, _):
@@ -100,6 +102,7 @@ enum ClusterText {
     static func describe(_ message: PeerMessage) -> String {
         switch message {
         case .consensus(let message): return MessageText.describe(message)
+        case .attributes: return "permanent attributes"
         case .fence(let message): return "fence \(message)"
         case .contacts(let list): return "contacts \(list.nodes.map(\.name).joined(separator: " "))"
         case .sheet(let sheet):

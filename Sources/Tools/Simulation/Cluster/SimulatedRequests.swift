@@ -84,20 +84,19 @@ enum SimulatedRequests {
         let now: Instant = cluster.hosts[index].clock.local(cluster.now)
         cluster.note(index, "takes request \(number): \(request)")
         agent.unanswered[id] = (request, now + request.declaration.timeout(agent.core.state.configuration.properties))
-        let done: RequestDesk.Action = .respond(id, .done(version: agent.core.state.version, notes: []), to: .here)
+        var request: AdminRequest = request
         if case .unblock(let names) = request {
-            let actions: [RequestDesk.Action] =
-                switch QuorumOverride.unblock(dead: names, core: agent.core) {
-                case .refused(let failure): [.respond(id, .failed(failure), to: .here)]
-                case .allowed(let dead): [.feed(.actAlone(dead, branchID: cluster.random.next())), done]
-                }
-            return execute(actions, index, &cluster)
-        }
-        if case .confirmOff(let name) = request, !agent.core.consensus.isQuorate,
-            let node: NodeID = QuorumOverride.fenceTarget(named: name, core: agent.core)
-        {
-            let origin: RequestOrigin = RequestOrigin(id: id, node: agent.core.id, uid: 0)
-            return execute([.feed(.confirmedOff(node, origin)), done], index, &cluster)
+            switch QuorumOverride.unblock(dead: names, core: agent.core) {
+            case .refused(let failure): return execute([.respond(id, .failed(failure), to: .here)], index, &cluster)
+            case .allowed(let dead):
+                let done: RequestDesk.Action = .respond(
+                    id,
+                    .done(version: agent.core.state.version, notes: []),
+                    to: .here
+                )
+                return execute([.feed(.actAlone(dead, branchID: cluster.random.next())), done], index, &cluster)
+            case .confirm(let name, _): request = .confirmOff(node: name)
+            }
         }
         execute(
             agent.requests.take(request, id: id, uid: 0, origin: .here, core: agent.core, now: now),
@@ -149,6 +148,7 @@ enum SimulatedRequests {
                     number: id.low >> attemptBits,
                     newest: cluster.requestCount
                 )
+            case .noteConfirmation: break
             case .read: cluster.observer.fail("S13: \(agent.core.id) takes a change for a query")
             }
         }

@@ -14,6 +14,8 @@ struct ChangeLedger: Sendable {
 
     private var entries: [Entry] = []
     private var count: Int = 0
+    /// The hosts without which a majority has started, and which have not been part of one since.
+    private var leftBehind: Set<Int> = []
 
     mutating func nextAttribute() -> String {
         count += 1
@@ -21,10 +23,16 @@ struct ChangeLedger: Sendable {
     }
 
     /// Records a change that a host has acknowledged; `splits` is whether the set-up lets both sides of a split change.
-    mutating func acknowledge(_ attribute: String, on index: Int, splits: Bool) {
+    ///
+    /// `isStale` is whether the host was declared off, so that another side has continued without it.
+    mutating func acknowledge(_ attribute: String, on index: Int, splits: Bool, isStale: Bool) {
         let rivals: [Int] = entries.indices.filter { !entries[$0].holders.contains(index) }
-        var entry: Entry = Entry(attribute: attribute, holders: [index])
-        if splits, !rivals.isEmpty {
+        var entry: Entry = Entry(
+            attribute: attribute,
+            holders: [index],
+            mayBeDiscarded: isStale || leftBehind.contains(index)
+        )
+        if splits || isStale, !rivals.isEmpty {
             for rival in rivals { entries[rival].mayBeDiscarded = true }
             entry.mayBeDiscarded = true
         }
@@ -43,6 +51,12 @@ struct ChangeLedger: Sendable {
         for place in entries.indices where entries[place].holders.isDisjoint(with: hosts) {
             entries[place].mayBeDiscarded = true
         }
+    }
+
+    /// A majority with fence devices may start without the changes of the rest, even those that they accept later.
+    mutating func noteMajority(_ hosts: [Int], of members: [Int]) {
+        forfeit(unlessOn: hosts)
+        leftBehind = Set(members).subtracting(hosts)
     }
 
     /// The disk of a host is lost or reverted.

@@ -11,6 +11,8 @@ struct OwnerWatch: Sendable {
     private let setup: SiteSetup
     /// The hosts that were reverted or declared off, and have not rejoined since, each with those that went on.
     private var stale: [Int: [Int]] = [:]
+    /// Whether one of them runs without reaching any of those.
+    private(set) var hasStaleSide: Bool = false
     private var splitUntil: TrueTime = 0
     private var addressSplitUntil: TrueTime = 0
     private var overlapSince: TrueTime?
@@ -23,7 +25,11 @@ struct OwnerWatch: Sendable {
     mutating func declaredOff(_ index: Int, beside others: [Int]) { stale[index] = others }
 
     /// Fence devices show a reverted node that the others may be serving.
-    mutating func reverted(_ index: Int, beside others: [Int]) { if setup.fencing != .devices { stale[index] = others } }
+    mutating func reverted(_ index: Int, beside others: [Int]) {
+        if setup.fencing != .devices { stale[index] = others }
+    }
+
+    func isStale(_ index: Int) -> Bool { stale[index] != nil }
 
     /// These hosts have become one cluster.
     mutating func rejoined(_ hosts: [Int]) {
@@ -34,9 +40,10 @@ struct OwnerWatch: Sendable {
     mutating func check(_ hosts: [SimulatedHost], primaries: [Int], at now: TrueTime) -> String? {
         let powered: [SimulatedHost] = hosts.filter { $0.isMember && $0.isPowered }
         let isSplit: Bool = powered.count > 1 && powered.contains { $0.port.heartbeatsFrom > now || $0.pause != nil }
-        let staleRuns: Bool = stale.contains { index, others in
-            hosts[index].isPowered && (isSplit || hosts[index].bootedAt >= now || !others.contains { hosts[$0].isRunning })
+        hasStaleSide = stale.contains { index, others in
+            hosts[index].isPowered && (isSplit || !others.contains { hosts[$0].isRunning })
         }
+        let staleRuns: Bool = hasStaleSide || stale.keys.contains { hosts[$0].isPowered && hosts[$0].bootedAt >= now }
         if staleRuns || isSplit && setup.fencing == .disabled { splitUntil = now + Self.longestMerge }
         if isSplit, setup.fencing == .noDevices, setup.nodes == 2 { addressSplitUntil = now + Self.longestMerge }
         guard !acceptsSplitBrain(at: now) else { return nil }

@@ -148,7 +148,9 @@ struct SimulatedDatabase: Sendable {
         let now: TrueTime = cluster.now
         guard let primary: Int = primaries.first(where: { cluster.hosts[$0].isOnNetwork(at: now) }) else { return }
         for index in instances.indices
-        where instances[index].startedAt != nil && !instances[index].isPrimary && cluster.hosts[index].isOnNetwork(at: now) {
+        where instances[index].startedAt != nil && !instances[index].isPrimary
+            && cluster.hosts[index].isOnNetwork(at: now)
+        {
             (instances[index].rows, instances[index].source) = (instances[primary].rows, primary)
         }
     }
@@ -172,16 +174,19 @@ struct SimulatedDatabase: Sendable {
 
     private func call(on index: Int, _ cluster: borrowing ClusterSimulator) -> DatabaseAgent.Call? {
         let host: SimulatedHost = cluster.hosts[index]
-        guard let state: ClusterState = host.agent?.core.state, let attributes: AttributeDesk = host.attributeDesk else {
+        guard let state: ClusterState = host.agent?.core.state, let attributes: AttributeDesk = host.attributeDesk
+        else {
             return nil
         }
         let source: NodeID? = instances[index].source.map { cluster.hosts[$0].id }
+        let primary: NodeID? = state.assignments[Self.role]
+            .flatMap { $0.incarnation == state.incarnations[$0.node] ? $0.node : nil }
         return DatabaseAgent.Call(
             node: host.id,
             nodes: state.configuration.nodes.filter(\.role.runsResources).map { ($0.id, $0.name) },
             attributes: attributes.seen(over: state.recorded),
-            seesPrimary: state.assignments[Self.role] != nil,
-            isFollowing: source != nil && source == state.assignments[Self.role]?.node,
+            seesPrimary: primary != nil,
+            isFollowing: source != nil && source == primary,
             followers: Set(followers(of: index, cluster).map { cluster.hosts[$0].id }),
             position: instances[index].rows.last,
             monitors: instances[index].monitors

@@ -10,6 +10,7 @@ struct SimulatedOperator {
     /// How often the status may ask for a confirmation, and how long each may take to show its effect.
     private static let mostRounds: Int = 3
     private static let effectTime: Duration = .seconds(45)
+    private static let detectionTime: Duration = .seconds(3)
 
     let site: SimulatedSite
 
@@ -21,10 +22,24 @@ struct SimulatedOperator {
                 return
             }
             let names: [NodeName] = confirmable(on: index)
-            if !names.isEmpty { last = try declareOff(names, on: index) ?? "the confirmation of \(names) has no effect" }
+            if !names.isEmpty {
+                last = try declareOff(names, on: index) ?? "the confirmation of \(names) has no effect"
+            }
             if try site.wait(Self.effectTime, until: isServed) { return }
         }
         throw site.cluster.failure("G5: the procedure ends with the service down: \(last)")
+    }
+
+    /// Confirms that the former disk of a node is out of use, if the status asks for that node alone.
+    func confirmIfAsked(_ host: Int) throws(SimulationFailure) {
+        guard let name: NodeName = site.names[host],
+            let index: Int = site.reachable.first(where: { $0 != host && confirmable(on: $0) == [name] })
+        else { return }
+        site.forfeit(unlessOn: site.powered.filter { $0 != host })
+        if let failure: String = try declare([name], on: index) {
+            throw site.cluster.failure("G5: the line that the status gives is refused: \(failure)")
+        }
+        try site.wait(Self.detectionTime)
     }
 
     /// Pulls the cables of these nodes and says so, with either command; returns why that failed, or nil.
@@ -36,15 +51,29 @@ struct SimulatedOperator {
             site.hosts[host].isHeldDown = true
         }
         for host in named { site.owners.declaredOff(host, beside: site.powered) }
-        site.cluster.note(index, "OPERATOR: \(names.joined(separator: " ")) is off")
-        try site.wait(.seconds(3))
+        try site.wait(Self.detectionTime)
         site.noteChanges()
         site.forfeit(unlessOn: site.powered)
-        if Bool.random(using: &site.random) { return try site.request(.unblock(dead: names), on: index) }
+        return try declare(names, on: index)
+    }
+
+    private func declare(_ names: [NodeName], on index: Int) throws(SimulationFailure) -> String? {
+        site.cluster.note(index, "OPERATOR: \(names.joined(separator: " ")) is off")
+        if Bool.random(using: &site.random) { return try unblock(names, on: index) }
         for name in names {
             if let failure: String = try site.request(.confirmOff(node: name), on: index) { return failure }
         }
         return nil
+    }
+
+    /// Like the agent, it continues with the other names after a confirmation.
+    private func unblock(_ names: [NodeName], on index: Int) throws(SimulationFailure) -> String? {
+        let verdict: QuorumOverride.Verdict? = site.hosts[index].agent.map {
+            QuorumOverride.unblock(dead: names, core: $0.core)
+        }
+        if let failure: String = try site.request(.unblock(dead: names), on: index) { return failure }
+        guard case .confirm(_, let rest)? = verdict, !rest.isEmpty else { return nil }
+        return try unblock(rest, on: index)
     }
 
     /// The names in the line that `haven status` gives on a node; the leader answers if there is one.

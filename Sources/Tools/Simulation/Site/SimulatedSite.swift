@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import Consensus
 import NodeCore
 import Primitives
 import Recovery
@@ -10,6 +11,8 @@ final class SimulatedSite {
     /// The intervals of replication and of the clients' writes, in nanoseconds.
     private static let tick: TrueTime = 200_000_000
     private static let writeInterval: TrueTime = 1_000_000_000
+    /// How long a majority waits at least before it starts without the rest.
+    private static let majorityWait: TrueTime = 15_000_000_000
     /// Longer than the timeout of any request.
     private static let longestRequest: Duration = .seconds(30)
 
@@ -23,6 +26,12 @@ final class SimulatedSite {
     var owners: OwnerWatch
     /// The name of each host that is or was a node.
     var names: [Int: NodeName]
+    /// The hosts that were left running when shutdowns ended the majority, and have not had a quorum since.
+    var lastRunning: Set<Int> = []
+    /// The hosts with another disk whose status has not shown a quorum since.
+    var unjoined: Set<Int> = []
+    /// The hosts that hear each other, and since when.
+    private var group: (hosts: [Int], since: TrueTime) = ([], 0)
     private var nextTick: TrueTime = 0
     private var nextWrite: TrueTime = 0
 
@@ -36,7 +45,10 @@ final class SimulatedSite {
         owners = OwnerWatch(setup)
         names = Dictionary(uniqueKeysWithValues: options.configuration.nodes.map(\.name).enumerated().map { ($0, $1) })
         self.cluster.succeeded = []
-        self.cluster.note(nil, "\(setup), agent \(agent), stonith-action \(options.configuration.properties.fencedNodes ?? .reboot)")
+        self.cluster.note(
+            nil,
+            "\(setup), agent \(agent), stonith-action \(options.configuration.properties.fencedNodes ?? .reboot)"
+        )
     }
 
     var now: TrueTime { cluster.now }
@@ -45,6 +57,9 @@ final class SimulatedSite {
     var powered: [Int] { members.filter { hosts[$0].isPowered } }
     /// The nodes on which an operator can run a command.
     var reachable: [Int] { powered.filter { hosts[$0].isRunning && hosts[$0].isOnNetwork(at: now) } }
+
+    /// The nodes that have power and a working heartbeat port.
+    var hearing: [Int] { powered.filter { hosts[$0].port.heartbeatsFrom <= now } }
 
     /// Whether all nodes that have power reach each other and the clients.
     var isWhole: Bool { powered.allSatisfy { hosts[$0].port.heartbeatsFrom <= now && hosts[$0].isOnNetwork(at: now) } }
@@ -83,7 +98,10 @@ final class SimulatedSite {
             if isTick || hasStarted { try judge(checksRows: hasStarted) }
             guard isTick else { continue }
             nextTick = now + Self.tick
-            if now >= nextWrite { write() }
+            if now >= nextWrite {
+                write()
+                noteMajority()
+            }
             if isDone() { return true }
         }
         return false
@@ -99,7 +117,9 @@ final class SimulatedSite {
     /// Notes which acknowledged changes each node shows.
     func noteChanges() {
         for index in powered {
-            if let agent: SimulatedHost.Agent = hosts[index].agent { changes.see(on: index, agent.core.state.configuration) }
+            if let agent: SimulatedHost.Agent = hosts[index].agent {
+                changes.see(on: index, agent.core.state.configuration)
+            }
         }
     }
 
@@ -130,6 +150,14 @@ final class SimulatedSite {
         }
     }
 
+    private func noteMajority() {
+        unjoined = unjoined.filter { hosts[$0].agent?.core.consensus.isQuorate != true }
+        if hearing != group.hosts { group = (hearing, now) }
+        guard setup.fencing == .devices, group.hosts.count * 2 > members.count, now - group.since >= Self.majorityWait
+        else { return }
+        changes.noteMajority(group.hosts, of: members)
+    }
+
     private func noticeCrashes() {
         for index in powered { cluster.guardProcesses(index) }
         database.advance(&cluster)
@@ -138,6 +166,10 @@ final class SimulatedSite {
     private func judge(checksRows: Bool) throws(SimulationFailure) {
         if let violation: String = owners.check(hosts, primaries: database.primaries, at: now) {
             throw cluster.failure(violation)
+        }
+        // One side's writes are lost if the nodes that were declared off serve by themselves.
+        if owners.hasStaleSide, database.primaries.contains(where: owners.isStale) {
+            database.forfeit(unlessOn: database.primaries.filter(owners.isStale))
         }
         guard checksRows, !owners.acceptsSplitBrain(at: now) else { return }
         for index in database.primaries {

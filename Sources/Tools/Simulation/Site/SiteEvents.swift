@@ -36,7 +36,7 @@ struct SiteEvents {
         }
         guard site.random.hits(perMille: 750) else {
             try site.wait(.milliseconds(Int.random(in: 500...20_000, using: &site.random)))
-            return noteMajority()
+            return
         }
         try settle(after: wasSettled ? loss : .other)
         if site.reachable.isEmpty || !site.random.hits(perMille: 300) { return }
@@ -107,7 +107,8 @@ struct SiteEvents {
     }
 
     /// Waits for what is guaranteed, and then lets an operator recover the rest.
-    private mutating func settle(after loss: SiteGuarantees.Loss, needsOperator: Bool = false) throws(SimulationFailure) {
+    private mutating func settle(after loss: SiteGuarantees.Loss, needsOperator: Bool = false) throws(SimulationFailure)
+    {
         let (site, hadPrimary): (SimulatedSite, Bool) = (site, hadPrimary)
         func missing() -> [SiteService] {
             let due: SiteGuarantees = SiteGuarantees(site, after: loss, hadPrimary: hadPrimary)
@@ -120,21 +121,23 @@ struct SiteEvents {
         }
         let before: [Int] = site.powered
         try site.wait(site.cluster.options.hardware.bootTime + .seconds(2))
-        noteMajority()
         try hold(for: Self.recoveryTime) { missing().isEmpty }
         if let service: SiteService = missing().first {
             throw site.cluster.failure("G4: the \(service) stays down, although no operator should be needed")
         }
         try hold(for: Self.operatorDelay, isServed)
-        if !before.isEmpty, site.powered.isEmpty { throw site.cluster.failure("G4: the cluster has powered all nodes off") }
+        if !before.isEmpty, site.powered.isEmpty {
+            throw site.cluster.failure("G4: the cluster has powered all nodes off")
+        }
         if !isServed(), needsOperator || site.random.hits(perMille: 600) {
             try SimulatedOperator(site: site).recover(until: isServed)
             try site.wait(Self.settleTime)
         }
-        noteMajority()
         isSettled = site.isWhole && isServed()
         self.hadPrimary = site.serves(.database, needsPrimary: true)
-        if isSettled { site.owners.rejoined(site.powered) }
+        guard isSettled else { return }
+        site.owners.rejoined(site.powered)
+        if site.powered.count * 2 > site.members.count { site.lastRunning.subtract(site.powered) }
     }
 
     /// Waits until a condition has held for a while.
@@ -144,12 +147,6 @@ struct SiteEvents {
             if !condition() { since = site.now }
             return site.now - since >= Self.settleTime.nanoseconds
         }
-    }
-
-    /// A majority with fence devices may start without the changes of the rest.
-    private func noteMajority() {
-        let hearing: [Int] = site.powered.filter { site.hosts[$0].port.heartbeatsFrom <= site.now }
-        if site.setup.fencing == .devices, hearing.count * 2 > site.members.count { site.changes.forfeit(unlessOn: hearing) }
     }
 
     /// The nodes that have power, the active one first.
@@ -186,6 +183,7 @@ struct SiteEvents {
         site.cluster.leave(host.id)
         try site.wait(Self.shutdownTime) { host.agent == nil }
         powerOff(index, withBMC: false)
+        if site.hearing.count * 2 <= site.members.count { site.lastRunning.formUnion(site.powered) }
     }
 
     /// Returns all nodes, in the order in which they went off.
@@ -208,7 +206,9 @@ struct SiteEvents {
         }
         try restorePorts(in: order)
         try site.wait(.seconds(5))
-        if !before.isEmpty, site.powered.isEmpty { throw site.cluster.failure("G4: the cluster has powered all nodes off") }
+        if !before.isEmpty, site.powered.isEmpty {
+            throw site.cluster.failure("G4: the cluster has powered all nodes off")
+        }
     }
 
     private func restorePorts(in order: [SiteStep.Port]) throws(SimulationFailure) {
@@ -235,8 +235,14 @@ struct SiteEvents {
         guard try site.request(.edit(.setAttributes(node: "n1", [attribute: "1"]), expected: nil), on: index) == nil
         else { return }
         site.noteChanges()
-        let splits: Bool = site.setup.fencing == .disabled || site.setup.fencing == .noDevices && site.setup.lastNodeServes
-        site.changes.acknowledge(attribute, on: index, splits: splits && site.setup.nodes == 2 || site.owners.acceptsSplitBrain(at: site.now))
+        let splits: Bool =
+            site.setup.fencing == .disabled || site.setup.fencing == .noDevices && site.setup.lastNodeServes
+        site.changes.acknowledge(
+            attribute,
+            on: index,
+            splits: splits && site.setup.nodes == 2,
+            isStale: site.owners.hasStaleSide
+        )
         site.noteChanges()
     }
 
@@ -251,10 +257,15 @@ struct SiteEvents {
         try settle(after: isSettled ? isClean ? .cleanStop : .oneNode : .other, needsOperator: true)
         switch step {
         case .revert:
+            try SimulatedOperator(site: site).confirmIfAsked(index)
             membership.revert(index)
             boot([index])
-        case .lostDisk: try membership.rejoin(index)
-        default: try membership.replace(index)
+        case .lostDisk:
+            if Bool.random(using: &site.random) { try SimulatedOperator(site: site).confirmIfAsked(index) }
+            try membership.rejoin(index)
+            try site.wait(Self.operatorDelay)
+            try SimulatedOperator(site: site).confirmIfAsked(index)
+        default: if membership.isReplaceable(index) { try membership.replace(index) }
         }
     }
 }

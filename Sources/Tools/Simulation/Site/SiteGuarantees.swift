@@ -26,7 +26,9 @@ struct SiteGuarantees {
         let canFence: Bool =
             site.setup.fencing == .devices && members.allSatisfy { site.hosts[$0].port.outage.bmc <= site.now }
         var expected: Set<SiteService> = []
-        if hasMajority && (loss != .other || site.setup.fencing != .devices || canFence) { expected = [.address] }
+        let current: [Int] = hearing.filter { !site.owners.isStale($0) && !site.unjoined.contains($0) }
+        let needsNoFence: Bool = site.setup.fencing != .devices && site.lastRunning.isSubset(of: hearing)
+        if current.count * 2 > members.count && (loss != .other || needsNoFence) { expected = [.address] }
         if site.setup.lastNodeServes { expected = [.address] }
         if hasMajority && canFence { expected = [.address, .application] }
         let recovers: Bool =

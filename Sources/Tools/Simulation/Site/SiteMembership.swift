@@ -58,8 +58,13 @@ struct SiteMembership {
         try admit(new, as: node.name, through: sponsor)
     }
 
+    /// Whether every other node would still know a peer; one that does not needs a token.
+    func isReplaceable(_ index: Int) -> Bool {
+        site.members.allSatisfy { $0 == index || site.hosts[$0].isPowered } || site.names.count == site.setup.nodes
+    }
+
     /// `haven node replace`, for a node that is off.
-    func replace(_ index: Int) throws(SimulationFailure) {
+    mutating func replace(_ index: Int) throws(SimulationFailure) {
         guard let sponsor: Int = site.reachable.randomElement(using: &site.random), let new: Int = spare,
             let name: NodeName = site.names[index]
         else { return }
@@ -73,6 +78,8 @@ struct SiteMembership {
                 throw site.cluster.failure("G5: a node cannot be replaced: \(refusal ?? failure)")
             }
         }
+        // The cluster key is rotated, so an older snapshot would need a token.
+        snapshots = [:]
         site.hosts[index].isMember = false
         erase(index, leaving: [])
         try admit(new, as: name, through: sponsor)
@@ -82,9 +89,12 @@ struct SiteMembership {
 
     private func admit(_ index: Int, as name: NodeName, through sponsor: Int) throws(SimulationFailure) {
         let (id, host): (NodeID, SimulatedHost) = (site.hosts[index].id, site.hosts[sponsor])
-        let isKnown: Bool = try site.wait(Self.catchUpTime) { host.agent?.core.state.configuration.node(id)?.name == name }
+        let isKnown: Bool = try site.wait(Self.catchUpTime) {
+            host.agent?.core.state.configuration.node(id)?.name == name
+        }
         guard isKnown else { throw site.cluster.failure("G5: no token is issued for \(name)") }
         site.names[index] = name
+        site.unjoined.insert(index)
         join(index, through: sponsor)
     }
 
@@ -98,5 +108,6 @@ struct SiteMembership {
     private func erase(_ index: Int, leaving rows: [Int]) {
         site.database.restore(rows, on: index)
         site.changes.erase(index)
+        site.unjoined.insert(index)
     }
 }

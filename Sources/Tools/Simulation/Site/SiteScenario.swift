@@ -44,7 +44,9 @@ public struct SiteScenario: Sendable, CustomStringConvertible {
         for setup in SiteSetup.all {
             let all: [SiteStep] = SiteStep.all(nodes: setup.nodes)
             for first in all {
-                for second in all { pairs.append(SiteScenario(setup, [first, second], seed: seed + UInt64(pairs.count))) }
+                for second in all {
+                    pairs.append(SiteScenario(setup, [first, second], seed: seed + UInt64(pairs.count)))
+                }
             }
         }
         return pairs

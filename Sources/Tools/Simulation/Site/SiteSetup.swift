@@ -40,7 +40,9 @@ public struct SiteSetup: Hashable, Sendable, CustomStringConvertible {
         configuration.resources = [ClusterOptions.address(SiteService.address.name, 100)]
         // Many sites that come from keepalived have nothing but addresses.
         if !lastNodeServes || random.hits(perMille: 600) {
-            configuration.resources += [ClusterOptions.process(SiteService.application.name), SimulatedDatabase.resource]
+            configuration.resources += [
+                ClusterOptions.process(SiteService.application.name), SimulatedDatabase.resource,
+            ]
             configuration.clones = [ResourceClone(of: SimulatedDatabase.resource.name, promoted: 1)]
         }
         if fencing == .devices {

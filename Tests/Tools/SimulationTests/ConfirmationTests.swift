@@ -1,0 +1,71 @@
+import AdminAPI
+import ClusterModel
+import Consensus
+import NodeCore
+import Primitives
+import ReplicatedState
+import RequestCore
+import Testing
+
+@testable import Simulation
+
+/// `stonith confirm` and `quorum unblock` each do what the situation needs.
+@Suite
+struct ConfirmationTests {
+    private func name(_ node: NodeID) -> NodeName { "n\(node.rawValue)" }
+
+    private func request(_ node: NodeID, unblocks: Bool) -> AdminRequest {
+        unblocks ? .unblock(dead: [name(node)]) : .confirmOff(node: name(node))
+    }
+
+    private func named(by node: NodeID, _ site: Site) throws -> [NodeName] {
+        QuorumOverride.confirmable(core: try #require(site.core(of: node)).previewingStoredLog())
+    }
+
+    @Test(arguments: [true, false], [true, false])
+    func `Either command recovers a pair, with a branch only after a reboot`(unblocks: Bool, reboots: Bool) throws {
+        var site = try Site.unfenced(nodes: 2)
+        let last = site.others[0]
+        site.cluster.powerOff(site.holder)
+        if reboots {
+            site.cluster.powerOff(last)
+            site.cluster.powerOn(last)
+        }
+        try site.run(3)
+        #expect(try named(by: last, site) == [name(site.holder)])
+        #expect(try site.outcome(of: request(site.holder, unblocks: unblocks), on: last) == nil)
+        #expect(try site.starts("solo", within: 10) && (site.core(of: last)?.consensus.branch != .origin) == reboots)
+    }
+
+    @Test(arguments: [true, false])
+    func `Either command releases resources under a quorum, and may be repeated`(unblocks: Bool) throws {
+        var site = try Site.unfenced(nodes: 3)
+        site.cluster.powerOff(site.holder)
+        try site.run(3)
+        #expect(try named(by: try #require(site.cluster.leader), site) == [name(site.holder)])
+        for node in site.others {
+            #expect(try site.outcome(of: request(site.holder, unblocks: unblocks), on: node) == nil)
+        }
+        #expect(try site.starts("solo", within: 5))
+    }
+
+    @Test(arguments: [1, 200])
+    func `The last of three continues once both others are confirmed within two minutes`(gap: Double) throws {
+        var site = try Site.unfenced(nodes: 3)
+        let (last, other) = (site.others[0], site.others[1])
+        for node in [site.holder, other] { site.cluster.powerOff(node) }
+        try site.run(3)
+        #expect(try site.outcome(of: request(site.holder, unblocks: false), on: last) == nil)
+        #expect(try !site.starts("solo", within: Int(gap)))
+        #expect(try site.outcome(of: request(other, unblocks: false), on: last) == nil)
+        #expect(try site.starts("solo", within: 10) == (gap == 1))
+    }
+
+    @Test(arguments: [true, false])
+    func `A node that is heard is not confirmed without a quorum either`(unblocks: Bool) throws {
+        var site = try Site.unfenced(nodes: 5)
+        for node in site.others.dropFirst() { site.cluster.powerOff(node) }
+        try site.run(3)
+        #expect(try site.outcome(of: request(site.others[0], unblocks: unblocks), on: site.holder) == .refused)
+    }
+}

@@ -1,0 +1,41 @@
+import Testing
+
+@testable import Simulation
+
+/// A sample of `simulate sites`, and the sequences that have broken a guarantee.
+@Suite
+struct SiteScenarioTests {
+    @Test(arguments: SiteSetup.all)
+    func `A sample of the pairs of steps keeps the guarantees`(setup: SiteSetup) throws {
+        let pairs = SiteScenario.pairs(from: 1).filter { $0.setup == setup }
+        #expect(pairs.count == SiteStep.all(nodes: setup.nodes).count * SiteStep.all(nodes: setup.nodes).count)
+        for place in stride(from: 17, to: pairs.count, by: RunLength.isLong ? 53 : 701) { try pairs[place].run() }
+    }
+
+    @Test(arguments: UInt64(1)...(RunLength.isLong ? 100 : 4))
+    func `A seeded sequence keeps the guarantees`(seed: UInt64) throws { try SiteScenario(sequence: seed).run() }
+
+    @Test(
+        arguments: [
+            (5300, "no-devices-3 power-cut:0+2 snapshot:cold"),
+            (8300, "devices-2+last-node-serves power-cut:0 blocked-heartbeats"),
+            (5100, "no-devices-3 power-cut:0 crash:active"),
+            (1374, "unfenced-2 switch:bmc+service+heartbeat shutdown:idle add-node power-cut:1"),
+            (1100, "devices-3 dead-ports:idle revert:idle power-cut:1+2 power-cut:0+1+2 reboot:active"),
+            (5, "devices-2 replace:idle power-cut:0"),
+        ] as [(UInt64, String)]
+    )
+    func `A sequence that has broken a guarantee keeps it`(seed: UInt64, names: String) throws {
+        try #require(SiteScenario(parsing: names.split(separator: " ").map(String.init), seed: seed)).run()
+    }
+
+    @Test(arguments: PlantedBug.sites.map(\.name))
+    func `The guarantees catch a planted bug`(name: String) throws {
+        let bug = try #require(PlantedBug.all.first { $0.name == name })
+        guard case .caught(let seed, _) = bug.search() else {
+            Issue.record("it was not caught by its guarantee")
+            return
+        }
+        #expect(bug.run(seed, isPlanted: false) == nil)
+    }
+}
