@@ -57,12 +57,14 @@ struct SimulatedDatabase: Sendable {
         }
     }
 
-    /// Whether the instances of these hosts run, and their agents want none of them promoted.
+    /// Whether instances run, also on all of these hosts, and their agents want none of them promoted.
     func isWithheld(by hosts: [Int], _ cluster: borrowing ClusterSimulator) -> Bool {
         let now: TrueTime = cluster.now
-        return hosts.allSatisfy { index in
-            instances[index].startedAt.map { now - $0 > Self.electionTime } == true && !offers(index, cluster)
-        }
+        let running: [Int] = instances.indices.filter { instances[$0].startedAt != nil }
+        return !running.isEmpty
+            && (hosts + running).allSatisfy { index in
+                instances[index].startedAt.map { now - $0 > Self.electionTime } == true && !offers(index, cluster)
+            }
     }
 
     /// The acknowledged rows that a primary lacks.

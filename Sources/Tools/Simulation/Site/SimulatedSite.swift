@@ -80,7 +80,7 @@ final class SimulatedSite {
         case .application: return connected.contains { hosts[$0].active[service.name] != nil }
         case .database:
             let peers: [Int] = connected.filter { hosts[$0].port.heartbeatsFrom <= now }
-            return database.isServed(by: peers, cluster) || !needsPrimary && database.isWithheld(by: connected, cluster)
+            return database.isServed(by: peers, cluster) || !needsPrimary && database.isWithheld(by: peers, cluster)
         }
     }
 
