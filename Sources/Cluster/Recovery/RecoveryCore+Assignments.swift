@@ -277,7 +277,7 @@ extension RecoveryCore {
         _ plan: PlacementPlan,
         _ round: Round
     ) -> BlockReason? {
-        if let node: NodeID = round.state.nodeWithNewerData(for: resource) { return .mayBeStale(node) }
+        if let node: NodeID = round.state.nodeWithNewerData(for: resource, on: target) { return .mayBeStale(node) }
         return probeObstacle(to: resource, round) ?? obstacle(to: resource, at: target, places, graph, round.state)
             ?? roomObstacle(to: resource, at: target, places, plan)
             ?? startObstacle(to: resource, at: target, places, plan, round)

@@ -27,12 +27,7 @@ public enum QuorumOverride {
             guard let node: NodeID = core.storedNode(named: name) else { return .refused(.noOtherNode(name, core)) }
             named.append(node)
         }
-        // The query changes nothing, but reading a log entry is a mutating call.
-        var reader: NodeCore = core
-        if reader.leavesGoingOnToOthers() {
-            let text: String = "this node is being removed from the cluster: its newest configuration does not list it"
-            return .refused(AdminFailure(.refused, text, remedy: "run haven quorum unblock on another node"))
-        }
+        if let failure: AdminFailure = removal(core) { return .refused(failure) }
         let dead: NodeSet = NodeSet(
             (named + core.confirmedNodes).filter { !core.hasLostItsLog($0) } + core.removedNodes
         )
@@ -40,7 +35,7 @@ public enum QuorumOverride {
         if let first: NodeName = names.first, isConfirmation(of: named, despite: objection, core) {
             return .confirm(first, rest: Array(names.dropFirst()))
         }
-        if let objection { return .refused(failure(for: objection, name: core.previewingStoredLog().nodeName)) }
+        if let objection { return .refused(failure(for: objection) { storedName(of: $0, core) }) }
         return .allowed(dead.nodes.map { Voter(node: $0, incarnation: core.newestIncarnation(of: $0)) })
     }
 
@@ -51,7 +46,9 @@ public enum QuorumOverride {
 
     /// The nodes whose confirmation would bring resources back, as the status names them.
     public static func confirmable(core: NodeCore) -> [NodeName] {
-        guard core.consensus.isQuorate else { return core.unconfirmed(of: core.state.configuration.nodes).map(\.name) }
+        guard core.consensus.isQuorate else {
+            return core.hasCurrentTaker ? core.unconfirmed(of: core.state.configuration.nodes).map(\.name) : []
+        }
         let nodes: [NodeID] = core.notices.compactMap { notice in
             switch notice {
             case .fenceFailing(let node, _), .noFenceDevice(let node), .blocked(_, .needsConfirmation(let node)),
@@ -69,18 +66,15 @@ public enum QuorumOverride {
     static func confirm(_ name: NodeName, core: NodeCore) throws(Refusal) -> (node: NodeID, notes: [String]) {
         guard let node: NodeID = core.storedNode(named: name) else { throw Refusal(.noOtherNode(name, core)) }
         if core.isHeard(node), !core.hasLostItsLog(node) { throw .isReachable(name) }
-        if !core.isHeard(node),
-            core.consensus.hears.nodes.contains(where: { core.consensus.peer($0)?.hears.contains(node) == true })
-        {
-            throw .isHeardElsewhere(name)
-        }
+        if !core.isHeard(node), core.isHeardByPeer(node) { throw .isHeardElsewhere(name) }
         let rest: [NodeName] = core.unconfirmed(of: core.storedNodes).filter { $0.id != node }.map(\.name)
         guard rest.isEmpty else {
             let line: String = QuorumView.confirmation(of: rest)
             return (node, ["there is no quorum until \(rest.joined(separator: ", ")) is off too: \(line)"])
         }
-        let own: NodeName = core.previewingStoredLog().nodeName(core.id)
-        return (node, core.needsBranch ? [branchNote(for: own)] : [])
+        guard core.needsBranch else { return (node, []) }
+        if let failure: AdminFailure = removal(core) { throw Refusal(failure) }
+        return (node, [branchNote(for: storedName(of: core.id, core))])
     }
 
     /// Whether confirming these nodes does what an unblock would, without a restart or on the right node.
@@ -90,13 +84,27 @@ public enum QuorumOverride {
         _ core: NodeCore
     ) -> Bool {
         switch objection {
-        case .quorate, .led, .unfit, .knowsMore: return true
+        case .quorate: return true
+        case .led, .unfit, .knowsMore: return core.hasCurrentTaker
         case .meeting, .alone, .unconfirmed, .heard: return false
         case nil:
             if case .bypass? = core.coldStartWait { return false }
             return !core.needsBranch && core.confirmationTaker == core.id
                 && core.unconfirmed(of: core.storedNodes).allSatisfy { named.contains($0.id) }
         }
+    }
+
+    /// The refusal on a node whose branch would commit its own removal.
+    private static func removal(_ core: NodeCore) -> AdminFailure? {
+        // The query changes nothing, but reading a log entry is a mutating call.
+        var reader: NodeCore = core
+        guard reader.leavesGoingOnToOthers() else { return nil }
+        let text: String = "this node is being removed from the cluster: its newest configuration does not list it"
+        return AdminFailure(.refused, text, remedy: "run this command on another node")
+    }
+
+    private static func storedName(of node: NodeID, _ core: NodeCore) -> NodeName {
+        core.storedNodes.first { $0.id == node }?.name ?? core.nodeName(node)
     }
 
     private static func failure(for objection: ActingAloneObjection, name: (NodeID) -> NodeName) -> AdminFailure {
@@ -139,6 +147,11 @@ extension Refusal {
 }
 
 extension NodeCore {
+    /// Whether a confirmation would reach a node that can do more with it than replace a fence; older ones cannot.
+    fileprivate var hasCurrentTaker: Bool {
+        confirmationTaker.map { $0 == id || level(with: $0) ?? 0 >= PermanentAttributes.protocolLevel } ?? true
+    }
+
     fileprivate func storedNode(named name: NodeName) -> NodeID? {
         storedNodes.first { $0.name == name && $0.id != id }?.id
     }

@@ -213,6 +213,10 @@ extension ClusterState {
         else { return false }
         if let fence = fences[new.node], fence.incarnation >= new.incarnation, !fence.isOver { return false }
         if isProvenDead(new.node, new.incarnation) || parts(new, rules) { return false }
+        if protocolLevel >= PermanentAttributes.protocolLevel, nodeWithNewerData(for: new.resource, on: new.node) != nil
+        {
+            return false
+        }
         if mustStayStopped(new.resource) || isMisplaced(new) { return false }
         guard let current = assignments[new.resource] else { return true }
         return current.node == new.node && current.incarnation == new.incarnation

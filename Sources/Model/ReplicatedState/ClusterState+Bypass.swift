@@ -18,17 +18,24 @@ extension ClusterState {
     /// The bypassed node that a unit of a promotable clone waits for, because it may have newer data; nil for none.
     ///
     /// An instance waits for its attributes, from which the agent computes a score. A promotion waits for its instance.
-    public func nodeWithNewerData(for unit: ResourceName) -> NodeID? {
-        bypassed?.first { node in
-            guard isDataAwaited(from: node), configuration.node(node)?.role.runsResources == true else { return false }
-            return UnitName.isPromotion(unit)
-                || awaitsAttributes(from: node) && configuration.resource(named: unit)?.isPromotableInstance == true
+    /// Neither waits to restart on the `host` whose agent has run it.
+    public func nodeWithNewerData(for unit: ResourceName, on host: NodeID? = nil) -> NodeID? {
+        guard let bypassed else { return nil }
+        if let last: Assignment = assignments[unit], last.node == host, last.incarnation == incarnations[last.node] {
+            return nil
         }
+        if UnitName.isPromotion(unit) { return bypassed.first(where: holdsPromotions) }
+        return configuration.resource(named: unit)?.isPromotableInstance == true
+            ? bypassed.first(where: awaitsAttributes) : nil
     }
 
     /// Whether a node was bypassed, and no operator has accepted the loss of its data.
     public func isDataAwaited(from node: NodeID) -> Bool {
         bypassed?.contains(node) == true && writtenOff?.contains(node) != true
+    }
+
+    func holdsPromotions(for node: NodeID) -> Bool {
+        isDataAwaited(from: node) && configuration.node(node)?.role.runsResources == true
     }
 
     mutating func beginBypass(of nodes: [NodeID]) {
@@ -41,14 +48,16 @@ extension ClusterState {
     /// An operator accepts the loss of a node's data, but it may still boot on its own branch.
     mutating func writeOff(_ node: NodeID) {
         writtenOff = (writtenOff ?? []) + [node]
-        outrankWrittenOffAttributes()
+        closeAttributeHandover(hasWriteOff: true)
     }
 
     mutating func endBypass(where isOver: (NodeID) -> Bool) {
+        let hasWriteOff: Bool = writtenOff?.isEmpty == false
         bypassed?.removeAll(where: isOver)
-        if bypassed?.isEmpty == true { (bypassed, attributeHandover) = (nil, nil) }
+        if bypassed?.isEmpty == true { bypassed = nil }
         writtenOff?.removeAll(where: isOver)
         if writtenOff?.isEmpty == true { writtenOff = nil }
+        closeAttributeHandover(hasWriteOff: hasWriteOff)
     }
 }
 

@@ -45,6 +45,10 @@ extension ClusterState {
             return .applied(version)
         }
         open(FenceRecord(confirming: incarnation, by: command), of: node)
+        // The survivor of such a pair needs no confirmation for its quorum, so this one is about the data.
+        if protocolLevel >= PermanentAttributes.protocolLevel, configuration.isLastNodePair, isDataAwaited(from: node) {
+            writeOff(node)
+        }
         withdrawAll(from: node, upTo: incarnation)
         return .applied(version)
     }

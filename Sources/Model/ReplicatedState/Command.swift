@@ -130,7 +130,7 @@ public enum Change: Hashable, Codable, Sendable {
     case policyAcknowledged(ConfigurationVersion)
     /// Updates what holders of virtual IPs may be relying on.
     case addressRecords(AddressRecords)
-    /// Begins the branch of a majority that has fenced these nodes.
+    /// Begins the branch of a majority that has fenced these nodes, or of the survivor of a pair.
     case bypass([NodeID])
     /// Records that such a node has returned with its data.
     case bypassEnded(NodeID)

@@ -26,12 +26,12 @@ extension ClusterState {
     /// More changes than a branch can make.
     private static let writeOffStep: UInt64 = 1 << 32
 
-    /// What a node keeps of this state when it yields; changes during a bypass say nothing about the data.
+    /// What a node keeps of this state when it yields; while promotions are held, changes say nothing about the data.
     public var attributesToKeep: PermanentAttributes { attributeHandover?.base ?? permanentAttributes }
 
     /// Whether a bypassed node may know more about the data than this state does.
     public func awaitsAttributes(from node: NodeID) -> Bool {
-        isDataAwaited(from: node) && attributeHandover?.returned.contains(node) != true
+        holdsPromotions(for: node) && attributeHandover?.returned.contains(node) != true
     }
 
     private var permanentAttributes: PermanentAttributes {
@@ -57,13 +57,13 @@ extension ClusterState {
         attributeHandover?.returned.removeAll(where: nodes.contains)
     }
 
-    /// Once data is written off, the attributes that describe it must never count as newer.
-    mutating func outrankWrittenOffAttributes() {
-        guard !(bypassed ?? []).contains(where: awaitsAttributes) else { return }
-        raiseAttributeSerial(by: Self.writeOffStep)
-        attributeHandover = attributeHandover.map {
-            AttributeHandover(base: permanentAttributes, returned: $0.returned)
-        }
+    /// Ends the handover once promotions are free.
+    ///
+    /// The attributes that describe written-off data must never count as newer from then on.
+    mutating func closeAttributeHandover(hasWriteOff: Bool) {
+        guard attributeHandover != nil, !(bypassed ?? []).contains(where: holdsPromotions) else { return }
+        attributeHandover = nil
+        if hasWriteOff { raiseAttributeSerial(by: Self.writeOffStep) }
     }
 
     /// Adopts the attributes of a bypassed node if they are the newest, except those that the majority has changed.

@@ -22,6 +22,7 @@ struct SiteScenarioTests {
             (5100, "no-devices-3 power-cut:0 crash:active"),
             (1374, "unfenced-2 switch:bmc+service+heartbeat shutdown:idle add-node power-cut:1"),
             (1100, "devices-3 dead-ports:idle revert:idle power-cut:1+2 power-cut:0+1+2 reboot:active"),
+            (4419, "no-devices-2+last-node-serves shutdowns:0 write switch:bmc+service+heartbeat"),
             (5, "devices-2 replace:idle power-cut:0"),
         ] as [(UInt64, String)]
     )

@@ -241,12 +241,14 @@ struct StonithCommand: ParsableCommand {
                 throw CommandFailure(.usage, "\(evidence); after you have verified that it is off, run: \(command)")
             }
             session.print(evidence)
-            var notes: [String] = []
-            for node in nodes {
+            // The last node that the quorum needs may restart the agent, so the others go first.
+            let needed: [NodeName] = status.quorum.confirmable ?? []
+            let ordered: [NodeName] = nodes.filter { !needed.contains($0) } + nodes.filter(needed.contains)
+            for node in ordered {
+                let notes: [String] = try session.perform(.confirmOff(node: node))
                 // Without a quorum, an earlier note only asks for the later nodes.
-                notes = (status.quorum.isQuorate ? notes : []) + (try session.perform(.confirmOff(node: node)))
+                if status.quorum.isQuorate || node == ordered.last { notes.forEach(session.print) }
             }
-            notes.forEach(session.print)
             session.print("confirmed as off: \(nodes.joined(separator: ", "))")
             if status.quorum.isQuorate { return }
             let isIncomplete: Bool = status.quorum.confirmable?.allSatisfy(nodes.contains) == false

@@ -9,7 +9,7 @@ struct Confirmations: Sendable {
     private(set) var nodes: NodeSet = NodeSet()
     /// Whether an operator has begun this node's branch, and the log does not say so yet.
     var haveForcedBranch: Bool = false
-    private var expiry: Instant = .zero
+    private var expiry: [NodeID: Instant] = [:]
     /// Kept until a leader logs them in the place of a fence.
     private var records: [NodeID: (incarnation: Incarnation, origin: RequestOrigin?)] = [:]
 
@@ -28,12 +28,12 @@ struct Confirmations: Sendable {
     mutating func insert(_ voter: Voter, by origin: RequestOrigin?, now: Instant) {
         nodes.insert(voter.node)
         records[voter.node] = (voter.incarnation, origin)
-        expiry = now + CoreTimes.bootWait
+        expiry[voter.node] = now + CoreTimes.bootWait
     }
 
     /// Withdraws those that have had no effect and no longer hold: the node is back, or could have booted by now.
     mutating func prune(now: Instant, isBack: (NodeID) -> Bool, hasEffect: (Voter) -> Bool) {
-        for voter in nodes.nodes.compactMap({ self[$0] }) where now >= expiry || isBack(voter.node) {
+        for voter in nodes.nodes.compactMap({ self[$0] }) where now >= expiry[voter.node] ?? now || isBack(voter.node) {
             nodes.remove(voter.node)
             if !hasEffect(voter) { records[voter.node] = nil }
         }

@@ -7,6 +7,8 @@ struct DeviceContact: Sendable {
     private var since: [NodeID: Instant] = [:]
     /// The nodes whose power has been read since; some devices pass a check and cannot be read.
     private var read: Set<NodeID> = []
+    /// The nodes for which a reading has failed; only the first failure counts, or a flaky BMC would prevent the fence.
+    private var interrupted: Set<NodeID> = []
 
     subscript(node: NodeID) -> Instant? { since[node] }
 
@@ -14,8 +16,8 @@ struct DeviceContact: Sendable {
         if succeeded {
             read.insert(node)
             answered(node, now: now)
-        } else if read.contains(node) {
-            reset(node)
+        } else if read.contains(node), interrupted.insert(node).inserted {
+            since[node] = nil
         }
     }
 
@@ -24,5 +26,6 @@ struct DeviceContact: Sendable {
     mutating func reset(_ node: NodeID) {
         since[node] = nil
         read.remove(node)
+        interrupted.remove(node)
     }
 }

@@ -33,7 +33,8 @@ struct QuorumFencing: Sendable {
     private var beforeTurn: Set<NodeID> = []
     private var checkCount: UInt64 = 0
     private var checkBegan: Instant = .zero
-    /// How long the other half may pause between its attempts, if they have failed as this half's have.
+    private var failingSince: Instant?
+    /// How long the other half may pause between its attempts, if they have failed for as long as this half's.
     private(set) var retrySlack: Duration = .zero
 
     /// When to poll; nil while a device check or a fence runs, even if another fence has failed.
@@ -112,7 +113,7 @@ struct QuorumFencing: Sendable {
             // Fences that have begun still report their end.
             if case .checking = phase { phase = .idle }
             lastFailure = nil
-            (failures, retrySlack) = (0, .zero)
+            (failures, failingSince, retrySlack) = (0, nil, .zero)
             retryAt = nil
             return false
         }
@@ -189,12 +190,16 @@ struct QuorumFencing: Sendable {
         lastFailure = reason
         for target in targets { contact.reset(target.node) }
         // BMCs lock accounts after rejected logins, but a silent one has seen none.
-        retryAt = isSilent ? checkBegan + CoreTimes.retryPause : now + backOff
-        failures = isSilent ? 0 : failures + 1
-        retrySlack = backOff
-    }
-
-    private var backOff: Duration {
-        RecoveryLimits.pause(CoreTimes.retryPause, longest: CoreTimes.longestRetryPause, repetition: failures)
+        let pause: Duration = RecoveryLimits.pause(
+            CoreTimes.retryPause,
+            longest: CoreTimes.longestRetryPause,
+            repetition: failures
+        )
+        retryAt = isSilent ? checkBegan + CoreTimes.retryPause : now + pause
+        if !isSilent { failures += 1 }
+        // A doubling pause is never much longer than the time since the first failure.
+        failingSince = failingSince ?? now
+        let failing: Duration = (retryAt ?? now) - (failingSince ?? now)
+        retrySlack = min(CoreTimes.longestRetryPause, max(.zero, failing) + CoreTimes.retryPause)
     }
 }

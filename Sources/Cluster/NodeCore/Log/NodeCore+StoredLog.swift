@@ -39,7 +39,8 @@ extension NodeCore {
 
     /// Has consensus count the operator changes of the whole stored log, before a branch begins or meets another.
     ///
-    /// The snapshot may lack some, and a branch that seems unchanged loses to one that is changed.
+    /// The snapshot may lack some, and a branch that seems unchanged loses to one that is changed. The node has no
+    /// lease and no claim yet, so the time that this takes costs no service.
     mutating func countStoredChanges(now: Instant, into effects: inout [NodeEffect]) {
         guard awaitsLogReplay, !exchange(&hasCountedStoredChanges, with: true) else { return }
         let status: Input = ConsensusSettings.ownStatus(of: previewingStoredLog().state, digest: codec.digest(state))

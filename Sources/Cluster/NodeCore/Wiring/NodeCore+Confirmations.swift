@@ -39,6 +39,11 @@ extension NodeCore {
         return !nodes.isQuorum && !nodes.isHalf && coldStart.wait == nil
     }
 
+    /// Whether a peer that this node hears says that it hears that node.
+    public func isHeardByPeer(_ node: NodeID) -> Bool {
+        consensus.hears.nodes.contains { consensus.peer($0)?.hears.contains(node) == true }
+    }
+
     /// Whether a node is heard with an empty disk, while the voters still count on its former one.
     public func hasLostItsLog(_ node: NodeID) -> Bool {
         isHeard(node) && consensus.peer(node).map { !$0.counts && $0.lastHeard != nil } == true
@@ -66,7 +71,7 @@ extension NodeCore {
     /// Uses each confirmation in the place of a fence that is needed for a quorum.
     mutating func reviewConfirmations(now: Instant, into effects: inout [NodeEffect]) {
         let back: [NodeID] = confirmations.nodes.nodes.filter {
-            consensus.isQuorate || isHeard($0) && !hasLostItsLog($0)
+            consensus.isQuorate || (isHeard($0) ? !hasLostItsLog($0) : isHeardByPeer($0))
         }
         confirmations.prune(now: now, isBack: back.contains) { [consensus] in
             consensus.isProvenOff($0.node, $0.incarnation)

@@ -219,7 +219,10 @@ extension NodeCore {
         }
         notifyExecutorOfAppliedIndex(now: now, into: &effects)
         // Only now does the leader know when the leases of lost nodes end.
-        if beganLeading { updateAllLiveness(now: now, into: &effects) }
+        if beganLeading {
+            bypassLostPeer(now: now, into: &effects)
+            updateAllLiveness(now: now, into: &effects)
+        }
         if !leadership.isElected {
             let pending: [NodeID] = state.fences.keys.filter { state.currentFence(of: $0) == .ordered }
             denyLeases(to: Set(pending), now: now, into: &effects)

@@ -19,6 +19,17 @@ extension NodeCore {
             }
     }
 
+    /// Logs the peer as bypassed if this node leads a branch without proof of its end, since it may have newer data.
+    mutating func bypassLostPeer(now: Instant, into effects: inout [NodeEffect]) {
+        guard state.protocolLevel >= PermanentAttributes.protocolLevel, state.configuration.isLastNodePair,
+            state.configuration.hasPromotableClone, consensus.voters == [id],
+            let peer: NodeID = state.configuration.voters.first(where: { $0.id != id })?.id,
+            state.mayRun(peer), state.bypassed?.contains(peer) != true,
+            consensus.deathFacts.newest(of: peer) ?? 0 < state.incarnations[peer] ?? 0
+        else { return }
+        proposeOwn(.bypass([peer]), now: now, into: &effects)
+    }
+
     /// Whether this node has a claim, or a resource other than its own instance of a clone.
     func servesInPair(at now: Instant) -> Bool {
         guard state.configuration.ranksBranchesByService, canServe(id) else { return false }

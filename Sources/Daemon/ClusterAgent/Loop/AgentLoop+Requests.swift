@@ -92,9 +92,15 @@ extension AgentLoop {
         switch QuorumOverride.unblock(dead: names, core: core) {
         case .refused(let failure): reply(.failed(failure))
         case .confirm(let name, let rest):
+            // Without a quorum, a note only asks for the other nodes.
+            let keepsNotes: Bool = core.consensus.isQuorate
             submit(.confirmOff(node: name), uid: uid) { [inbox] response in
-                guard case .done = response, !rest.isEmpty else { return reply(response) }
-                inbox.put(.request(.unblock(dead: rest), uid: uid, reply: reply))
+                guard case .done(_, let first) = response, !rest.isEmpty else { return reply(response) }
+                let next: AdminReply = { response in
+                    guard keepsNotes, case .done(let version, let notes) = response else { return reply(response) }
+                    reply(.done(version: version, notes: first + notes))
+                }
+                inbox.put(.request(.unblock(dead: rest), uid: uid, reply: next))
             }
         case .allowed(let dead):
             guard let branch = try? SystemRandom.random128() else { return reply(.failed(.noRandomness)) }

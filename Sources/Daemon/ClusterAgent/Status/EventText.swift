@@ -86,11 +86,11 @@ struct EventText {
         case .policyAcknowledged, .seedAttributes, .limitStandby, .promotionBars: return []
         case .storeCertificate, .removeCertificate: return []
         case .stopAll: return [(.notice, "an operator is stopping all nodes")]
-        case .bypass(let nodes): return [(.warning, "the majority continues without \(nodes.map(name).listed())")]
+        case .bypass(let nodes): return [(.warning, "the cluster continues without \(nodes.map(name).listed())")]
         case .branchForced: return []
         case .attributesReturned(let node, _):
             return [(.notice, "\(name(node)) has handed over the attributes that resource agents had recorded")]
-        case .bypassEnded(let node): return [(.notice, "\(name(node)) has rejoined the majority")]
+        case .bypassEnded(let node): return [(.notice, "\(name(node)) has rejoined with its data")]
         case .historyGaveWay: return [(.notice, "a diverged branch of the log was discarded in favor of this one")]
         case .raiseLevel(let level): return [(.notice, "the cluster is now at protocol level \(level)")]
         case .watchdog(let node, _, let armed):

@@ -19,7 +19,8 @@ enum NoticeText {
                 + "off and is not being fenced, run: haven stonith confirm \(name(node)) --yes"
         case .mayBeStale(let node):
             "waits for \(name(node)), which stopped last and may have newer data: start it, end its standby and clean "
-                + "up its failures; or stop it and accept the loss with: haven stonith confirm \(name(node)) --yes"
+                + "up its failures; if that is not possible or does not help, stop it and accept the loss with: "
+                + "haven stonith confirm \(name(node)) --yes"
         case .waitsForLease(let node): "waits until the lease of \(name(node)) has expired"
         case .waitsForStop(let node): "is being stopped on \(name(node)) first"
         case .waitsForDrain(let node): "is stopped on \(name(node)) once requests in flight have finished"

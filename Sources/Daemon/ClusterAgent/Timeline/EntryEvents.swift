@@ -57,7 +57,9 @@ struct EntryEvents {
             var event: TimelineEvent = notice("\(name(node)) \(cause), so its fence was cancelled")
             (event.node, event.reason) = (name(node), reason)
             return event
-        case .bypass(let nodes): return notice("the majority continues without \(nodes.map(name).listed())")
+        case .bypass(let nodes):
+            let side: String = entry.after.configuration.voters.count > 2 ? "majority" : "survivor"
+            return notice("the \(side) continues without \(nodes.map(name).listed())")
         case .historyGaveWay: return notice("a diverged branch of the log was discarded")
         case .assign, .release, .announce, .left, .stopAllEnded, .watchdog, .attributes, .moveEnded, .installKey,
             .retireKeys, .addresses, .drain, .adopt, .fenceHosts, .policyAcknowledged, .seedAttributes, .limitStandby,

@@ -128,6 +128,9 @@ struct SimulatedDatabase: Sendable {
         if primaries.allSatisfy({ !hosts.contains($0) }) { hasForfeited = true }
     }
 
+    /// All instances follow one primary, so the agents' attributes are true again.
+    mutating func noteRecovery() { hasForfeited = false }
+
     /// Replaces the data directory of a host that is off.
     mutating func restore(_ rows: [Int], on index: Int) {
         instances[index] = Instance(rows: rows)

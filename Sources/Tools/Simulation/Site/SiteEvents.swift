@@ -137,6 +137,7 @@ struct SiteEvents {
         self.hadPrimary = site.serves(.database, needsPrimary: true)
         guard isSettled else { return }
         site.owners.rejoined(site.powered)
+        if self.hadPrimary, site.powered == site.members, site.unjoined.isEmpty { site.database.noteRecovery() }
         if site.powered.count * 2 > site.members.count { site.lastRunning.subtract(site.powered) }
     }
 

@@ -29,7 +29,10 @@ struct SiteGuarantees {
         let current: [Int] = hearing.filter { !site.owners.isStale($0) && !site.unjoined.contains($0) }
         let needsNoFence: Bool = site.setup.fencing != .devices && site.lastRunning.isSubset(of: hearing)
         if current.count * 2 > members.count && (loss != .other || needsNoFence) { expected = [.address] }
-        if site.setup.lastNodeServes { expected = [.address] }
+        let hasConfiguration: Bool = connected.contains {
+            site.runsResources($0) && site.cluster.knowsItsPast(site.hosts[$0].id)
+        }
+        if site.setup.lastNodeServes, hasConfiguration { expected = [.address] }
         if hasMajority && canFence { expected = [.address, .application] }
         let recovers: Bool =
             switch loss {

@@ -106,6 +106,7 @@ struct BinaryFormatTests {
         case .core(.report): "report"
         case .core(.contacts): "contacts"
         case .core(.fence): "fence"  // Level 5.
+        case .core(.attributes): "attributes"  // Level 7.
         case .request: "request"
         case .answer: "response"
         case .sticks: "sticks"
