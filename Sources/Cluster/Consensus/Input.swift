@@ -48,6 +48,8 @@ public enum Input: Sendable {
     /// This node has stopped everything and is about to end. A leader hands over first; `Event.left` follows, after
     /// which the process must end: this incarnation never acts again (RULE 4.2-c).
     case leaving
+    /// As `leaving`, but a leader does not wait for its successor.
+    case leavingAtOnce
     /// What the applied configuration and the fence devices say about who may vote. To be kept current on every node.
     indirect case settings(QuorumSettings)
     /// An address that may veto answered what this node had sent to it at that moment; one that is not among

@@ -1,4 +1,6 @@
 import ClusterModel
+import Consensus
+import NodeCore
 import Primitives
 import ReplicatedState
 import Testing
@@ -21,6 +23,30 @@ struct SlowDiskTests {
         site.cluster.leave(leaver)
         try site.run(10)
         #expect(host.agent == nil && host.isPowered && host.poweredOnAt < start)
+    }
+
+    @Test
+    func `A watchdog does not reset a node that leaves while its leader cannot grant a lease yet`() throws {
+        var site = try Site(onLeader: true) {
+            $0.configuration.fenceDevices = []
+            $0.configuration.properties.selfFence = .watchdog
+            $0.configuration.properties.watchdogTimeout = 1000
+            for node in $0.configuration.nodes { $0.syncTimes[node.id] = .seconds(2) }
+        }
+        let (first, start, hosts) = (site.holder, site.cluster.now, site.cluster.hosts)
+        func successor() -> SimulatedHost? {
+            hosts.first { $0.id != first && $0.agent?.core.consensus.role == .leader }
+        }
+        site.cluster.leave(first)
+        try site.cluster.run(for: .seconds(40)) { _ in successor() != nil }
+        // Its first entry takes longer to commit than its lease and its watchdog last.
+        let leaver = try #require(successor())
+        site.cluster.leave(leaver.id)
+        #expect(try site.cluster.run(for: .seconds(1)) { !leaver.holdsLease(at: $0.now) })
+        #expect(leaver.agent?.core.consensus.role == .leader)
+        try site.run(15)
+        #expect(leaver.agent == nil)
+        #expect(hosts.allSatisfy { $0.isPowered && $0.poweredOnAt < start })
     }
 
     @Test(

@@ -16,6 +16,11 @@ extension ConsensusCore {
         }
     }
 
+    mutating func leaveAtOnce() {
+        startLeaving()
+        finishLeaving()
+    }
+
     mutating func finishLeaving() {
         guard !own.hasLeft else { return }
         endHolding()

@@ -189,6 +189,7 @@ public struct ConsensusCore: Sendable {
         case .storage(let working): setStorage(working: working)
         case .testWrite: if takesPart { saveVote() }
         case .leaving: startLeaving()
+        case .leavingAtOnce: leaveAtOnce()
         case .settings(let settings): take(settings)
         case .arbiterAnswered(let address, let sent): arbiterAnswered(address, sent: sent)
         case .provenDead(let node, let incarnation):

@@ -96,9 +96,10 @@ extension NodeCore {
             retention.leaseRenewed(until: end, times: state.graceTimes, into: &effects)
         }
         effects.append(.lease(until: end))
+        departure.leaseChanged(end, now: now)
         if end == nil {
             effects.append(.event(.leaseLost))
-            if departure.releasesGuard(as: consensus.role) { effects.append(.releaseGuard) }
+            releaseGuardIfLeft(into: &effects)
         }
         execute(.lease(until: end, term: consensus.leaseTerm), now: now, into: &effects)
         updateLiveness(of: id, now: now, into: &effects)
@@ -119,15 +120,29 @@ extension NodeCore {
     }
 
     mutating func leaveIfDone(now: Instant, into effects: inout [NodeEffect]) {
-        guard departure.isStoppingResources else { return }
+        guard departure.hasBegun else { return }
+        let isIdle: Bool = peers.reports[id]?.hasProbedAll == true && !peers.hasActiveResources(id)
         let mayLeave: Bool = departure.advance(
             isCommitted: (state.departures[id] ?? 0) >= incarnation || faults.leaveAtOnce,
             hasLeader: consensus.leader != nil,
-            isIdle: peers.reports[id]?.hasProbedAll == true && !peers.hasActiveResources(id)
+            isIdle: isIdle
         )
-        guard mayLeave else { return }
-        if consensus.leaseEnd == nil, departure.releasesGuard(as: consensus.role) { effects.append(.releaseGuard) }
+        if mayLeave {
+            if consensus.leaseEnd == nil { releaseGuardIfLeft(into: &effects) }
+            updateQuorumSettings(now: now, into: &effects)
+            step(.leaving, now: now, into: &effects)
+        }
+        guard isIdle, departure.preemptReset(watchdog: peers.reports[id]?.watchdog?.time.duration, now: now) else {
+            return
+        }
         updateQuorumSettings(now: now, into: &effects)
-        step(.leaving, now: now, into: &effects)
+        step(.leavingAtOnce, now: now, into: &effects)
+        releaseGuardIfLeft(into: &effects)
+    }
+
+    private mutating func releaseGuardIfLeft(into effects: inout [NodeEffect]) {
+        guard departure.releasesGuard(as: consensus.role) else { return }
+        departure.guardReleased()
+        effects.append(.releaseGuard)
     }
 }
