@@ -115,6 +115,11 @@ public struct RecoveryCore: Sendable {
         self.grace = grace
     }
 
+    /// Forgets the nodes that the failure detector no longer watches, which would otherwise be heard for ever.
+    public mutating func forgetNodes(unless isWatched: (NodeID) -> Bool) {
+        for node in nodes.keys where !isWatched(node) { nodes[node] = nil }
+    }
+
     /// Takes one input and says what to do about it.
     ///
     /// - Parameters:

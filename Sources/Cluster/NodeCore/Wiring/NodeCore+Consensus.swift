@@ -81,6 +81,7 @@ extension NodeCore {
         case .votersChanged(let voters, let isCommitted):
             effects.append(.event(.voters(voters, isCommitted: isCommitted)))
             effects.append(.changed)
+            forgetFormerPeers()
         case .mustStop(let reason): effects.append(.mustStop(reason))
         case .left: effects.append(departure.finalEffect)
         case .beginsAnew: effects.append(.beginAnew)
@@ -94,6 +95,7 @@ extension NodeCore {
 
     mutating func updateQuorumSettings(now: Instant, into effects: inout [NodeEffect]) {
         step(.settings(QuorumSettings(self)), now: now, into: &effects)
+        forgetFormerPeers()
     }
 
     mutating func updateService(now: Instant, into effects: inout [NodeEffect]) {

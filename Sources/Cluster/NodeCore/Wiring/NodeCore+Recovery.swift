@@ -74,6 +74,13 @@ extension NodeCore {
         for node in state.configuration.nodes { updateLiveness(of: node.id, now: now, into: &effects) }
     }
 
+    /// Consensus stops watching a node, without an event, once it is neither a member nor a voter.
+    mutating func forgetFormerPeers() {
+        guard leadership.isElected else { return }
+        let (own, consensus): (NodeID, ConsensusCore) = (id, consensus)
+        recovery?.forgetNodes { $0 == own || consensus.isPeer($0) }
+    }
+
     /// Passes on which lost nodes a voter with a lease still hears.
     mutating func updateHeardElsewhere(now: Instant, into effects: inout [NodeEffect]) {
         guard leadership.isElected, !faults.forgetHeardElsewhere else { return }
