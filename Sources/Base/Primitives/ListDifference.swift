@@ -84,6 +84,6 @@ public struct ListDifference<Element: Hashable & Codable & Sendable>: Hashable, 
         return later
     }
 
-    /// The elements that the earlier list did not have.
-    public var new: [Element] { pieces.flatMap(\.new) }
+    /// The elements that the earlier list did not have; a key path would be instantiated at every call.
+    public var new: [Element] { pieces.flatMap { $0.new } }
 }

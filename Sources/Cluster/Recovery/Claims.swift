@@ -25,7 +25,7 @@ public struct LocalPresence: Sendable {
     public let holdsLease: Bool
 
     /// Reads the executor's state.
-    public init(_ executor: NodeExecutor) {
+    public init(_ executor: borrowing NodeExecutor) {
         holdsLease = executor.lease.isHeld
         for (name, cell) in executor.cells where !executor.isManagedElsewhere(name) {
             switch cell.phase {

@@ -24,7 +24,7 @@ struct LocalInstance {
     private let retention: Duration
 
     /// Nil for any other unit.
-    init?(_ cell: ResourceCell, _ executor: NodeExecutor) {
+    init?(_ cell: ResourceCell, _ executor: borrowing NodeExecutor) {
         guard let unit: ResourceCopy = cell.resource.copy, ClonePhases.apply(to: unit),
             let configuration: ClusterConfiguration = executor.configuration
         else { return nil }

@@ -57,7 +57,7 @@ extension NodeExecutor {
             probed: probed,
             version: probedVersion,
             leaving: leaving,
-            resources: names.compactMap { cells[$0].flatMap(self.report(of:)) }
+            resources: names.compactMap { name in cells[name].flatMap { self.report(of: $0) } }
         )
         report.devices = devices
         report.probes = probeProgress

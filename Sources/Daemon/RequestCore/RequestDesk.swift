@@ -34,7 +34,7 @@ public struct RequestDesk {
 
     struct Pending {
         let id: Random128
-        let request: AdminRequest
+        @Indirect var request: AdminRequest
         let uid: UInt32
         let origin: Origin
         /// Nil until its changes are proposed.

@@ -4,7 +4,7 @@ public import Primitives
 /// What all nodes agree on: the result of applying the replicated log in order.
 public struct ClusterState: Hashable, Codable, Sendable {
     /// The operator's wishes.
-    public var configuration: ClusterConfiguration
+    @Indirect public var configuration: ClusterConfiguration
     /// Raised by one with every accepted change of `configuration`.
     public var version: ConfigurationVersion
     /// Where each resource may be active; absent: nowhere.

@@ -26,9 +26,9 @@ extension ConsensusCore {
     /// it waits as after an election (RULE 4.3-c). Before the first quorum that is so only while leases of earlier leaders
     /// are left, for nobody renews one that has ended.
     mutating func reviewQuorum() {
-        guard currentRole == .leader, let leadership else { return }
+        guard currentRole == .leader else { return }
         let holds = !isMeeting && quorumLeaseEnd.map { $0 > clock } ?? false
-        guard holds != leadership.isQuorate else { return }
+        guard holds != leadership?.isQuorate, let leadership else { return }
         self.leadership?.isQuorate = holds
         if holds {
             let hadLapsed = leadership.wasQuorate || leadership.earlierLeasesOver > leadership.since

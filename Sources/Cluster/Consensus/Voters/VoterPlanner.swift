@@ -12,10 +12,12 @@ struct VoterPlanner {
     private let timing: ConsensusTiming
     private let clock: Instant
 
-    init(_ core: ConsensusCore) {
+    init(_ core: borrowing ConsensusCore) {
         (quorum, settings, records, census) = (core.quorum, core.settings, core.records, core.leadership?.census)
         (committed, votersIndex, timing, clock) = (core.committed, core.history.newest.index, core.timing, core.clock)
-        uncounted = NodeSet(core.records.filter { !core.counts($0) }.map(\.id))
+        var uncounted: NodeSet = NodeSet()
+        for slot in records.indices where !core.counts(at: slot) { uncounted.insert(records[slot].id) }
+        self.uncounted = uncounted
     }
 
     private var id: NodeID { quorum.own.node }

@@ -22,7 +22,8 @@ struct FenceContext {
 }
 
 extension FenceContext {
-    init(_ core: NodeCore, now: Instant) {
+    /// An initializer would otherwise take a copy of the whole core, and `borrowing` forbids copying its fields.
+    init(_ core: __shared NodeCore, now: Instant) {
         self.init(
             own: core.id,
             incarnation: core.incarnation,

@@ -72,7 +72,7 @@ extension NodeCore {
             isInSafeMode: isInSafeMode,
             isLeaving: departure.hasBegun,
             hearsQuorum: consensus.hearsQuorum(at: now),
-            hearsMajority: consensus.voters.count(where: isHeard) * 2 > consensus.voters.count,
+            hearsMajority: consensus.voters.count { isHeard($0) } * 2 > consensus.voters.count,
             hasLease: consensus.leaseEnd != nil,
             hasHadLease: consensus.leaseTerm > 0,
             lacksGrants: consensus.lacksGrants,

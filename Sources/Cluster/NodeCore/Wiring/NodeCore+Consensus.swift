@@ -121,7 +121,7 @@ extension NodeCore {
         step(.transferLeadership(to: next), now: now, into: &effects)
     }
 
-    private var sideCanServe: Bool { ([id] + consensus.hears.nodes).contains(where: canServe) }
+    private var sideCanServe: Bool { ([id] + consensus.hears.nodes).contains { canServe($0) } }
 
     mutating func updateFenceableNodes(now: Instant, into effects: inout [NodeEffect]) {
         let nodes: NodeSet = peers.fenceableNodes { consensus.isHeard($0) }

@@ -15,7 +15,7 @@ public struct KeptVersions: Hashable, Codable, Sendable {
         /// Who asked for it; nil for the cluster's own changes.
         public let author: Author?
         /// Leads to the previous entry; nil for the oldest.
-        fileprivate var undo: ReverseDelta?
+        fileprivate var undo: SharedDelta?
         /// The estimated size of `undo`.
         fileprivate var bytes: Int
     }
@@ -62,8 +62,9 @@ public struct KeptVersions: Hashable, Codable, Sendable {
         time: Int64,
         author: Author?
     ) {
-        let undo: ReverseDelta = ReverseDelta(from: configuration, to: former)
-        entries.append(Entry(version: version, time: time, author: author, undo: undo, bytes: undo.estimatedBytes))
+        let undo: SharedDelta = SharedDelta(ReverseDelta(from: configuration, to: former))
+        let bytes: Int = undo.delta.estimatedBytes
+        entries.append(Entry(version: version, time: time, author: author, undo: undo, bytes: bytes))
         while isOverLimit {
             if !mergeRoutineChanges() { dropOldest() }
         }
@@ -76,8 +77,8 @@ public struct KeptVersions: Hashable, Codable, Sendable {
         sequence(state: (index: entries.count, configuration: current)) { [entries] state in
             guard state.index > 0 else { return nil }
             if state.index < entries.count {
-                guard let earlier: ClusterConfiguration = entries[state.index].undo?.applied(to: state.configuration)
-                else { return nil }
+                let undo: ReverseDelta? = entries[state.index].undo?.delta
+                guard let earlier: ClusterConfiguration = undo?.applied(to: state.configuration) else { return nil }
                 state.configuration = earlier
             }
             state.index -= 1
@@ -93,10 +94,11 @@ public struct KeptVersions: Hashable, Codable, Sendable {
     /// not push out the versions that an operator would roll back to.
     private mutating func mergeRoutineChanges() -> Bool {
         for index in entries.indices.dropLast(Self.unmergedCount) {
-            guard case .routine(let older)? = entries[index].undo, case .routine(let newer)? = entries[index + 1].undo
+            guard case .routine(let older)? = entries[index].undo?.delta,
+                case .routine(let newer)? = entries[index + 1].undo?.delta
             else { continue }
             let merged: ReverseDelta = .routine(newer.followed(by: older))
-            entries[index + 1].undo = merged
+            entries[index + 1].undo = SharedDelta(merged)
             entries[index + 1].bytes = merged.estimatedBytes
             entries.remove(at: index)
             return true
@@ -120,7 +122,7 @@ extension ClusterState {
         let author: KeptVersions.Author? = command.request.map { request in
             KeptVersions.Author(node: former.node(request.node)?.name ?? "\(request.node)", uid: request.uid)
         }
-        var kept: KeptVersions = keptVersions ?? KeptVersions(startingAt: version - 1)
+        var kept: KeptVersions = keptVersions.take() ?? KeptVersions(startingAt: version - 1)
         kept.record(configuration, version: version, replacing: former, time: command.proposedAt, author: author)
         keptVersions = kept
     }

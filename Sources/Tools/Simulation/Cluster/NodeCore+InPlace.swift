@@ -1,6 +1,7 @@
 import Consensus
 import NodeCore
 import Primitives
+import Readiness
 import ReplicatedState
 
 /// What the simulation asks of a core after every event. Mutating although nothing is changed: so the core is looked at
@@ -35,8 +36,16 @@ extension NodeCore {
     /// The id of the newest drain that is applied.
     mutating func newestDrain() -> UInt64? { state.lastDrain }
 
-    /// Whether the state is this one.
-    mutating func agrees(with other: ClusterState) -> Bool { state == other }
+    /// What this core knows of its node's readiness.
+    mutating func observedReadiness() -> ReadinessCore.Observations { observations }
+
+    /// The node that should answer a probe of an address.
+    mutating func observedHolder(of address: ResourceName, now: Instant) -> ReachabilityCore.Holder {
+        probedHolder(of: address, now: now)
+    }
+
+    /// Whether a peer is alive or suspect.
+    mutating func hears(_ node: NodeID) -> Bool { isHeard(node) }
 }
 
 extension ConsensusCore {

@@ -145,7 +145,7 @@ struct ObservedHistory: Sendable {
         hosts[index].applied = appliedIndex
         agent.noteFences()
         let place = Int(appliedIndex) - forgotten
-        if place < states.count, !agent.core.agrees(with: states[place]) {
+        if place < states.count, !hosts[index].comparison.areEqual(agent.core.state, states[place]) {
             let other = Self.differences(of: agent.core.state, from: states[place])
             fail("S4: \(node) has another state after entry \(appliedIndex) than was decided\(other)")
         }

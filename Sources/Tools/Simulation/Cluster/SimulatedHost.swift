@@ -171,6 +171,7 @@ final class SimulatedHost {
     var history = 0
     /// What the observer has seen applied here.
     var applied: LogIndex = 0
+    var comparison: StateComparison = StateComparison()
 
     /// When the arbiter was last asked and answered.
     var arbiterAskedAt: TrueTime = 0

@@ -61,7 +61,7 @@ final class SimulatedMonitors {
     ) -> HealthReport? {
         guard let agent: SimulatedHost.Agent = host.agent else { return nil }
         let now: Instant = host.clock.local(time)
-        var seen: ReadinessCore.Observations = agent.core.observations
+        var seen: ReadinessCore.Observations = agent.core.observedReadiness()
         seen.proxy = proxyDownAt.map { now >= $0 } == true ? .down("haven-proxy is not running") : proxy.condition
         (seen.checks, seen.networks, seen.isFirewallReloading) = (
             checks.states, probes.verdicts, host.has(.firewall, at: time)
@@ -122,7 +122,7 @@ extension ClusterSimulator {
 
     private mutating func send(_ reports: [ProbeReport], from host: SimulatedHost) {
         if reports.isEmpty { return }
-        for peer in hosts where peer !== host && host.agent?.core.isHeard(peer.id) == true {
+        for peer in hosts where peer !== host && host.agent?.core.hears(peer.id) == true {
             host.load.probes += 1
             guard network.reaches(from: host.id, to: peer.id, random: &random) else { continue }
             peer.agent?.monitors.probes.receive(reports, from: host.id, now: peer.clock.local(now))

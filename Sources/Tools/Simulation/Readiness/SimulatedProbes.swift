@@ -34,7 +34,7 @@ struct SimulatedProbes {
         var alive: [IPAddress] = [Self.gateway]
         for resource in agent.core.state.configuration.resources where resource.enabled {
             guard let address: IPAddress = resource.virtualAddress else { continue }
-            input.holders[address] = agent.core.probedHolder(of: resource.name, now: now)
+            input.holders[address] = agent.core.observedHolder(of: resource.name, now: now)
             if host.hasRival(for: resource.name, among: hosts, at: time) { alive.append(address) }
         }
         for peer in hosts where peer !== host && peer.isMember {
