@@ -65,6 +65,7 @@ public enum QuorumOverride {
     /// Checks `haven stonith confirm` on the node that takes it without a quorum; returns the node, and what follows.
     static func confirm(_ name: NodeName, core: NodeCore) throws(Refusal) -> (node: NodeID, notes: [String]) {
         guard let node: NodeID = core.storedNode(named: name) else { throw Refusal(.noOtherNode(name, core)) }
+        if core.lacksAnyLog { throw Refusal(failure(for: .unfit, name: core.nodeName)) }
         if core.isHeard(node), !core.hasLostItsLog(node) { throw .isReachable(name) }
         if !core.isHeard(node), core.isHeardByPeer(node) { throw .isHeardElsewhere(name) }
         let rest: [NodeName] = core.unconfirmed(of: core.storedNodes).filter { $0.id != node }.map(\.name)

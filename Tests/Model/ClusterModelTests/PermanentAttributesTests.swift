@@ -7,7 +7,9 @@ import Testing
 /// What a majority takes over from the nodes that it has bypassed (RULE 4.2-f).
 @Suite
 struct PermanentAttributesTests {
-    private let (a, d, e) = (NodeID(1), NodeID(4), NodeID(5))
+    private let a = NodeID(1)
+    private let d = NodeID(4)
+    private let e = NodeID(5)
     private let instance = UnitName.copy(of: "db", on: "n1")
 
     private func cluster() -> ClusterState {

@@ -13,7 +13,7 @@ extension NodeCore {
             return speaker
         }
         let nodes: Attendance = consensus.attendance
-        return nodes.isQuorum && !nodes.hasNewerLog && !coldStart.holdsBack ? nil : nodes.longestLog
+        return nodes.isQuorum && !nodes.hasNewerLog && !coldStart.holdsBack ? nil : nodes.longestLog ?? id
     }
 
     /// The nodes of the newest configuration in the stored log, which it decodes.
@@ -32,6 +32,9 @@ extension NodeCore {
 
     /// The nodes that an operator has recently confirmed as off.
     public var confirmedNodes: [NodeID] { confirmations.nodes.nodes }
+
+    /// Whether this node and all that it hears are learners, so that nothing but another node's return helps.
+    public var lacksAnyLog: Bool { consensus.isNewcomer && consensus.attendance.withLog.isEmpty }
 
     /// Whether no proof of death could give the nodes around this one a quorum.
     public var needsBranch: Bool {
@@ -84,7 +87,7 @@ extension NodeCore {
     }
 
     private func missingNodes(of configured: [Node]) -> NodeSet {
-        if consensus.isQuorate { return NodeSet() }
+        if consensus.isQuorate || lacksAnyLog { return NodeSet() }
         if let wait: ColdStartWait = coldStart.wait { return NodeSet(wait.nodes) }
         if !wantedDead.isEmpty { return NodeSet(wantedDead.map(\.node)) }
         let voters: [NodeID] = consensus.votingNodes.union(NodeSet(configured.filter(\.role.votes).map(\.id))).nodes

@@ -64,6 +64,9 @@ final class SimulatedSite {
     /// Whether all nodes that have power reach each other and the clients.
     var isWhole: Bool { powered.allSatisfy { hosts[$0].port.heartbeatsFrom <= now && hosts[$0].isOnNetwork(at: now) } }
 
+    /// Whether the status on a node shows a quorum.
+    func hasQuorum(_ index: Int) -> Bool { hosts[index].agent?.core.consensus.isQuorate == true }
+
     func runsResources(_ index: Int) -> Bool { !setup.hasWitness || names[index] != "n\(setup.nodes)" }
 
     /// The host that has the database's primary, or else the address.
@@ -151,7 +154,7 @@ final class SimulatedSite {
     }
 
     private func noteMajority() {
-        unjoined = unjoined.filter { hosts[$0].agent?.core.consensus.isQuorate != true }
+        unjoined = unjoined.filter { !hasQuorum($0) }
         if hearing != group.hosts { group = (hearing, now) }
         guard setup.fencing == .devices, group.hosts.count * 2 > members.count, now - group.since >= Self.majorityWait
         else { return }

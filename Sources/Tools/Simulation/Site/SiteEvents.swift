@@ -133,7 +133,7 @@ struct SiteEvents {
             try SimulatedOperator(site: site).recover(until: isServed)
             try site.wait(Self.settleTime)
         }
-        isSettled = site.isWhole && isServed()
+        isSettled = site.isWhole && isServed() && site.powered.allSatisfy(site.hasQuorum)
         self.hadPrimary = site.serves(.database, needsPrimary: true)
         guard isSettled else { return }
         site.owners.rejoined(site.powered)
