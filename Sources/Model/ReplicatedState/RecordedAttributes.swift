@@ -229,8 +229,9 @@ extension ClusterState {
     ///
     /// It describes a process that is gone, and the node's notice of its reboot may come after the leader has used it.
     mutating func dropOutdatedScore(for start: NewAssignment) {
-        guard protocolLevel >= PermanentAttributes.protocolLevel, recorded?.transient[start.node] != nil,
-            recorded?.batches[start.node]?.incarnation ?? 0 < start.incarnation,
+        guard protocolLevel >= PermanentAttributes.protocolLevel,
+            let last: AttributeBatch = recorded?.batches[start.node],
+            last.incarnation < start.incarnation,
             let unit: Resource = configuration.resource(named: start.resource), unit.isPromotableInstance
         else { return }
         recorded?.make(AttributeChange(.node(start.node, .reboot), "master-\(UnitName.configured(unit.name))", nil))

@@ -388,6 +388,17 @@ struct ClusterHealthTests {
         )
     }
 
+    @Test(arguments: [true, false])
+    func `The first problem gives the line that confirms a missing node`(isQuorate: Bool) throws {
+        var view = try healthy()
+        (view.quorum.isQuorate, view.quorum.voters[1].isHeard, view.nodes[1].state) = (isQuorate, false, .lost)
+        #expect(ClusterHealth(view).problems.allSatisfy { $0.remedy?.contains("confirm") != true })
+        view.quorum.confirmable = ["b"]
+        #expect(ClusterHealth(view).problems.first?.remedy?.hasSuffix("haven stonith confirm b --yes") == true)
+        view.quorum.peerFaults = ["b": .heardByOthers]
+        #expect(ClusterHealth(view).problems.allSatisfy { $0.remedy?.contains("confirm") != true })
+    }
+
     @Test
     func `The loss of one of two nodes is one problem`() throws {
         var view = try healthy()

@@ -49,6 +49,25 @@ struct ConfirmationTests {
         #expect(try site.starts("solo", within: 5))
     }
 
+    /// The last node holds back after its boot, so the change is only in its stored log.
+    @Test(arguments: [true, false])
+    func `A forced branch discards the last node's change only if it has a database`(hasDatabase: Bool) throws {
+        var site = try Site(nodes: 2, onLeader: true) { if hasDatabase { $0.addClone(promoted: 1, notifies: false) } }
+        let (last, first) = (site.holder, site.others[0])
+        site.cluster.leave(first)
+        try site.run(5)
+        site.cluster.powerOff(first)
+        try #require(try site.edit(1, on: last) == nil)
+        site.cluster.powerOff(last)
+        site.cluster.powerOn(first)
+        try site.run(3)
+        try #require(try site.outcome(of: request(last, unblocks: false), on: first) == nil)
+        try #require(try site.starts("solo", within: 10))
+        site.cluster.powerOn(last)
+        try site.run(15)
+        #expect(site.marker(on: first) == (hasDatabase ? nil : 1) && site.cluster.unfinished == nil)
+    }
+
     @Test(arguments: [1, 200])
     func `The last of three continues once both others are confirmed within two minutes`(gap: Double) throws {
         var site = try Site.unfenced(nodes: 3)

@@ -23,6 +23,11 @@ struct SiteScenarioTests {
             (1374, "unfenced-2 switch:bmc+service+heartbeat shutdown:idle add-node power-cut:1"),
             (1100, "devices-3 dead-ports:idle revert:idle power-cut:1+2 power-cut:0+1+2 reboot:active"),
             (4419, "no-devices-2+last-node-serves shutdowns:0 write switch:bmc+service+heartbeat"),
+            (
+                1733,
+                "no-devices-3+last-node-serves switch:bmc+service+heartbeat crash:active replace:idle blocked-heartbeats "
+                    + "shutdowns:2 edit"
+            ),
             (5, "devices-2 replace:idle power-cut:0"),
         ] as [(UInt64, String)]
     )

@@ -34,13 +34,18 @@ enum QuorumText {
         } else if !view.isQuorate {
             lines += coldStart(view) ?? why(view)
         }
-        if !view.isQuorate, let nodes: [NodeName] = view.confirmable, !view.suspectsRunningPeer {
+        if let nodes: [NodeName] = view.confirmable, !view.suspectsRunningPeer {
             lines.append(confirmation(of: nodes, view))
         }
         return TerminalText.joined(lines)
     }
 
     private static func confirmation(of nodes: [NodeName], _ view: QuorumView) -> String {
+        if view.isQuorate {
+            return
+                "The cluster waits for \(nodes.joined(separator: ", ")); see haven status. If they are off, and you accept "
+                + "the loss of what only they have: \(QuorumView.confirmation(of: nodes))"
+        }
         let haveRejoined: Bool = nodes.allSatisfy { name in view.voters.contains { $0.node == name && $0.isHeard } }
         return "If \(haveRejoined ? "no host runs from their former disks" : "they are off"): "
             + QuorumView.confirmation(of: nodes)

@@ -38,6 +38,9 @@ extension HealthFindings {
             remedy = [remedy, wayOut].compactMap(\.self).joined(separator: "; or ")
         }
         if quorum.isPeerServing == true { causes.append(QuorumView.peerServingText) }
+        if let others: [NodeName] = quorum.mayHaveContinued {
+            causes.append("it has booted, and waits until it hears \(others.joined(separator: ", ")) or reads them off")
+        }
         let message: String = "no quorum on \(own) (\(heard) of \(quorum.voters.count) voters reachable)"
         return Finding(.noQuorum, .critical, message, cause: causes.joined(separator: "; "), remedy: remedy)
     }
@@ -63,6 +66,12 @@ extension HealthFindings {
             finding.remedy = PeerFault.heardByOthers.remedy(on: status.answeredBy, peer: node.name)
         } else if node.state == .pending || node.state == .lost && node.isStopped != true {
             finding.remedy = PeerFault.checklist(for: node.name)
+        }
+        if status.quorum.isQuorate, status.quorum.confirmable?.contains(node.name) == true,
+            status.quorum.peerFaults?[node.name] ?? .portClosed == .portClosed
+        {
+            finding.remedy = [finding.remedy, QuorumView.advice(toConfirm: [node.name])].compactMap(\.self)
+                .joined(separator: "; or ")
         }
         return finding
     }

@@ -16,7 +16,11 @@ extension QuorumView {
     var wayOut: String? {
         let awaitsFence: Bool = fencingFailure == nil && (bypassing != nil || wantedDead?.isEmpty == false)
         guard let confirmable, !awaitsFence, !suspectsRunningPeer else { return nil }
-        return
-            "make sure that \(confirmable.joined(separator: ", ")) is off, then run \(Self.confirmation(of: confirmable))"
+        return Self.advice(toConfirm: confirmable)
+    }
+
+    static func advice(toConfirm nodes: [NodeName]) -> String {
+        "make sure that \(nodes.joined(separator: ", ")) is off and has no newer data that you need, then run "
+            + confirmation(of: nodes)
     }
 }

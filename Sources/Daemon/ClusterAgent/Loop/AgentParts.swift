@@ -49,9 +49,7 @@ struct AgentParts {
         self.log = log
         try Self.takeLock(paths)
         safeMode = SafeMode(paths: paths, log: log)
-        var identity = try Self.identity(of: paths)
-        try Self.finishRejoin(paths, log: log)
-        identity = try Self.identity(of: paths)
+        var identity = try Self.identityAfterRejoin(paths, log: log)
         let inbox = try Mailbox<AgentNews>(limit: AgentLoop.inboxCapacity)
         self.inbox = inbox
         let opened = try Self.openStore(paths, identity)
@@ -112,6 +110,13 @@ struct AgentParts {
         fences = try FenceDesk(searchPath: options.fenceAgentPath, memory: paths.controllers, inbox: inbox)
         sticks = StickDesk { inbox.put(.sticks) }
         proxy = try Self.proxySupervisor(options, sticks: sticks, inbox: inbox, log: log)
+    }
+
+    /// The identity is checked first, so that a node that must not start changes nothing.
+    private static func identityAfterRejoin(_ paths: AgentPaths, log: Logger) throws -> Identity {
+        _ = try identity(of: paths)
+        try finishRejoin(paths, log: log)
+        return try identity(of: paths)
     }
 
     private static func proxySupervisor(

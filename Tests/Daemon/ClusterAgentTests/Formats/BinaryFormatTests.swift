@@ -80,7 +80,7 @@ struct BinaryFormatTests {
     /// The field that protocol level 6 added to the consensus.
     private static var servingHeartbeat: Heartbeat {
         var beat: Heartbeat = heartbeat
-        beat.service = ServiceStanding(isSurvivor: true, seconds: 73)
+        beat.service = ServiceStanding(isSurvivor: true, seconds: 73, yieldsToChanges: false)
         return beat
     }
 
