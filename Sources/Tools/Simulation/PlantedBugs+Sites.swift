@@ -5,7 +5,7 @@ extension PlantedBug {
     static let sites: [PlantedBug] = [
         PlantedBug(
             name: "4.2-f: a majority keeps its stale attributes",
-            seeds: 30,
+            seeds: 60,
             mistake: .recovery { $0.keepStaleAttributes = true },
             world: .site(SiteSetup(fencing: .devices, nodes: 3), [.shutdowns(boots: [0, 1])]),
             expected: ["G2"]
