@@ -1,3 +1,4 @@
+import AdminAPI
 import ClusterModel
 import Primitives
 import Recovery
@@ -10,17 +11,17 @@ enum NoticeText {
         case .waitsForFence(let node): "may still run on \(name(node)) until it is fenced or returns"
         case .needsFenceDevice(let node):
             "may still run on \(name(node)), which no fence device can fence (haven stonith create); if it is off, run: "
-                + "haven stonith confirm \(name(node)) --yes"
+                + QuorumView.confirmation(of: [name(node)])
         case .needsConfirmation(let node):
             "may still run on \(name(node)), which will not be fenced (stonith-enabled=false): power it off "
-                + "manually, then run: haven stonith confirm \(name(node)) --yes"
+                + "manually, then run: \(QuorumView.confirmation(of: [name(node)]))"
         case .mayBeKept(let node):
             "may still run on \(name(node)), which could keep it while other nodes were stopped: if \(name(node)) is "
-                + "off and is not being fenced, run: haven stonith confirm \(name(node)) --yes"
+                + "off and is not being fenced, run: \(QuorumView.confirmation(of: [name(node)]))"
         case .mayBeStale(let node):
             "waits for \(name(node)), which stopped last and may have newer data: start it, end its standby and clean "
                 + "up its failures; if that is not possible or does not help, stop it and accept the loss with: "
-                + "haven stonith confirm \(name(node)) --yes"
+                + QuorumView.confirmation(of: [name(node)])
         case .waitsForLease(let node): "waits until the lease of \(name(node)) has expired"
         case .waitsForStop(let node): "is being stopped on \(name(node)) first"
         case .waitsForDrain(let node): "is stopped on \(name(node)) once requests in flight have finished"
@@ -33,7 +34,7 @@ enum NoticeText {
         case .waitsForAdoption(let node): "was found running on \(name(node)) and is being adopted"
         case .leftRunning(let node):
             "was left running on \(name(node)): start Haven there, or if that node is off, run: "
-                + "haven stonith confirm \(name(node)) --yes"
+                + QuorumView.confirmation(of: [name(node)])
         case .managedElsewhere(let node, let manager):
             "is managed by \(manager) on \(name(node)), so Haven does not act on it: "
                 + "stop \(manager), or see haven takeover"
