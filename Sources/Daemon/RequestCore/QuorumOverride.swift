@@ -22,9 +22,12 @@ public enum QuorumOverride {
 
     /// Checks `haven quorum unblock` before anything is changed.
     public static func unblock(dead names: [NodeName], core: NodeCore) -> Verdict {
+        let stored: [Node] = core.storedNodes
         var named: [NodeID] = []
         for name in names {
-            guard let node: NodeID = core.storedNode(named: name) else { return .refused(.noOtherNode(name, core)) }
+            guard let node: NodeID = core.peer(named: name, in: stored) else {
+                return .refused(.noOtherNode(name, core))
+            }
             named.append(node)
         }
         if let failure: AdminFailure = removal(core) { return .refused(failure) }
@@ -32,10 +35,10 @@ public enum QuorumOverride {
             (named + core.confirmedNodes).filter { !core.hasLostItsLog($0) } + core.removedNodes
         )
         let objection: ActingAloneObjection? = core.consensus.objectionToActingAlone(confirmed: dead)
-        if let first: NodeName = names.first, isConfirmation(of: named, despite: objection, core) {
+        if let first: NodeName = names.first, isConfirmation(of: named, despite: objection, stored, core) {
             return .confirm(first, rest: Array(names.dropFirst()))
         }
-        if let objection { return .refused(failure(for: objection) { storedName(of: $0, core) }) }
+        if let objection { return .refused(failure(for: objection) { storedName(of: $0, stored, core) }) }
         return .allowed(dead.nodes.map { Voter(node: $0, incarnation: core.newestIncarnation(of: $0)) })
     }
 
@@ -64,24 +67,26 @@ public enum QuorumOverride {
 
     /// Checks `haven stonith confirm` on the node that takes it without a quorum; returns the node, and what follows.
     static func confirm(_ name: NodeName, core: NodeCore) throws(Refusal) -> (node: NodeID, notes: [String]) {
-        guard let node: NodeID = core.storedNode(named: name) else { throw Refusal(.noOtherNode(name, core)) }
+        let stored: [Node] = core.storedNodes
+        guard let node: NodeID = core.peer(named: name, in: stored) else { throw Refusal(.noOtherNode(name, core)) }
         if core.lacksAnyLog { throw Refusal(failure(for: .unfit, name: core.nodeName)) }
         if core.isHeard(node), !core.hasLostItsLog(node) { throw .isReachable(name) }
         if !core.isHeard(node), core.isHeardByPeer(node) { throw .isHeardElsewhere(name) }
-        let rest: [NodeName] = core.unconfirmed(of: core.storedNodes).filter { $0.id != node }.map(\.name)
+        let rest: [NodeName] = core.unconfirmed(of: stored).filter { $0.id != node }.map(\.name)
         guard rest.isEmpty else {
             let line: String = QuorumView.confirmation(of: rest)
             return (node, ["there is no quorum until \(rest.joined(separator: ", ")) is off too: \(line)"])
         }
         guard core.needsBranch else { return (node, []) }
         if let failure: AdminFailure = removal(core) { throw Refusal(failure) }
-        return (node, [branchNote(for: storedName(of: core.id, core))])
+        return (node, [branchNote(for: storedName(of: core.id, stored, core))])
     }
 
     /// Whether confirming these nodes does what an unblock would, without a restart or on the right node.
     private static func isConfirmation(
         of named: [NodeID],
         despite objection: ActingAloneObjection?,
+        _ stored: [Node],
         _ core: NodeCore
     ) -> Bool {
         switch objection {
@@ -91,7 +96,7 @@ public enum QuorumOverride {
         case nil:
             if case .bypass? = core.coldStartWait { return false }
             return !core.needsBranch && core.confirmationTaker == core.id
-                && core.unconfirmed(of: core.storedNodes).allSatisfy { named.contains($0.id) }
+                && core.unconfirmed(of: stored).allSatisfy { named.contains($0.id) }
         }
     }
 
@@ -104,8 +109,8 @@ public enum QuorumOverride {
         return AdminFailure(.refused, text, remedy: "run this command on another node")
     }
 
-    private static func storedName(of node: NodeID, _ core: NodeCore) -> NodeName {
-        core.storedNodes.first { $0.id == node }?.name ?? core.nodeName(node)
+    private static func storedName(of node: NodeID, _ stored: [Node], _ core: NodeCore) -> NodeName {
+        stored.first { $0.id == node }?.name ?? core.nodeName(node)
     }
 
     private static func failure(for objection: ActingAloneObjection, name: (NodeID) -> NodeName) -> AdminFailure {
@@ -153,7 +158,7 @@ extension NodeCore {
         confirmationTaker.map { $0 == id || level(with: $0) ?? 0 >= PermanentAttributes.protocolLevel } ?? true
     }
 
-    fileprivate func storedNode(named name: NodeName) -> NodeID? {
-        storedNodes.first { $0.name == name && $0.id != id }?.id
+    fileprivate func peer(named name: NodeName, in stored: [Node]) -> NodeID? {
+        stored.first { $0.name == name && $0.id != id }?.id
     }
 }
