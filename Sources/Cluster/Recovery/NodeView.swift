@@ -139,8 +139,8 @@ struct NodeView {
     /// When the wait for its probes ends: a node with neither a lease nor reports cannot hear the leader.
     var probeDeadline: Instant? { leaselessSince.map { (reportedAt ?? $0) + CoreTimes.returnTime } }
 
-    /// Whether it has answered the newest actions, and has no lease to carry them out.
-    var declinesActions: Bool { sent?.answered == true && !holdsLease }
+    /// Whether it has answered the newest actions and begins none of them, because it has no lease or is leaving.
+    var declinesActions: Bool { sent?.answered == true && (!holdsLease || report?.leaving == true) }
 
     /// Whether the newest actions include an assignment.
     func wasSent(_ epoch: Epoch) -> Bool { sent?.sheet.run.contains { $0.epoch == epoch } ?? false }

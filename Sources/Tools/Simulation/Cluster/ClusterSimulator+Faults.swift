@@ -159,7 +159,7 @@ extension ClusterSimulator {
             if host.id != leader, agent.core.consensus.peer(host.id)?.state != .alive(holdsLease: true) {
                 return "\(host.id) is not known to hold a lease"
             }
-            if agent.core.reports[host.id]?.leaving == true { return "\(host.id) is leaving" }
+            if agent.core.reports[host.id]?.leaving == true { return "\(host.id) is leaving: \(agent.core.notices)" }
         }
         let shallVote = state.configuration.voters.map(\.id)
         if !shallVote.contains(leader), shallVote.contains(where: core.contains) {
