@@ -18,6 +18,10 @@ public struct Indirect<Value: Sendable>: Sendable {
     @inlinable
     public init(wrappedValue: Value) { box = Box(wrappedValue) }
 
+    /// Whether one is an unchanged copy of the other.
+    @inlinable
+    public func sharesStorage(with other: Indirect) -> Bool { box === other.box }
+
     /// The value; each write allocates.
     @inlinable
     public var wrappedValue: Value {

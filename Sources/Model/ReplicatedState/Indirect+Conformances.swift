@@ -3,8 +3,10 @@ public import Primitives
 // An indirect property is compared and encoded as its value, so that the wrapper is no part of any format.
 
 extension Indirect: Equatable where Value: Equatable {
-    /// Compares the values.
-    public static func == (left: Indirect, right: Indirect) -> Bool { left.wrappedValue == right.wrappedValue }
+    /// Compares the values, without reading one that both share.
+    public static func == (left: Indirect, right: Indirect) -> Bool {
+        left.sharesStorage(with: right) || left.wrappedValue == right.wrappedValue
+    }
 }
 
 extension Indirect: Hashable where Value: Hashable {

@@ -15,7 +15,7 @@ public struct KeptVersions: Hashable, Codable, Sendable {
         /// Who asked for it; nil for the cluster's own changes.
         public let author: Author?
         /// Leads to the previous entry; nil for the oldest.
-        fileprivate var undo: SharedDelta?
+        fileprivate var undo: Indirect<ReverseDelta>?
         /// The estimated size of `undo`.
         fileprivate var bytes: Int
     }
@@ -62,8 +62,8 @@ public struct KeptVersions: Hashable, Codable, Sendable {
         time: Int64,
         author: Author?
     ) {
-        let undo: SharedDelta = SharedDelta(ReverseDelta(from: configuration, to: former))
-        let bytes: Int = undo.delta.estimatedBytes
+        let undo: Indirect<ReverseDelta> = Indirect(wrappedValue: ReverseDelta(from: configuration, to: former))
+        let bytes: Int = undo.wrappedValue.estimatedBytes
         entries.append(Entry(version: version, time: time, author: author, undo: undo, bytes: bytes))
         while isOverLimit {
             if !mergeRoutineChanges() { dropOldest() }
@@ -77,7 +77,7 @@ public struct KeptVersions: Hashable, Codable, Sendable {
         sequence(state: (index: entries.count, configuration: current)) { [entries] state in
             guard state.index > 0 else { return nil }
             if state.index < entries.count {
-                let undo: ReverseDelta? = entries[state.index].undo?.delta
+                let undo: ReverseDelta? = entries[state.index].undo?.wrappedValue
                 guard let earlier: ClusterConfiguration = undo?.applied(to: state.configuration) else { return nil }
                 state.configuration = earlier
             }
@@ -94,11 +94,11 @@ public struct KeptVersions: Hashable, Codable, Sendable {
     /// not push out the versions that an operator would roll back to.
     private mutating func mergeRoutineChanges() -> Bool {
         for index in entries.indices.dropLast(Self.unmergedCount) {
-            guard case .routine(let older)? = entries[index].undo?.delta,
-                case .routine(let newer)? = entries[index + 1].undo?.delta
+            guard case .routine(let older)? = entries[index].undo?.wrappedValue,
+                case .routine(let newer)? = entries[index + 1].undo?.wrappedValue
             else { continue }
             let merged: ReverseDelta = .routine(newer.followed(by: older))
-            entries[index + 1].undo = SharedDelta(merged)
+            entries[index + 1].undo = Indirect(wrappedValue: merged)
             entries[index + 1].bytes = merged.estimatedBytes
             entries.remove(at: index)
             return true

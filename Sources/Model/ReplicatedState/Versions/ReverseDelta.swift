@@ -31,21 +31,6 @@ indirect enum ReverseDelta: Hashable, Codable, Sendable {
     }
 }
 
-/// A delta that copies of a state share, and so compare without reading it; it is encoded as the delta itself.
-final class SharedDelta: Hashable, Codable, Sendable {
-    let delta: ReverseDelta
-
-    init(_ delta: ReverseDelta) { self.delta = delta }
-
-    init(from decoder: any Decoder) throws { delta = try ReverseDelta(from: decoder) }
-
-    func encode(to encoder: any Encoder) throws { try delta.encode(to: encoder) }
-
-    func hash(into hasher: inout Hasher) { delta.hash(into: &hasher) }
-
-    static func == (left: SharedDelta, right: SharedDelta) -> Bool { left === right || left.delta == right.delta }
-}
-
 /// The delta of any change: the differences of the lists that can be long, and the rest whole.
 struct GeneralDelta: Hashable, Codable, Sendable {
     /// Nil if only the long lists differ.
