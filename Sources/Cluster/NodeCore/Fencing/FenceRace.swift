@@ -33,7 +33,7 @@ struct FenceRace {
     }
 
     /// The wait in addition to the grace and the site's delays; `slack` is how late an earlier half may begin.
-    func wait(rank: HalfRank, canServe: Bool, slack: Duration = .zero) -> Duration {
+    func wait(rank: HalfRank, canServe: Bool, slack: Duration) -> Duration {
         guard let ownDelay, let otherDelay else { return .zero }
         let delays: RaceDelays = RaceDelays(ownDelay, otherDelay)
         let gap: Duration = delays.decideOrder ? .zero : delays.addedGap + slack

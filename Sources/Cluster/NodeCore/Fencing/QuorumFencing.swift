@@ -195,11 +195,11 @@ struct QuorumFencing: Sendable {
             longest: CoreTimes.longestRetryPause,
             repetition: failures
         )
-        retryAt = isSilent ? checkBegan + CoreTimes.retryPause : now + pause
+        let next: Instant = isSilent ? checkBegan + CoreTimes.retryPause : now + pause
+        let since: Instant = failingSince ?? now
+        (retryAt, failingSince) = (next, since)
         if !isSilent { failures += 1 }
         // A doubling pause is never much longer than the time since the first failure.
-        failingSince = failingSince ?? now
-        let failing: Duration = (retryAt ?? now) - (failingSince ?? now)
-        retrySlack = min(CoreTimes.longestRetryPause, max(.zero, failing) + CoreTimes.retryPause)
+        retrySlack = min(CoreTimes.longestRetryPause, max(.zero, next - since) + CoreTimes.retryPause)
     }
 }
