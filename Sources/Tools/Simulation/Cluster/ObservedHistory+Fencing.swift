@@ -14,8 +14,14 @@ extension ObservedHistory {
     ///   - hosts: All machines.
     ///   - time: When.
     mutating func decides(_ change: Change, _ leader: SimulatedHost, _ hosts: [SimulatedHost], at time: TrueTime) {
-        if case .fenceOrdered(let node, _, Self.silence) = change, let target = hosts.first(where: { $0.id == node }) {
-            checkNeed(toFence: target, by: leader, at: time)
+        if case .fenceOrdered(let node, let incarnation, Self.silence) = change,
+            let target = hosts.first(where: { $0.id == node })
+        {
+            // The entry only records a power-off from before the node's last start; `checkNeed` sees each real one too.
+            let isRecord: Bool =
+                target.disk.incarnation > incarnation
+                && leader.agent?.core.consensus.isProvenOff(node, incarnation) == true
+            if !isRecord { checkNeed(toFence: target, by: leader, at: time) }
         }
         guard case .fenceOrdered(let node, let incarnation, Self.silence) = change, let agent = leader.agent,
             let host = hosts.first(where: { $0.id == node }), host.disk.incarnation <= incarnation,
