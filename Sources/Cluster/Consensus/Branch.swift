@@ -79,6 +79,12 @@ struct BranchClaim: Hashable, Sendable {
         if hasLog != other.hasLog { return hasLog }
         let (hadOther, otherHadThis) = (gaveWay.contains(other.mark.id), other.gaveWay.contains(mark.id))
         if hadOther != otherHadThis { return hadOther }
+        // The other branch would promote older data. Discarded changes are saved, and discarded writes are not.
+        switch (service?.primary, other.service?.primary) {
+        case (.running?, .stopped?): return true
+        case (.stopped?, .running?): return false
+        default: break
+        }
         let parted: UInt64 = mark.changesShared(with: other.mark)
         let (isChanged, isOtherChanged) = (changes > parted, other.changes > parted)
         if let service, let rival = other.service, service.isSurvivor != rival.isSurvivor,

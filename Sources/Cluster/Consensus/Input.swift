@@ -97,6 +97,8 @@ public struct QuorumSettings: Hashable, Sendable {
     public var isFounding: Bool = false
     /// Whether this node serves clients; nil unless that decides between branches.
     public var serves: Bool?
+    /// Counts only with `serves`.
+    public var primary: PrimaryStanding = .none
     /// How long a lost peer may take to return before this node continues alone.
     public var branchGrace: Duration = .zero
 

@@ -14,6 +14,18 @@ struct ServiceStanding: Hashable, Sendable {
     let seconds: UInt32
     /// Whether changes outrank `isSurvivor`; not in a session below protocol level 7, where the peer decides otherwise.
     var yieldsToChanges: Bool = true
+    /// Not carried below protocol level 7.
+    var primary: PrimaryStanding = .none
+}
+
+/// A node's part in the promotable clones of its branch.
+public enum PrimaryStanding: UInt8, Sendable {
+    /// It was not the last primary of any.
+    case none
+    /// It was, and runs none now.
+    case stopped
+    /// It runs a primary.
+    case running
 }
 
 extension ServiceStanding {
@@ -21,11 +33,17 @@ extension ServiceStanding {
         yieldsToChanges = level >= Self.changesFirstLevel
         isSurvivor = try reader.readFlag("survivor flag")
         seconds = try reader.readUInt32()
+        guard yieldsToChanges else { return }
+        guard let known: PrimaryStanding = PrimaryStanding(rawValue: try reader.readUInt8()) else {
+            throw .invalid("primary standing")
+        }
+        primary = known
     }
 
-    func encode(into writer: inout ByteWriter) {
+    func encode(into writer: inout ByteWriter, level: UInt8) {
         writer.write(isSurvivor)
         writer.write(seconds)
+        if level >= Self.changesFirstLevel { writer.write(primary.rawValue) }
     }
 }
 
@@ -41,7 +59,7 @@ struct ServiceRecord: Sendable {
     mutating func freeze(until end: Instant) { frozenUntil = end }
 
     /// `couldLead` is whether this node would have a quorum once its peer has yielded.
-    mutating func update(serves: Bool?, isTogether: Bool, couldLead: Bool, now: Instant) {
+    mutating func update(serves: Bool?, primary: PrimaryStanding, isTogether: Bool, couldLead: Bool, now: Instant) {
         wasTogether = wasTogether || isTogether
         servesSince = serves == true ? servesSince ?? now : nil
         guard now >= frozenUntil ?? now else { return }
@@ -51,5 +69,6 @@ struct ServiceRecord: Sendable {
         } else {
             standing = serves == nil ? nil : .idle
         }
+        standing?.primary = primary
     }
 }

@@ -51,7 +51,8 @@ public struct NodeCore: Sendable {
     var levelGate: ProtocolLevelGate
     var timers: ExpiryTimers = ExpiryTimers()
     var yieldedBranches: YieldedBranches = YieldedBranches()
-    var hasCountedStoredChanges: Bool = false
+    /// Nil until `reviewStoredLog` has decoded that log.
+    var wasPrimaryInStoredLog: Bool?
     var formerAttributes: FormerAttributes = FormerAttributes()
 
     @usableFromInline var peers: PeerRegistry = PeerRegistry()
@@ -254,7 +255,7 @@ public struct NodeCore: Sendable {
             step(.arbiterAnswered(address, sent: sent), now: now, into: &effects)
         case .change(let change, let origin): propose(change, origin, now: now, into: &effects)
         case .actAlone(let voters, let branchID):
-            countStoredChanges(now: now, into: &effects)
+            reviewStoredLog(now: now, into: &effects)
             step(.actAlone(voters, branchID: branchID), now: now, into: &effects)
         case .continueAlone: if isLastOfPair { step(.continueAlone, now: now, into: &effects) }
         case .leave: beginLeaving(now: now, into: &effects)
@@ -306,7 +307,7 @@ public struct NodeCore: Sendable {
         switch message {
         case .consensus(let message):
             if case .heartbeat(let heartbeat) = message, heartbeat.branch.id != consensus.branch.id {
-                countStoredChanges(now: now, into: &effects)
+                reviewStoredLog(now: now, into: &effects)
             }
             step(.message(from: peer, message), now: now, into: &effects)
             guard case .heartbeat(let heartbeat) = message else { break }

@@ -277,7 +277,11 @@ extension RecoveryCore {
         _ plan: PlacementPlan,
         _ round: Round
     ) -> BlockReason? {
-        if let node: NodeID = round.state.nodeWithNewerData(for: resource, on: target) { return .mayBeStale(node) }
+        if let node: NodeID = round.state.nodeWithNewerData(for: resource, on: target)
+            ?? absentReplica(newerThan: target, for: resource, plan, round.state)
+        {
+            return .mayBeStale(node)
+        }
         return probeObstacle(to: resource, round) ?? obstacle(to: resource, at: target, places, graph, round.state)
             ?? roomObstacle(to: resource, at: target, places, plan)
             ?? startObstacle(to: resource, at: target, places, plan, round)

@@ -108,6 +108,7 @@ extension RecoveryCore {
         for (node, view) in zip(nodes.keys, nodes.values) where view.present != nil && round.state.protocolLevel >= 3 {
             for (resource, reason) in view.report?.obstacles ?? [:] { input.bar(resource, from: node, reason) }
         }
+        preferNewerReplicas(in: &input, &round)
         input.readiness = nodes.readiness(round.state, faults)
         if let change = round.state.configuration.nextDateChange(after: wallTime) {
             round.wake(at: round.now + min(Duration.seconds(change - wallTime.seconds), CoreTimes.dateInterval))

@@ -75,6 +75,7 @@ public struct RecoveryCore: Sendable {
     var failureTimers: FailureTimers = FailureTimers()
     var fencer: FenceCoordinator
     var notifier: CloneNotifier
+    var promotionTurns: PromotionTurns = PromotionTurns()
     var flaps: FlapDamper = FlapDamper()
     var obstacleDamper: ObstacleDamper = ObstacleDamper()
     var denied: Set<NodeID>
@@ -200,6 +201,7 @@ public struct RecoveryCore: Sendable {
             endMoves(&round)
             endLeaves(&round)
             endBypasses(&round)
+            recordReplicas(&round)
         } else {
             // They will be applied all the same, so the next plan must not propose others in their place.
             var places: [ResourceName: NodeID] = [:]

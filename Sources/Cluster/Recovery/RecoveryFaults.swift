@@ -44,6 +44,8 @@ package struct RecoveryFaults: Hashable, Sendable {
 
     /// The fence rule of an address is dropped before its holder knows of the change.
     @Planted package var changeRuleAtOnce: Bool
+    /// The agents' scores alone decide which replica is promoted.
+    @Planted package var promoteAnyReplica: Bool
 
     /// None.
     package init() {}

@@ -202,8 +202,10 @@ public enum CoreTimes {
 
     // MARK: ColdStart
 
-    /// How long a majority waits for a node that its fence has rebooted.
+    /// How long a majority waits for a node that its fence has rebooted, and a promotion for a newer instance to start.
     public static let bootWait: Duration = .seconds(120)
+    /// How long the running instance with the newest data gets to be offered and chosen, before an older one may be.
+    public static let promotionTurn: Duration = .seconds(3)
 
     // MARK: ReadingAudit
 

@@ -17,6 +17,7 @@ package struct AttributeDesk {
         var due: Instant
         /// Which word of this agent's it was.
         var number: UInt64
+        var roles: [ResourceName]?
     }
 
     /// The most words that wait.
@@ -67,12 +68,14 @@ package struct AttributeDesk {
     ///   - changes: All of them are taken, or none.
     ///   - delay: Within that time more may come; words that wait already are not put off by it.
     ///   - recorded: What the log says.
+    ///   - roles: The promoted roles that this node has.
     ///   - now: The present moment.
     /// - Returns: Why none was taken; nil when all were.
     package mutating func take(
         _ changes: [AttributeChange],
         delay: Duration,
         _ recorded: RecordedAttributes?,
+        roles: [ResourceName]? = nil,
         now: Instant
     ) -> String? {
         let present = seen(over: recorded)
@@ -89,7 +92,7 @@ package struct AttributeDesk {
             if wishes[key] == nil, present[change.owner][change.name] == change.value { continue }
             lastWish += 1
             let due = min(now + delay, wishes[key]?.due ?? now + delay)
-            wishes[key] = Wish(value: change.value, due: due, number: lastWish)
+            wishes[key] = Wish(value: change.value, due: due, number: lastWish, roles: roles)
         }
         return nil
     }
@@ -124,11 +127,13 @@ package struct AttributeDesk {
         guard underWay == nil, nextTry.map({ now >= $0 }) ?? true else { return nil }
         guard wishes.values.contains(where: { $0.due <= now }) || isOutlived(recorded) else { return nil }
         let due = wishes.lazy.filter { $0.value.due <= now }.sorted { $0.value.number < $1.value.number }
-        let chosen = due.prefix(Self.largestBatch)
+        let chosen = due.prefix(Self.largestBatch).prefix { $0.value.roles == due.first?.value.roles }
         underWay = Dictionary(uniqueKeysWithValues: chosen.map { ($0.key, $0.value.number) })
         lastBatch += 1
         let changes = chosen.map { AttributeChange($0.key.owner, $0.key.name, $0.value.value) }
-        return (changes, AttributeBatch(node: node, life: life, number: lastBatch))
+        var batch: AttributeBatch = AttributeBatch(node: node, life: life, number: lastBatch)
+        batch.roles = chosen.first?.value.roles
+        return (changes, batch)
     }
 
     /// How a batch ended.

@@ -11,6 +11,9 @@ import ReplicatedState
 /// `haven stonith confirm` and `haven quorum unblock` both do what the situation needs. They differ only for a majority
 /// that lacks the last node: it holds promotions after a confirmation, and not after an unblock.
 public enum QuorumOverride {
+    /// The protocol level from which a node without a quorum does more with a confirmation than replace a fence.
+    fileprivate static let confirmationLevel: UInt8 = 7
+
     /// The decision on an unblock.
     public enum Verdict: Equatable {
         /// This node may continue without these voters.
@@ -32,7 +35,7 @@ public enum QuorumOverride {
         }
         if let failure: AdminFailure = removal(core) { return .refused(failure) }
         let dead: NodeSet = NodeSet(
-            (named + core.confirmedNodes).filter { !core.hasLostItsLog($0) } + core.removedNodes
+            (named + core.confirmedNodes).filter { !core.hasLostItsLog($0) } + core.removedNodes(of: stored)
         )
         let objection: ActingAloneObjection? = core.consensus.objectionToActingAlone(confirmed: dead)
         if let first: NodeName = names.first, isConfirmation(of: named, despite: objection, stored, core) {
@@ -153,9 +156,9 @@ extension Refusal {
 }
 
 extension NodeCore {
-    /// Whether a confirmation would reach a node that can do more with it than replace a fence; older ones cannot.
+    /// Whether a confirmation would reach a node at `confirmationLevel`.
     fileprivate var hasCurrentTaker: Bool {
-        confirmationTaker.map { $0 == id || level(with: $0) ?? 0 >= PermanentAttributes.protocolLevel } ?? true
+        confirmationTaker.map { $0 == id || level(with: $0) ?? 0 >= QuorumOverride.confirmationLevel } ?? true
     }
 
     fileprivate func peer(named name: NodeName, in stored: [Node]) -> NodeID? {

@@ -61,6 +61,8 @@ extension ClusterState {
         case .bypass(let nodes): beginBypass(of: nodes)
         case .bypassEnded(let node): endBypass { $0 == node }
         case .attributesReturned(let node, let attributes): adopt(attributes, from: node)
+        case .replicas(let resource, let primaries, let running):
+            countingAttributes { $0.recordReplicas(of: resource, primaries: primaries, running: running) }
         case .branchForced: operatorChanges = (operatorChanges ?? 0) + 1
         case .stopAll: stopped = incarnations
         case .stopAllEnded: stopped = nil
@@ -72,14 +74,7 @@ extension ClusterState {
         case .watchdog(let node, let incarnation, let watchdog): note(watchdog, of: node, incarnation)
         case .failure(let resource, let node, let reason, let stopFailed, let epoch, let number, let response, _):
             guard isNews(resource, epoch: epoch, number: number) else { break }
-            var record = FailureRecord(
-                count: 1,
-                reason: String(reason.prefix(Self.longestReason)),
-                recordedAt: command.proposedAt,
-                stopFailed: stopFailed
-            )
-            record.response = response == .ignored ? nil : response
-            record.ignored = response == .ignored ? 1 : nil
+            let record: FailureRecord = FailureRecord(reason, stopFailed: stopFailed, response, at: command.proposedAt)
             countFailure(of: resource, on: node, record)
         case .found(let resource, let node, let incarnation, let besides):
             noteStray(resource, node, incarnation, besides: besides)
@@ -179,9 +174,8 @@ extension ClusterState {
         watchdogs = watchdogs?.filter { nodes.contains($0.key) }
         addresses = addresses?.filter { nodes.contains($0.key) }
         forgetAttributes(except: nodes)
-        removePromotionBars { [configuration] in
-            configuration.resource(named: $0.resource) == nil || !nodes.contains($0.node)
-        }
+        prunePromotionBars()
+        pruneReplicas()
         endBypass { !nodes.contains($0) }
         // A node that could be taken out is proven dead otherwise, and nobody looks after its fence any more.
         fences = fences.filter { nodes.contains($0.key) || $0.value.isOver }
@@ -213,8 +207,7 @@ extension ClusterState {
         else { return false }
         if let fence = fences[new.node], fence.incarnation >= new.incarnation, !fence.isOver { return false }
         if isProvenDead(new.node, new.incarnation) || parts(new, rules) { return false }
-        if protocolLevel >= PermanentAttributes.protocolLevel, nodeWithNewerData(for: new.resource, on: new.node) != nil
-        {
+        if protocolLevel >= Self.dataAwareLevel, nodeWithNewerData(for: new.resource, on: new.node) != nil {
             return false
         }
         if mustStayStopped(new.resource) || isMisplaced(new) { return false }
@@ -389,6 +382,15 @@ extension ClusterState {
             failures[resource] = nil
         }
         return .applied(version)
+    }
+}
+
+extension FailureRecord {
+    /// The record of one failure.
+    fileprivate init(_ reason: String, stopFailed: Bool, _ response: FailureResponse?, at time: Int64) {
+        let kept: String = String(reason.prefix(ClusterState.longestReason))
+        self.init(count: 1, reason: kept, recordedAt: time, stopFailed: stopFailed)
+        (self.response, ignored) = response == .ignored ? (nil, 1) : (response, nil)
     }
 }
 

@@ -5,6 +5,8 @@ public import Primitives
 extension ClusterState {
     /// The lowest protocol level at which a majority does so.
     public static let bypassLevel: UInt8 = 6
+    /// The lowest protocol level at which the log itself holds promotions, and counts a forced branch as a change.
+    public static let dataAwareLevel: UInt8 = 7
 
     /// Whether a node that has booted can ask BMCs if others have continued without it.
     public var holdsBackAfterBoot: Bool {
@@ -29,13 +31,15 @@ extension ClusterState {
             ? bypassed.first(where: awaitsAttributes) : nil
     }
 
-    /// Whether a node was bypassed, and no operator has accepted the loss of its data.
-    public func isDataAwaited(from node: NodeID) -> Bool {
-        bypassed?.contains(node) == true && writtenOff?.contains(node) != true
-    }
+    /// Whether a promotion may wait for a node's data, and no operator has accepted its loss.
+    public func isDataAwaited(from node: NodeID) -> Bool { isBypassOpen(for: node) || hasNewerReplica(on: node) }
 
     func holdsPromotions(for node: NodeID) -> Bool {
-        isDataAwaited(from: node) && configuration.node(node)?.role.runsResources == true
+        isBypassOpen(for: node) && configuration.node(node)?.role.runsResources == true
+    }
+
+    private func isBypassOpen(for node: NodeID) -> Bool {
+        bypassed?.contains(node) == true && writtenOff?.contains(node) != true
     }
 
     mutating func beginBypass(of nodes: [NodeID]) {
@@ -47,6 +51,8 @@ extension ClusterState {
 
     /// An operator accepts the loss of a node's data, but it may still boot on its own branch.
     mutating func writeOff(_ node: NodeID) {
+        writeOffReplicas(on: node)
+        guard isBypassOpen(for: node) else { return }
         writtenOff = (writtenOff ?? []) + [node]
         closeAttributeHandover(hasWriteOff: true)
     }

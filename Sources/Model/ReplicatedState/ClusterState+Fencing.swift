@@ -46,7 +46,7 @@ extension ClusterState {
         }
         open(FenceRecord(confirming: incarnation, by: command), of: node)
         // The survivor of such a pair needs no confirmation for its quorum, so this one is about the data.
-        if protocolLevel >= PermanentAttributes.protocolLevel, configuration.isLastNodePair, isDataAwaited(from: node) {
+        if protocolLevel >= Self.dataAwareLevel, configuration.isLastNodePair, isDataAwaited(from: node) {
             writeOff(node)
         }
         withdrawAll(from: node, upTo: incarnation)

@@ -92,7 +92,7 @@ extension ClusterState {
         guard promotionScore(of: resource, on: node) == nil else { return }
         let score: Score = max(promotionScores(of: resource).values.max() ?? Score(1), Score(1))
         var attributes: RecordedAttributes = recorded ?? RecordedAttributes()
-        attributes.make(AttributeChange(.node(node, .reboot), "master-\(resource)", "\(score)"))
+        attributes.make(AttributeChange(.node(node, .reboot), RecordedAttributes.scoreName(of: resource), "\(score)"))
         recorded = attributes
     }
 }

@@ -94,6 +94,8 @@ public struct ClusterState: Hashable, Codable, Sendable {
     var attributeHandover: AttributeHandover?
     /// The serial of `PermanentAttributes`; nil before their first change at protocol level 7.
     var attributeSerial: UInt64?
+    /// Which instances of each promotable clone have the newest data; nil before a primary has run.
+    public var replicas: [ResourceName: ReplicaRecord]?
     /// Since when nodes are in standby or maintenance, in milliseconds since 1970; nil for none.
     public var inactiveSince: [NodeID: Int64]?
     /// Whether the cluster was upgraded from protocol level 5; nil for no.

@@ -138,6 +138,8 @@ public enum Change: Hashable, Codable, Sendable {
     case branchForced
     /// Hands over what the agents had recorded on the branch of such a node.
     indirect case attributesReturned(NodeID, PermanentAttributes)
+    /// Records where a clone is promoted, and on which nodes its instances run meanwhile.
+    case replicas(ResourceName, primaries: [NodeID], running: [NodeID])
     /// Probes these resources, or (nil) all, again on every node.
     case refresh([ResourceName]?)
     /// Assigns units to the nodes on which probes found them, if the configuration still has that version.
@@ -167,7 +169,9 @@ extension Change {
     /// The lowest level of a cluster in whose log this entry may stand.
     public var level: UInt8 {
         switch self {
-        case .attributesReturned, .branchForced: PermanentAttributes.protocolLevel
+        case .attributesReturned: PermanentAttributes.protocolLevel
+        case .branchForced: ClusterState.dataAwareLevel
+        case .replicas: ReplicaRecord.protocolLevel
         case .addressRecords: AddressRecords.protocolLevel
         case .bypass, .bypassEnded: ClusterState.bypassLevel
         case .liveReading: LiveReading.protocolLevel

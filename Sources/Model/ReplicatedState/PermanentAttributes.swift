@@ -13,6 +13,7 @@ public struct PermanentAttributes: Hashable, Codable, Sendable {
     let cluster: [String: String]
     let nodes: [NodeID: [String: String]]
     let bars: [PromotionBar]
+    let replicas: [ResourceName: ReplicaRecord]?
 }
 
 /// How far the bypassed nodes have handed over their attributes.
@@ -39,14 +40,15 @@ extension ClusterState {
             serial: attributeSerial ?? 0,
             cluster: recorded?.cluster ?? [:],
             nodes: recorded?.lasting ?? [:],
-            bars: promotionBars ?? []
+            bars: promotionBars ?? [],
+            replicas: replicas
         )
     }
 
     /// Applies a change, and counts it if it concerns permanent attributes.
-    mutating func countingAttributes(_ change: (inout ClusterState) -> RequestAnswer) -> RequestAnswer {
+    mutating func countingAttributes<Answer>(_ change: (inout ClusterState) -> Answer) -> Answer {
         let before: PermanentAttributes = permanentAttributes
-        let answer: RequestAnswer = change(&self)
+        let answer: Answer = change(&self)
         if permanentAttributes != before { raiseAttributeSerial(by: 1) }
         return answer
     }
@@ -85,9 +87,8 @@ extension ClusterState {
             !base.bars.contains($0) && !returned.bars.contains($0)
         }
         promotionBars = own + returned.bars
-        removePromotionBars { [configuration] in
-            configuration.resource(named: $0.resource) == nil || configuration.node($0.node) == nil
-        }
+        prunePromotionBars()
+        adoptReplicas(returned.replicas ?? [:], base: base.replicas ?? [:])
         attributeSerial = max(attributeSerial ?? 0, returned.serial)
     }
 

@@ -55,19 +55,26 @@ extension ClusterState {
         return .applied(version)
     }
 
-    mutating func removePromotionBars(where isOver: (PromotionBar) -> Bool) {
+    /// Drops the bars of resources and nodes that the configuration no longer has.
+    mutating func prunePromotionBars() {
+        removePromotionBars { [configuration] in
+            configuration.resource(named: $0.resource) == nil || configuration.node($0.node) == nil
+        }
+    }
+
+    private mutating func removePromotionBars(where isOver: (PromotionBar) -> Bool) {
         promotionBars?.removeAll(where: isOver)
         if promotionBars?.isEmpty == true { promotionBars = nil }
     }
 
     private func objection(to bar: PromotionBar, from source: NodeID) -> String? {
-        guard let count: Int = configuration.clone(of: bar.resource)?.promoted else {
+        guard configuration.clone(of: bar.resource)?.promoted != nil else {
             return "there is no promotable resource \"\(bar.resource)\""
         }
         guard let own: Node = configuration.node(source), let peer: Node = configuration.node(bar.node), own != peer
         else { return "the peer is not another node of this cluster" }
         if barsPromotion(of: bar.resource, on: source) { return "the replica on \(own.name) has missed writes itself" }
-        let promoted: [NodeID] = UnitName.promotions(of: bar.resource, count).compactMap { assignments[$0]?.node }
+        let promoted: [NodeID] = promotedNodes(of: bar.resource)
         return promoted.contains(peer.id) && !promoted.contains(own.id)
             ? "\(bar.resource) is promoted on \(peer.name)" : nil
     }

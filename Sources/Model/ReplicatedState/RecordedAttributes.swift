@@ -23,6 +23,9 @@ public struct RecordedAttributes: Hashable, Codable, Sendable {
     /// Nothing.
     public init() {}
 
+    /// The attribute that holds a resource's promotion score.
+    public static func scoreName(of resource: ResourceName) -> String { "master-\(resource)" }
+
     /// The attributes of one owner.
     public subscript(owner: AttributeOwner) -> [String: String] {
         get {
@@ -82,6 +85,13 @@ public enum AttributeOwner: Hashable, Codable, Sendable {
     case utilization(NodeID)
     /// The cluster; such attributes last for ever.
     case cluster
+
+    fileprivate var node: NodeID? {
+        switch self {
+        case .node(let node, _), .utilization(let node): node
+        case .cluster: nil
+        }
+    }
 }
 
 /// How long an attribute of a node lasts, in Pacemaker's words.
@@ -118,6 +128,8 @@ public struct AttributeBatch: Hashable, Codable, Sendable {
     public var life: Random128
     /// Higher than that of every earlier batch of this life.
     public var number: UInt64
+    /// The promoted roles that the node had when its agents made the changes; nil for none.
+    public var roles: [ResourceName]?
 
     /// The agent that sent it, from the upper half of `number`.
     var incarnation: Incarnation { number >> 32 }
@@ -183,7 +195,7 @@ extension ClusterState {
     /// - Returns: Nil where the agent has not said, or has said something else than a score.
     public func promotionScore(of resource: ResourceName, on node: NodeID) -> Score? {
         if barsPromotion(of: resource, on: node) { return .minusInfinity }
-        let name = "master-\(resource)"
+        let name: String = RecordedAttributes.scoreName(of: resource)
         let text =
             recorded?.transient[node]?[name] ?? recorded?.lasting[node]?[name]
             ?? configuration.node(node)?.attributes?[name]
@@ -211,12 +223,12 @@ extension ClusterState {
             if known.life == batch.life, known.number >= batch.number { return .applied(version) }
             if known.life != batch.life { result.transient[node] = nil }
         }
-        result.batches[node] = batch
-        for change in changes {
-            switch change.owner {
-            case .node(let node, _), .utilization(let node):
-                if configuration.node(node) == nil { return .refused("\(node) is not a node of this cluster") }
-            case .cluster: break
+        result.batches[node] = AttributeBatch(node: node, life: batch.life, number: batch.number)
+        // A primary that was cut off has marked its replicas as disconnected, and one of them has replaced it since.
+        let isSuperseded: Bool = batch.roles?.allSatisfy { assignments[$0].map { $0.node != node } ?? false } ?? false
+        for change in changes where !isSuperseded || change.owner.node == node {
+            if let owner: NodeID = change.owner.node, configuration.node(owner) == nil {
+                return .refused("\(owner) is not a node of this cluster")
             }
             if let objection = result.objection(to: change) { return .refused(objection) }
             result.make(change)
@@ -225,16 +237,23 @@ extension ClusterState {
         return .applied(version)
     }
 
+    /// The `roles` of a batch that a node's agents begin now.
+    public func promotedRoles(on node: NodeID) -> [ResourceName]? {
+        guard protocolLevel >= Self.dataAwareLevel, configuration.hasPromotableClone else { return nil }
+        let roles: [ResourceName] = assignments.filter { $1.node == node && UnitName.isPromotion($0) }.keys.sorted()
+        return roles.isEmpty ? nil : roles
+    }
+
     /// Drops the score that an earlier agent of a node has recorded for an instance that now starts there.
     ///
     /// It describes a process that is gone, and the node's notice of its reboot may come after the leader has used it.
     mutating func dropOutdatedScore(for start: NewAssignment) {
-        guard protocolLevel >= PermanentAttributes.protocolLevel,
-            let last: AttributeBatch = recorded?.batches[start.node],
+        guard protocolLevel >= Self.dataAwareLevel, let last: AttributeBatch = recorded?.batches[start.node],
             last.incarnation < start.incarnation,
             let unit: Resource = configuration.resource(named: start.resource), unit.isPromotableInstance
         else { return }
-        recorded?.make(AttributeChange(.node(start.node, .reboot), "master-\(UnitName.configured(unit.name))", nil))
+        let name: String = RecordedAttributes.scoreName(of: UnitName.configured(unit.name))
+        recorded?.make(AttributeChange(.node(start.node, .reboot), name, nil))
     }
 
     /// A node that is off, or has left, has nothing of what its agents noted, unless it has started anew since.

@@ -1,4 +1,5 @@
 import NodeCore
+import Recovery
 
 /// Mistakes that only a site's events show.
 extension PlantedBug {
@@ -7,7 +8,10 @@ extension PlantedBug {
             name: "4.2-f: a majority keeps its stale attributes",
             seeds: 60,
             mistake: .recovery { $0.keepStaleAttributes = true },
-            world: .site(SiteSetup(fencing: .devices, nodes: 3), [.shutdowns(boots: [0, 1])]),
+            world: .site(
+                SiteSetup(fencing: .devices, nodes: 3),
+                [.shutdown(.active), .crash(.active), .shutdowns(boots: [0, 1])]
+            ),
             expected: ["G2"]
         ),
         PlantedBug(
@@ -16,6 +20,16 @@ extension PlantedBug {
             mistake: .recovery { $0.leadAfterBoot = true },
             world: .site(SiteSetup(fencing: .devices, nodes: 2), [.snapshot(isCold: true), .revert(.active)]),
             expected: ["G1", "G2"]
+        ),
+        PlantedBug(
+            name: "a replica that was in standby is promoted",
+            seeds: 30,
+            mistake: .recovery { $0.recovery.promoteAnyReplica = true },
+            world: .site(
+                SiteSetup(fencing: .devices, nodes: 2, offersAnyReplica: true),
+                [.standby(.idle), .shutdown(.active), .unstandby]
+            ),
+            expected: ["G2"]
         ),
         PlantedBug(
             name: "4.3-a: the turn of a fence counts from the loss",

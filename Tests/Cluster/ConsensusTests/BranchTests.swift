@@ -53,6 +53,9 @@ struct BranchTests {
     func `Exactly one branch survives for any service, and a level 5 session ignores it`() {
         let standings: [ServiceStanding?] = [
             nil, .idle, .init(isSurvivor: false, seconds: 9), .init(isSurvivor: true, seconds: 1),
+            .init(isSurvivor: true, seconds: 1, primary: .running),
+            .init(isSurvivor: false, seconds: 0, primary: .stopped),
+            .init(isSurvivor: true, seconds: 2, primary: .stopped),
         ]
         func claims(_ mark: BranchMark) -> [BranchClaim] {
             standings.flatMap { service in [4, 5].map { BranchClaim(mark: mark, changes: $0, service: service) } }
@@ -75,6 +78,19 @@ struct BranchTests {
         heardSurvivor.service?.yieldsToChanges = isNewest
         heardChanged.service?.yieldsToChanges = isNewest
         #expect(changed.prevails(over: heardSurvivor) == isNewest && survivor.prevails(over: heardChanged) != isNewest)
+    }
+
+    @Test(arguments: [PrimaryStanding.none, .stopped, .running])
+    func `A running primary outranks changes only on a branch whose own has stopped`(rival: PrimaryStanding) {
+        let serving = ServiceStanding(isSurvivor: true, seconds: 9, primary: .running)
+        let survivor = BranchClaim(mark: .origin, changes: 4, service: serving)
+        let changed = BranchClaim(
+            mark: Self.mark(2),
+            changes: 5,
+            service: .init(isSurvivor: false, seconds: 0, primary: rival)
+        )
+        #expect(survivor.prevails(over: changed) == (rival == .stopped))
+        #expect(changed.prevails(over: survivor) == (rival != .stopped))
     }
 
     /// Two of three are gone; the last one goes on alone by an operator's word and starts anew with that.

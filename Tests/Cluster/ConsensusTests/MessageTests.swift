@@ -138,13 +138,16 @@ struct MessageTests {
     @Test
     func `A heartbeat reports service from level 6`() throws {
         var heartbeat = Heartbeat.silence
-        heartbeat.service = ServiceStanding(isSurvivor: true, seconds: 258)
+        heartbeat.service = ServiceStanding(isSurvivor: true, seconds: 258, primary: .running)
         let newest = bytes(of: .heartbeat(heartbeat))
-        #expect(try parse(newest) == .heartbeat(heartbeat) && newest.suffix(5) == [1, 0, 0, 1, 2])
+        #expect(try parse(newest) == .heartbeat(heartbeat) && newest.suffix(6) == [1, 0, 0, 1, 2, 2])
+        #expect(throws: WireError.invalid("primary standing")) { try parse(newest.dropLast() + [3]) }
+        let older = bytes(of: .heartbeat(heartbeat), level: 6)
+        #expect(older == newest.dropLast())
         #expect(bytes(of: .heartbeat(heartbeat), level: 5) == bytes(of: .heartbeat(.silence), level: 5))
         #expect(throws: WireError.invalid("heartbeat flags")) { try parse(newest, level: 5) }
-        heartbeat.service?.yieldsToChanges = false
-        #expect(try parse(newest, level: 6) == .heartbeat(heartbeat))
+        heartbeat.service = ServiceStanding(isSurvivor: true, seconds: 258, yieldsToChanges: false)
+        #expect(try parse(older, level: 6) == .heartbeat(heartbeat))
     }
 
     @Test

@@ -47,6 +47,16 @@ struct AttributeDeskTests {
     }
 
     @Test
+    func `A batch has only changes that were made with the same roles`() throws {
+        var desk = Self.desk()
+        _ = desk.take([Self.change("1")], delay: .zero, nil, roles: ["db:promoted"], now: Self.start)
+        _ = desk.take([Self.change("2", "b")], delay: .zero, nil, now: Self.start)
+        let next = desk.next(nil, now: Self.start)
+        let (changes, batch) = try #require(next)
+        #expect(changes == [Self.change("1")] && batch.roles == ["db:promoted"])
+    }
+
+    @Test
     func `What is said while a batch is under way follows it, also where it takes that back`() throws {
         var (test, desk) = (self, Self.desk())
         _ = desk.take([Self.change("1")], delay: .zero, nil, now: Self.start)

@@ -64,6 +64,25 @@ struct PermanentAttributesTests {
         #expect(state.assignments[instance] != nil)
         #expect(state.promotionScore(of: "db", on: a) == (incarnation == 1 ? Score(5) : nil))
     }
+
+    @Test(arguments: [NodeID(1), NodeID(4), nil])
+    func `A former primary's late attributes of others are dropped only if another has replaced it`(primary: NodeID?) {
+        var state = cluster()
+        let role = UnitName.promoted(of: "db")
+        for node in [a, d] {
+            let unit = UnitName.copy(of: "db", on: "n\(node.rawValue)")
+            state.run(.assign([NewAssignment(resource: unit, node: node, incarnation: 1)]))
+        }
+        state.run(.assign([NewAssignment(resource: role, node: a, incarnation: 1)]))
+        var batch = AttributeBatch(node: a, life: Random128(high: 1, low: 1), number: 1)
+        batch.roles = state.promotedRoles(on: a)
+        if primary != a { state.run(.release(resource: role, epoch: state.lastEpoch)) }
+        if primary == d { state.run(.assign([NewAssignment(resource: role, node: d, incarnation: 1)])) }
+        let changes = [a, d].map { AttributeChange(.node($0, .forever), "status", "DISCONNECT") }
+        state.run(.attributes(changes, batch))
+        #expect(state.recorded?.lasting[a] == ["status": "DISCONNECT"])
+        #expect(state.recorded?.lasting[d] == (primary == d ? nil : ["status": "DISCONNECT"]))
+    }
 }
 
 extension ClusterState {

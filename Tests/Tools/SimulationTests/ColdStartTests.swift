@@ -240,7 +240,7 @@ struct ColdStartTests {
 extension Site {
     func host(_ node: NodeID) -> SimulatedHost { cluster.hosts[Int(node.rawValue) - 1] }
 
-    fileprivate mutating func boot(_ nodes: NodeID...) {
+    mutating func boot(_ nodes: NodeID...) {
         for node in nodes {
             host(node).isHeldDown = false
             cluster.powerOn(node)

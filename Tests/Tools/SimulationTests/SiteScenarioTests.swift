@@ -29,6 +29,11 @@ struct SiteScenarioTests {
                     + "shutdowns:2 edit"
             ),
             (5, "devices-2 replace:idle power-cut:0"),
+            (97_000_000_668, "devices-2+last-node-serves boot snapshot:cold revert:active write crash:active"),
+            (97_000_016_104, "unfenced-2+last-node-serves blocked-heartbeats shutdown:active"),
+            (97_000_008_062, "unfenced-2 add-node dead-ports:active"),
+            (97_000_022_373, "devices-2+any-replica standby:idle crash:active"),
+            (97_000_014_568, "no-devices-2+last-node-serves standby:idle dead-ports:active"),
         ] as [(UInt64, String)]
     )
     func `A sequence that has broken a guarantee keeps it`(seed: UInt64, names: String) throws {

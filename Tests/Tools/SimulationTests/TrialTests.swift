@@ -31,6 +31,13 @@ struct TrialTests {
         #expect(report.starts >= 4)
     }
 
+    /// A leaving node's pending instance held up an ordered clone; a peer's commit index hid stored changes.
+    @Test(arguments: [97_000_002_323, 97_000_000_899] as [UInt64])
+    func `A seed that has failed passes`(seed: UInt64) {
+        let report = Trial(seed: seed).run()
+        #expect(report.failure == nil, "\(report.failure?.description ?? "")")
+    }
+
     @Test
     func `Whether machines begin mixed changes nothing else that is drawn`() {
         for seed in 1...30 as ClosedRange<UInt64> {

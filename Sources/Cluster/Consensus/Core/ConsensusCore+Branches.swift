@@ -75,6 +75,19 @@ extension ConsensusCore {
         own.firstEntry = entry
     }
 
+    /// The only voter learns that its running incarnation has left before, so it has led from an old disk image.
+    ///
+    /// A peer then has other entries in the same terms, which replication cannot tell apart. Unless that peer leads, the
+    /// two logs meet as branches that share no change.
+    mutating func branchAfterRevert() -> Bool {
+        guard currentRole == .leader, votingNodes == NodeSet([id]), own.leaveBy == nil,
+            !records.contains(where: { $0.said?.leader == $0.id })
+        else { return false }
+        beginBranch(random.next(), [], base: 0)
+        endLease()
+        return true
+    }
+
     /// Whether this is one of two voters, has lost the other, and could start a branch or is writing one.
     public var isLeftAlone: Bool { own.nextVoters != nil || isOneOfTwo && peerLostSince != nil }
 
@@ -137,7 +150,12 @@ extension ConsensusCore {
     private var leaseTimeOver: Duration { leaseCeiling + timing.grace }
 
     /// Begins a branch of this node's own: from here on it alone votes.
-    private mutating func beginBranch(_ branchID: UInt64, _ confirmed: [Voter], yields: Bool = false) {
+    private mutating func beginBranch(
+        _ branchID: UInt64,
+        _ confirmed: [Voter],
+        yields: Bool = false,
+        base: UInt64? = nil
+    ) {
         endHolding()
         for voter in confirmed {
             learn(DeathFact(node: voter.node, incarnation: voter.incarnation, proof: .poweredOff))
@@ -145,7 +163,7 @@ extension ConsensusCore {
         let mark = BranchMark(
             id: branchID,
             generation: branch.generation + 1,
-            base: own.changes,
+            base: base ?? own.changes,
             founder: yields ? BranchMark.yieldingFounder : id,
             founderLed: own.lastLeader == id && !yields
         )
@@ -164,6 +182,7 @@ extension ConsensusCore {
         if isMeeting { own.service.freeze(until: clock + CoreTimes.leastTimeTogether) }
         own.service.update(
             serves: settings.serves,
+            primary: settings.primary,
             isTogether: quorum.isOneOfTwo && isListedVoter && isQuorate,
             // A half counts the loser's departure as proof. A node that branches by itself does not depend on hearing it.
             couldLead: votingNodes == NodeSet([id]) || isListedVoter && !settings.actsAlone,

@@ -27,6 +27,7 @@ extension ConsensusCore {
         // Whoever is known to be dead need not be powered off.
         reviewFenceNeed()
         if fact.node == id, fact.incarnation >= incarnation, !own.hasLeft {
+            if fact.proof == .left, branchAfterRevert() { return }
             // Whoever hears this knows that the device which reported it proves nothing.
             sendHeartbeats()
             stopTakingPart("this incarnation of the agent was reported fenced, but it is still running")

@@ -144,7 +144,7 @@ public struct Heartbeat: Hashable, Sendable {
         guard level >= 2 else { return }
         writer.write(UInt8(gaveWay.count))
         for branch in gaveWay { writer.write(branch) }
-        service?.encode(into: &writer)
+        service?.encode(into: &writer, level: level)
     }
 
     init(

@@ -11,7 +11,7 @@ struct ConsensusSettings: Sendable {
     private(set) var deniedLeases: Set<NodeID> = []
     /// Whether this side of a split lets the other side win.
     private(set) var yields: Bool = false
-    private var serves: Bool = false
+    private var service: (serves: Bool, primary: PrimaryStanding) = (false, .none)
     private var fenceable: NodeSet = NodeSet()
     private var profile: TimingProfile
     /// A node that applies two changes at once may end with its old profile while leases of the other one remain.
@@ -38,7 +38,9 @@ struct ConsensusSettings: Sendable {
         return true
     }
 
-    mutating func update(serves new: Bool) -> Bool { exchange(&serves, with: new) != new }
+    mutating func update(serves: Bool, primary: PrimaryStanding) -> Bool {
+        exchange(&service, with: (serves, primary)) != (serves, primary)
+    }
 
     mutating func update(deniedLeases nodes: Set<NodeID>) -> Bool {
         guard nodes != deniedLeases else { return false }
@@ -75,7 +77,8 @@ struct ConsensusSettings: Sendable {
         settings.actsAlone = isPairWithoutFencing && state.stopped == nil
         settings.arbiters = arbiters
         settings.yields = yields
-        settings.serves = state.configuration.ranksBranchesByService ? serves && !yields : nil
+        settings.serves = state.configuration.ranksBranchesByService ? service.serves && !yields : nil
+        settings.primary = service.primary
         settings.branchGrace = state.graceTimes.branchGrace(in: state.configuration)
         return settings
     }

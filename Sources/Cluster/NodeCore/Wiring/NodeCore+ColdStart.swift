@@ -11,7 +11,7 @@ extension NodeCore {
 
     /// What the shell must store before this node yields its branch; nil to keep what it has stored.
     public var attributesToKeep: PermanentAttributes? {
-        let last: ClusterState = previewingStoredLog().state
+        let last: ClusterState = storedState
         return consensus.isNewcomer || last.awaitsAttributes(from: id) ? nil : last.attributesToKeep
     }
 
@@ -65,6 +65,6 @@ extension NodeCore {
         // The bypassed nodes must yield when they return, whatever changes they have.
         yieldedBranches.insert(consensus.branch.id)
         let command: [UInt8] = codec.encodeCommand(Command(change: .bypass(bypassed), proposedAt: wallClock))
-        step(.bypass(command, changes: previewingStoredLog().state.operatorChanges ?? 0), now: now, into: &effects)
+        step(.bypass(command, changes: storedState.operatorChanges ?? 0), now: now, into: &effects)
     }
 }

@@ -54,20 +54,21 @@ extension NodeCore {
     }
 
     /// The nodes that this one still counts on, although its stored log has removed them; they were proven dead first.
-    public var removedNodes: [NodeID] {
-        let configured: NodeSet = NodeSet(storedNodes.map(\.id))
+    public func removedNodes(of stored: [Node]) -> [NodeID] {
+        let configured: NodeSet = NodeSet(stored.map(\.id))
         return otherLogReaders.filter { !configured.contains($0) && !isHeard($0) }
     }
 
     mutating func confirmOff(_ node: NodeID, _ origin: RequestOrigin, now: Instant, into effects: inout [NodeEffect]) {
         guard !consensus.isQuorate, !isHeard(node) || hasLostItsLog(node) else { return }
-        for removed in removedNodes { confirmations.insert(lastStart(of: removed), by: nil, now: now) }
+        let stored: [Node] = storedNodes
+        for removed in removedNodes(of: stored) { confirmations.insert(lastStart(of: removed), by: nil, now: now) }
         confirmations.insert(lastStart(of: node), by: origin, now: now)
         reviewConfirmations(now: now, into: &effects)
         reviewColdStart(now: now, into: &effects)
-        guard needsBranch, unconfirmed(of: storedNodes).isEmpty, !leavesGoingOnToOthers() else { return }
+        guard needsBranch, unconfirmed(of: stored).isEmpty, !leavesGoingOnToOthers() else { return }
         let silent: [Voter] = confirmations.nodes.nodes.filter { !isHeard($0) }.compactMap { confirmations[$0] }
-        countStoredChanges(now: now, into: &effects)
+        reviewStoredLog(now: now, into: &effects)
         step(.actAlone(silent, branchID: origin.id.high ^ origin.id.low), now: now, into: &effects)
     }
 

@@ -99,7 +99,8 @@ extension NodeCore {
     }
 
     mutating func updateService(now: Instant, into effects: inout [NodeEffect]) {
-        if settings.update(serves: servesInPair(at: now)) { updateQuorumSettings(now: now, into: &effects) }
+        guard settings.update(serves: servesInPair(at: now), primary: primaryInPair) else { return }
+        updateQuorumSettings(now: now, into: &effects)
     }
 
     mutating func favorServingNode(now: Instant, into effects: inout [NodeEffect]) {

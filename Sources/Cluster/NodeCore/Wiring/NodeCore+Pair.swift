@@ -30,6 +30,15 @@ extension NodeCore {
         proposeOwn(.bypass([peer]), now: now, into: &effects)
     }
 
+    /// Whether this node runs a primary, or was the last to.
+    var primaryInPair: PrimaryStanding {
+        guard state.configuration.ranksBranchesByService else { return .none }
+        let units: [ResourceReport] = peers.reports[id]?.resources ?? []
+        if units.contains(where: { $0.state == .running && UnitName.isPromotion($0.resource) }) { return .running }
+        let stored: Bool? = isPastStoredLog ? nil : wasPrimaryInStoredLog
+        return stored ?? state.wasLastPrimary(id) ? .stopped : .none
+    }
+
     /// Whether this node has a claim, or a resource other than its own instance of a clone.
     func servesInPair(at now: Instant) -> Bool {
         guard state.configuration.ranksBranchesByService, canServe(id) else { return false }

@@ -121,8 +121,16 @@ extension AgentLoop {
     }
 
     func setAttributes(_ changes: [AttributeChange], delay: Milliseconds, reply: @escaping AdminReply) {
-        let (recorded, now): (RecordedAttributes?, Instant) = (core.state.recorded, Clock.monotonic())
-        switch attributes.set(changes, delay: delay, recorded, canRecord: canRecordAttributes, now: now, reply: reply) {
+        let outcome: AttributeWriter.Outcome = attributes.set(
+            changes,
+            delay: delay,
+            core.state.recorded,
+            roles: core.state.promotedRoles(on: core.id),
+            canRecord: canRecordAttributes,
+            now: Clock.monotonic(),
+            reply: reply
+        )
+        switch outcome {
         case .refused(let reason): reply(.failed(AdminFailure(.refused, reason)))
         case .accepted: reply(done)
         case .deferred: break

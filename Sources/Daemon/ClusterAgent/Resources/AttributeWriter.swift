@@ -50,12 +50,15 @@ struct AttributeWriter {
         _ changes: [AttributeChange],
         delay: Milliseconds,
         _ recorded: RecordedAttributes?,
+        roles: [ResourceName]? = nil,
         canRecord: Bool,
         now: Instant,
         reply: @escaping AdminReply
     ) -> Outcome {
         let dampening: Duration = min(delay, AttributeDesk.longestDelay).duration
-        if let reason = pending.take(changes, delay: dampening, recorded, now: now) { return .refused(reason) }
+        if let reason: String = pending.take(changes, delay: dampening, recorded, roles: roles, now: now) {
+            return .refused(reason)
+        }
         let permanent: [AttributeChange] = changes.filter(\.isPermanent)
         guard !permanent.isEmpty, canRecord, waiters.count < Self.mostWaiters else { return .accepted }
         waiters.append(Waiter(changes: permanent, deadline: now + Self.commitTimeout, reply: reply))

@@ -87,7 +87,7 @@ struct EventText {
         case .storeCertificate, .removeCertificate: return []
         case .stopAll: return [(.notice, "an operator is stopping all nodes")]
         case .bypass(let nodes): return [(.warning, "the cluster continues without \(nodes.map(name).listed())")]
-        case .branchForced: return []
+        case .branchForced, .replicas: return []
         case .attributesReturned(let node, _):
             return [(.notice, "\(name(node)) has handed over the attributes that resource agents had recorded")]
         case .bypassEnded(let node): return [(.notice, "\(name(node)) has rejoined with its data")]

@@ -64,7 +64,7 @@ struct EntryEvents {
         case .assign, .release, .announce, .left, .stopAllEnded, .watchdog, .attributes, .moveEnded, .installKey,
             .retireKeys, .addresses, .drain, .adopt, .fenceHosts, .policyAcknowledged, .seedAttributes, .limitStandby,
             .systemUUIDs, .addressRecords, .liveReading, .bypassEnded, .attributesReturned, .branchForced,
-            .promotionBars:
+            .promotionBars, .replicas:
             return nil
         }
     }

@@ -3,13 +3,18 @@ import Primitives
 import ReplicatedState
 
 /// How the resource agent of a database remembers which instance has the newest rows.
-enum DatabaseAgent: CaseIterable, Sendable {
+enum DatabaseAgent: Sendable {
     /// A cluster attribute names the last primary, as with redis and `wait_last_known_master`.
     case lastPrimary
     /// The primary marks each replica in a permanent node attribute, as with pgsql and synchronous replication.
     case replicaStatus
     /// All nodes publish their position in a transient attribute, and the highest starts, as with galera.
     case positions
+    /// Every instance that has data is offered, as with redis by default.
+    case anyReplica
+
+    /// The agents that offer no stale instance.
+    static let careful: [DatabaseAgent] = [.lastPrimary, .replicaStatus, .positions]
 
     /// What one call of the agent can see.
     struct Call: Sendable {
@@ -31,7 +36,7 @@ enum DatabaseAgent: CaseIterable, Sendable {
         fileprivate var name: NodeName? { nodes.first { $0.id == node }?.name }
     }
 
-    static let score: String = "master-\(SiteService.database.name)"
+    static let score: String = RecordedAttributes.scoreName(of: SiteService.database.name)
     private static let lastPrimaryKey: String = "db_REPL_INFO"
     private static let statusKey: String = "db-data-status"
     private static let positionKey: String = "db-position"
@@ -57,6 +62,7 @@ enum DatabaseAgent: CaseIterable, Sendable {
             if call.seesPrimary { return call.isFollowing ? [offer(1)] : [] }
             return call.attributes[.cluster][Self.lastPrimaryKey].map { $0 == call.name ? [offer(1000)] : [] }
                 ?? [offer(1)]
+        case .anyReplica: return call.position == nil ? [] : [offer(1)]
         case .replicaStatus:
             if call.seesPrimary { return [withdraw] }
             guard call.attributes[.node(call.node, .forever)][Self.statusKey] != Self.disconnected else {
@@ -75,6 +81,7 @@ enum DatabaseAgent: CaseIterable, Sendable {
         switch self {
         case .lastPrimary: return [AttributeChange(.cluster, Self.lastPrimaryKey, call.name)]
         case .positions: return [AttributeChange(own, Self.positionKey, nil)]
+        case .anyReplica: return [AttributeChange(own, Self.score, "1000")]
         case .replicaStatus:
             let marks: [AttributeChange] = call.nodes.flatMap { node, _ in
                 let (status, score): (String, String?) =

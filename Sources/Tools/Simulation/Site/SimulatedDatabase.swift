@@ -1,4 +1,5 @@
 import ClusterModel
+import Consensus
 import NodeCore
 import Primitives
 import Recovery
@@ -19,6 +20,8 @@ struct SimulatedDatabase: Sendable {
         var source: Int?
         /// What its promotion has set; it takes no writes until that is in the log.
         var promotion: [AttributeChange] = []
+        /// Its recent rows, which are not owed until the cluster has had time to notice who lacks them.
+        var recent: [(row: Int, since: TrueTime)] = []
     }
 
     static let resource: Resource = {
@@ -31,6 +34,8 @@ struct SimulatedDatabase: Sendable {
     private static let role: ResourceName = UnitName.promoted(of: SiteService.database.name)
     /// How long agents may take to agree on a candidate, in nanoseconds.
     private static let electionTime: TrueTime = 12_000_000_000
+    /// How long a primary needs a quorum after a write, if its agent offers any replica.
+    private static let noticeTime: TrueTime = 3_000_000_000
 
     let agent: DatabaseAgent
     /// Whether the site has given up data, after which an agent may wait for a DBA.
@@ -57,10 +62,12 @@ struct SimulatedDatabase: Sendable {
         }
     }
 
-    /// Whether instances run, also on all of these hosts, and their agents want none of them promoted.
+    /// Whether instances run within reach of the clients, also on all of these hosts, and their agents want none of them promoted.
     func isWithheld(by hosts: [Int], _ cluster: borrowing ClusterSimulator) -> Bool {
         let now: TrueTime = cluster.now
-        let running: [Int] = instances.indices.filter { instances[$0].startedAt != nil }
+        let running: [Int] = instances.indices.filter {
+            instances[$0].startedAt != nil && cluster.hosts[$0].isOnNetwork(at: now)
+        }
         return !running.isEmpty
             && (hosts + running).allSatisfy { index in
                 instances[index].startedAt.map { now - $0 > Self.electionTime } == true && !offers(index, cluster)
@@ -104,11 +111,15 @@ struct SimulatedDatabase: Sendable {
         for index in ended { instances[index].startedAt = nil }
         for index in ended { end(index, isRole: false) }
         replicate(cluster)
+        for index in primaries where !instances[index].recent.isEmpty { ageRecentRows(on: index, cluster) }
         for index in instances.indices { SimulatedRequests.recordAttributes(index, &cluster) }
     }
 
-    /// A client writes to each primary that it reaches; `isOwed` is false in a split brain that the set-up accepts.
-    mutating func write(isOwed: Bool, _ cluster: borrowing ClusterSimulator) {
+    /// A client writes to each primary that it reaches, and returns those that acknowledge it.
+    ///
+    /// `isOwed` is false in a split brain that the set-up accepts.
+    mutating func write(isOwed: Bool, _ cluster: borrowing ClusterSimulator) -> [Int] {
+        var writers: [Int] = []
         for index in primaries where isWritable(index, cluster) {
             let synchronous: [Int] = agent.synchronousReplicas(cluster.hosts[index].agent?.core.state.recorded)
                 .compactMap { cluster.index(of: $0) }.filter { $0 != index }
@@ -117,8 +128,15 @@ struct SimulatedDatabase: Sendable {
             lastRow += 1
             instances[index].rows.append(lastRow)
             for replica in synchronous { instances[replica].rows = instances[index].rows }
-            if isOwed { owed.insert(lastRow) }
+            writers.append(index)
+            guard isOwed else { continue }
+            if agent == .anyReplica {
+                instances[index].recent.append((lastRow, cluster.now))
+            } else {
+                owed.insert(lastRow)
+            }
         }
+        return writers
     }
 
     /// The site accepts the loss of the rows that one of these hosts lacks.
@@ -145,8 +163,19 @@ struct SimulatedDatabase: Sendable {
                 owed.formIntersection(replica.rows)
             }
         }
-        instances[index].isPrimary = false
+        (instances[index].isPrimary, instances[index].recent) = (false, [])
         if !isRole { instances[index] = Instance(rows: instances[index].rows) }
+    }
+
+    private mutating func ageRecentRows(on index: Int, _ cluster: borrowing ClusterSimulator) {
+        let (host, now): (SimulatedHost, TrueTime) = (cluster.hosts[index], cluster.now)
+        guard host.isRunning, host.agent?.core.consensus.isQuorate == true else {
+            instances[index].recent = instances[index].recent.map { ($0.row, now) }
+            return
+        }
+        let old: [Int] = instances[index].recent.prefix { now - $0.since >= Self.noticeTime }.map(\.row)
+        owed.formUnion(old)
+        instances[index].recent.removeFirst(old.count)
     }
 
     private mutating func replicate(_ cluster: borrowing ClusterSimulator) {
@@ -203,7 +232,8 @@ struct SimulatedDatabase: Sendable {
         guard let agent: SimulatedHost.Agent = host.agent, var attributes: AttributeDesk = host.attributeDesk else {
             return
         }
-        _ = attributes.take(changes, delay: .zero, agent.core.state.recorded, now: host.clock.local(cluster.now))
+        let (state, now): (ClusterState, Instant) = (agent.core.state, host.clock.local(cluster.now))
+        _ = attributes.take(changes, delay: .zero, state.recorded, roles: state.promotedRoles(on: host.id), now: now)
         agent.attributes = attributes
         SimulatedRequests.recordAttributes(index, &cluster)
     }

@@ -20,9 +20,9 @@ struct SimulatedOperator {
         guard site.reachable.contains(where: { site.cluster.knowsItsPast(site.hosts[$0].id) }) else { return }
         var last: String = "the status names no way out"
         for _ in 0..<Self.mostRounds {
-            guard let index: Int = site.reachable.filter(site.runsResources).randomElement(using: &site.random) else {
-                return
-            }
+            // A node that has missed a join cannot name the new host.
+            let usable: [Int] = site.reachable.filter { site.isCandidate($0) && !site.outdated.contains($0) }
+            guard let index: Int = usable.randomElement(using: &site.random) else { return }
             let names: [NodeName] = confirmable(on: index)
             if !names.isEmpty {
                 last = try declareOff(names, on: index) ?? "the confirmation of \(names) has no effect"

@@ -30,6 +30,10 @@ final class SimulatedSite {
     var lastRunning: Set<Int> = []
     /// The hosts with another disk whose status has not shown a quorum since.
     var unjoined: Set<Int> = []
+    /// The hosts that were off when another joined, and have not had a quorum since; they do not know that host.
+    var outdated: Set<Int> = []
+    /// The host that an operator has put in standby.
+    var standby: Int?
     /// The hosts that hear each other, and since when.
     private var group: (hosts: [Int], since: TrueTime) = ([], 0)
     private var nextTick: TrueTime = 0
@@ -38,7 +42,8 @@ final class SimulatedSite {
     init(_ setup: SiteSetup, options: ClusterOptions, seed: UInt64) {
         var random: SeededGenerator = SeededGenerator(seed: seed)
         let cluster: ClusterSimulator = ClusterSimulator(options: options, seed: random.next())
-        let agent: DatabaseAgent = DatabaseAgent.allCases.randomElement(using: &random) ?? .lastPrimary
+        let agent: DatabaseAgent =
+            setup.offersAnyReplica ? .anyReplica : DatabaseAgent.careful.randomElement(using: &random) ?? .lastPrimary
         (self.setup, self.cluster, self.random) = (setup, cluster, random)
         services = Set(SiteService.allCases.filter { options.configuration.resource(named: $0.name) != nil })
         database = SimulatedDatabase(agent: agent, hosts: cluster.hosts)
@@ -69,6 +74,9 @@ final class SimulatedSite {
 
     func runsResources(_ index: Int) -> Bool { !setup.hasWitness || names[index] != "n\(setup.nodes)" }
 
+    /// Whether a host is meant to run resources now.
+    func isCandidate(_ index: Int) -> Bool { runsResources(index) && index != standby }
+
     /// The host that has the database's primary, or else the address.
     var active: Int? {
         database.primaries.first { hosts[$0].isPowered }
@@ -82,7 +90,7 @@ final class SimulatedSite {
         case .address: return connected.contains { hosts[$0].answers(for: service.name, at: now) }
         case .application: return connected.contains { hosts[$0].active[service.name] != nil }
         case .database:
-            let peers: [Int] = connected.filter { hosts[$0].port.heartbeatsFrom <= now }
+            let peers: [Int] = connected.filter { hosts[$0].port.heartbeatsFrom <= now && $0 != standby }
             return database.isServed(by: peers, cluster) || !needsPrimary && database.isWithheld(by: peers, cluster)
         }
     }
@@ -113,8 +121,10 @@ final class SimulatedSite {
     /// A client writes a row.
     func write() {
         nextWrite = now + Self.writeInterval
-        database.write(isOwed: !owners.acceptsSplitBrain(at: now), cluster)
+        let writers: [Int] = database.write(isOwed: !owners.acceptsSplitBrain(at: now), cluster)
         noteChanges()
+        // A write changes this side too, and outranks the changes that only a stopped peer has.
+        if setup.splits, !writers.isEmpty { changes.forfeit(unlessOn: powered) }
     }
 
     /// Notes which acknowledged changes each node shows.
@@ -151,9 +161,15 @@ final class SimulatedSite {
                 throw cluster.failure(violation)
             }
         }
+        let cores: [NodeCore] = members.compactMap { hosts[$0].agent?.core }
+        for (one, other) in zip(cores, cores.dropFirst())
+        where one.appliedIndex == other.appliedIndex && one.state != other.state {
+            throw cluster.failure("G3: \(one.id) and \(other.id) show different states after the same entry")
+        }
     }
 
     private func noteMajority() {
+        outdated = outdated.filter { !hasQuorum($0) || hosts[$0].agent?.core.hasCaughtUp != true }
         unjoined = unjoined.filter { !hasQuorum($0) }
         if hearing != group.hosts { group = (hearing, now) }
         guard setup.fencing == .devices, group.hosts.count * 2 > members.count, now - group.since >= Self.majorityWait

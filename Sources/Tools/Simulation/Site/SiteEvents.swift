@@ -46,6 +46,10 @@ struct SiteEvents {
     /// Repairs everything; the whole site must then come back without an operator, and with all that it owes.
     mutating func repair() throws(SimulationFailure) {
         site.cluster.note(nil, "REPAIR")
+        if site.standby != nil, Bool.random(using: &site.random) {
+            try membership.endStandby()
+            try site.wait(Self.settleTime)
+        }
         let bootsFirst: Bool = Bool.random(using: &site.random)
         if bootsFirst { boot(site.members) }
         try restorePorts(in: SiteStep.Port.allCases.shuffled(using: &site.random))
@@ -53,6 +57,7 @@ struct SiteEvents {
         repeat {
             boot(site.members)
             try settle(after: .other)
+            try membership.endStandby()
             try site.wait(.seconds(15))
         } while site.powered != site.members && site.now < Self.recoveryTime.nanoseconds * 20
         try settle(after: .other)
@@ -100,6 +105,9 @@ struct SiteEvents {
             if isCold { boot(site.members) }
         case .revert(let role), .lostDisk(let role), .replace(let role): try exchangeDisk(of: role, step)
         case .addNode: if isSettled, site.powered == site.members { try membership.addNode() }
+        case .standby(let role):
+            if isSettled, site.powered == site.members, let index: Int = host(role) { try membership.standby(index) }
+        case .unstandby: try membership.endStandby()
         case .edit: try edit()
         case .write: site.write()
         }
@@ -126,9 +134,7 @@ struct SiteEvents {
             throw site.cluster.failure("G4: the \(service) stays down, although no operator should be needed")
         }
         try hold(for: Self.operatorDelay, isServed)
-        if !before.isEmpty, site.powered.isEmpty {
-            throw site.cluster.failure("G4: the cluster has powered all nodes off")
-        }
+        try checkSurvivor(of: before)
         if !isServed(), needsOperator || site.random.hits(perMille: 600) {
             try SimulatedOperator(site: site).recover(until: isServed)
             try site.wait(Self.settleTime)
@@ -139,6 +145,12 @@ struct SiteEvents {
         site.owners.rejoined(site.powered)
         if self.hadPrimary, site.powered == site.members, site.unjoined.isEmpty { site.database.noteRecovery() }
         if site.powered.count * 2 > site.members.count { site.lastRunning.subtract(site.powered) }
+    }
+
+    private func checkSurvivor(of powered: [Int]) throws(SimulationFailure) {
+        if !powered.isEmpty, site.powered.isEmpty {
+            throw site.cluster.failure("G4: the cluster has powered all nodes off")
+        }
     }
 
     /// Waits until a condition has held for a while.
@@ -207,9 +219,7 @@ struct SiteEvents {
         }
         try restorePorts(in: order)
         try site.wait(.seconds(5))
-        if !before.isEmpty, site.powered.isEmpty {
-            throw site.cluster.failure("G4: the cluster has powered all nodes off")
-        }
+        try checkSurvivor(of: before)
     }
 
     private func restorePorts(in order: [SiteStep.Port]) throws(SimulationFailure) {
@@ -236,14 +246,7 @@ struct SiteEvents {
         guard try site.request(.edit(.setAttributes(node: "n1", [attribute: "1"]), expected: nil), on: index) == nil
         else { return }
         site.noteChanges()
-        let splits: Bool =
-            site.setup.fencing == .disabled || site.setup.fencing == .noDevices && site.setup.lastNodeServes
-        site.changes.acknowledge(
-            attribute,
-            on: index,
-            splits: splits && site.setup.nodes == 2,
-            isStale: site.owners.hasStaleSide
-        )
+        site.changes.acknowledge(attribute, on: index, splits: site.setup.splits, isStale: site.owners.hasStaleSide)
         site.noteChanges()
     }
 

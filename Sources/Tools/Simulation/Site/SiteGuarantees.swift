@@ -22,7 +22,7 @@ struct SiteGuarantees {
         let connected: [Int] = powered.filter { site.hosts[$0].isOnNetwork(at: site.now) }
         let hearing: [Int] = connected.filter { site.hosts[$0].port.heartbeatsFrom <= site.now }
         let isComplete: Bool = hearing == members
-        let hasMajority: Bool = hearing.count * 2 > members.count
+        let hasMajority: Bool = isComplete || hearing.count { !site.outdated.contains($0) } * 2 > members.count
         let canFence: Bool =
             site.setup.fencing == .devices && members.allSatisfy { site.hosts[$0].port.outage.bmc <= site.now }
         var expected: Set<SiteService> = []
@@ -30,7 +30,7 @@ struct SiteGuarantees {
         let needsNoFence: Bool = site.setup.fencing != .devices && site.lastRunning.isSubset(of: hearing)
         if current.count * 2 > members.count && (loss != .other || needsNoFence) { expected = [.address] }
         let hasConfiguration: Bool = connected.contains {
-            site.runsResources($0) && site.cluster.knowsItsPast(site.hosts[$0].id)
+            site.isCandidate($0) && site.cluster.knowsItsPast(site.hosts[$0].id)
         }
         if site.setup.lastNodeServes, hasConfiguration { expected = [.address] }
         if hasMajority && canFence { expected = [.address, .application] }
@@ -43,7 +43,9 @@ struct SiteGuarantees {
                 (hasMajority || site.isWhole) && (canFence || site.setup.fencing == .disabled && members.count == 2)
             }
         if isComplete || recovers { expected = site.services }
-        services = connected.contains(where: site.runsResources) ? expected.intersection(site.services) : []
+        // A node in standby may be the one that stopped last.
+        if site.standby != nil, loss == .other { expected.remove(.database) }
+        services = connected.contains(where: site.isCandidate) ? expected.intersection(site.services) : []
         needsPrimary = isComplete && !site.database.hasForfeited || hadPrimary && loss == .cleanStop
     }
 }

@@ -4,7 +4,7 @@ import NodeCore
 import Primitives
 import ReplicatedState
 
-/// The guide's tasks that give a node another disk, or the cluster another host.
+/// The guide's tasks that take a node out of service, give it another disk, or give the cluster another host.
 struct SiteMembership {
     private struct Snapshot {
         let image: ClusterSimulator.DiskImage
@@ -58,6 +58,27 @@ struct SiteMembership {
         try admit(new, as: node.name, through: sponsor)
     }
 
+    /// `haven node standby`; the guide takes one node out of service at a time.
+    func standby(_ index: Int) throws(SimulationFailure) {
+        guard site.standby == nil, let name: NodeName = site.names[index] else { return }
+        site.standby = index
+        if let failure: String = try site.request(
+            .edit(.setStandby(nodes: [name], standby: true), expected: nil),
+            on: index
+        ) {
+            throw site.cluster.failure("G5: a node cannot be put in standby: \(failure)")
+        }
+    }
+
+    /// `haven node unstandby`, on a whole network; it fails without a quorum.
+    func endStandby() throws(SimulationFailure) {
+        guard let name: NodeName = site.standby.flatMap({ site.names[$0] }), site.isWhole,
+            let index: Int = site.reachable.randomElement(using: &site.random),
+            try site.request(.edit(.setStandby(nodes: [name], standby: false), expected: nil), on: index) == nil
+        else { return }
+        site.standby = nil
+    }
+
     /// Whether every other node would still know a peer; one that does not needs a token.
     func isReplaceable(_ index: Int) -> Bool {
         site.members.allSatisfy { $0 == index || site.hosts[$0].isPowered } || site.names.count == site.setup.nodes
@@ -93,7 +114,9 @@ struct SiteMembership {
             host.agent?.core.state.configuration.node(id)?.name == name
         }
         guard isKnown else { throw site.cluster.failure("G5: no token is issued for \(name)") }
+        if site.standby.map({ site.names[$0] == name }) == true { site.standby = index }
         site.names[index] = name
+        site.outdated.formUnion(site.members.filter { !site.powered.contains($0) })
         site.unjoined.insert(index)
         join(index, through: sponsor)
     }

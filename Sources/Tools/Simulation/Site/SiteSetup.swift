@@ -16,6 +16,8 @@ public struct SiteSetup: Hashable, Sendable, CustomStringConvertible {
     var lastNodeServes: Bool = false
     /// Whether the last node is a witness.
     var hasWitness: Bool = false
+    /// Whether the database's agent keeps no knowledge of its own.
+    var offersAnyReplica: Bool = false
 
     /// Every set-up of the guide, on two and three nodes.
     public static let all: [SiteSetup] =
@@ -24,11 +26,18 @@ public struct SiteSetup: Hashable, Sendable, CustomStringConvertible {
                 SiteSetup(fencing: $0, nodes: $1, lastNodeServes: lastNodeServes)
             }
         } + [SiteSetup(fencing: .devices, nodes: 3, hasWitness: true)]
+        + [(Fencing.devices, 2), (.devices, 3), (.noDevices, 2)].map {
+            SiteSetup(fencing: $0, nodes: $1, offersAnyReplica: true)
+        }
 
     /// Its name, such as `devices-2+last-node-serves`.
     public var description: String {
         "\(fencing.rawValue)-\(nodes)" + (lastNodeServes ? "+last-node-serves" : "") + (hasWitness ? "+witness" : "")
+            + (offersAnyReplica ? "+any-replica" : "")
     }
+
+    /// Whether both nodes may accept changes while they do not hear each other.
+    var splits: Bool { nodes == 2 && (fencing == .disabled || fencing == .noDevices && lastNodeServes) }
 
     /// The cluster of such a site; what the guide leaves to the site is drawn.
     func options(spares: Int, using random: inout SeededGenerator) -> ClusterOptions {

@@ -47,6 +47,10 @@ public enum SiteStep: Hashable, Sendable, CustomStringConvertible {
     case addNode
     /// A node dies, and a new host takes its name.
     case replace(Role)
+    /// A node is put in standby, until the next `unstandby` that has a quorum.
+    case standby(Role)
+    /// The standby ends.
+    case unstandby
     /// An operator changes the configuration on any node that the service network reaches.
     case edit
     /// A client writes, and the next step follows before the row is replicated.
@@ -61,10 +65,11 @@ public enum SiteStep: Hashable, Sendable, CustomStringConvertible {
         }
         let ofOneNode: [SiteStep] = Role.allCases.flatMap {
             [.shutdown($0), .crash($0), .mainsLoss($0), .reboot($0), .deadPorts($0), .pause($0)]
-                + [.revert($0), .lostDisk($0), .replace($0)]
+                + [.revert($0), .lostDisk($0), .replace($0), .standby($0)]
         }
         let rest: [SiteStep] = [
             .boot, .blockedHeartbeats, .snapshot(isCold: false), .snapshot(isCold: true), .addNode, .edit, .write,
+            .unstandby,
         ]
         return subsets.map(shutdowns) + subsets.map(powerCut) + orders.map(switchRestart) + ofOneNode + rest
     }
@@ -88,6 +93,8 @@ public enum SiteStep: Hashable, Sendable, CustomStringConvertible {
         case .lostDisk(let role): "lost-disk:\(role.rawValue)"
         case .addNode: "add-node"
         case .replace(let role): "replace:\(role.rawValue)"
+        case .standby(let role): "standby:\(role.rawValue)"
+        case .unstandby: "unstandby"
         case .edit: "edit"
         case .write: "write"
         }

@@ -171,7 +171,7 @@ extension World {
         case .moveEnded(let resource, _): "end of move of \(resource)"
         case .storeCertificate, .removeCertificate: "certificate change"
         case .fenceCancelled, .policyAcknowledged, .seedAttributes, .limitStandby, .systemUUIDs, .addressRecords,
-            .liveReading, .bypass, .bypassEnded, .attributesReturned, .branchForced, .promotionBars:
+            .liveReading, .bypass, .bypassEnded, .attributesReturned, .branchForced, .promotionBars, .replicas:
             "\(change)"
         case .fenceConfirmed(let node, _): "node \(node.rawValue) is confirmed off"
         case .stopAll, .stopAllEnded, .stopAllLeavingResources: "stop of all nodes"

@@ -1,0 +1,161 @@
+import ClusterModel
+import Placement
+import Primitives
+import ReplicatedState
+
+/// Keeps a replica that has missed writes from being promoted before one that has them (`ReplicaRecord`).
+extension RecoveryCore {
+    private typealias Replicas = (primaries: [NodeID], running: [NodeID])
+
+    /// Records which instances run beside a primary.
+    mutating func recordReplicas(_ round: inout Round) {
+        guard round.state.protocolLevel >= ReplicaRecord.protocolLevel else { return }
+        for clone in round.state.configuration.clones ?? [] where clone.promoted != nil && clone.copiesPerNode == nil {
+            guard
+                let (primaries, running) = changedReplicas(of: clone, round.state) ?? caughtUpReplicas(of: clone, round)
+            else { continue }
+            want(
+                .replicas(clone.resource, primaries: primaries, running: running),
+                .replicas(clone.resource, primaries: primaries, running: running),
+                &round
+            )
+        }
+    }
+
+    /// What runs now, if a primary does and the record differs.
+    private func changedReplicas(of clone: ResourceClone, _ state: ClusterState) -> Replicas? {
+        let primaries: [NodeID] = UnitName.promotions(of: clone.resource, clone.promoted).compactMap { role in
+            guard let given: Assignment = state.assignments[role], runs(role, given, state) == true else { return nil }
+            return withdrawals.contains(role, given) ? nil : given.node
+        }
+        guard !primaries.isEmpty else { return nil }
+        let record: ReplicaRecord? = state.replicas?[clone.resource]
+        var hasRestarts: Bool = false
+        let running: [NodeID] = state.configuration.nodes.map(\.id).filter { node in
+            let instance: ResourceName = state.configuration.unit(of: clone.resource, on: node)
+            guard let given: Assignment = state.assignments[instance] else { return false }
+            guard let isRunning: Bool = runs(instance, given, state) else {
+                return record?.current.contains(node) == true
+            }
+            if isRunning, record?.covers(given) != true { hasRestarts = true }
+            return isRunning
+        }
+        return hasRestarts || record?.current != running || record?.primaries != primaries ? (primaries, running) : nil
+    }
+
+    /// The record with a crashed standby whose recovery fetches the last writes from the demoted primary.
+    private func caughtUpReplicas(of clone: ResourceClone, _ round: Round) -> Replicas? {
+        let configuration: ClusterConfiguration = round.state.configuration
+        guard let record: ReplicaRecord = round.state.replicas?[clone.resource], let node = record.primaries.first,
+            case .waitsForResource(let instance)? =
+                catchUpObstacle(to: configuration.unit(of: clone.resource, on: node), on: node, round)
+        else { return nil }
+        let running: [NodeID] = configuration.nodes.map(\.id).filter {
+            record.current.contains($0) || configuration.unit(of: clone.resource, on: $0) == instance
+        }
+        return running == record.current ? nil : (record.primaries, running)
+    }
+
+    /// Bars the promotion of instances while one with newer data has its turn.
+    mutating func preferNewerReplicas(in input: inout PlacementInput, _ round: inout Round) {
+        defer { promotionTurns.endRound() }
+        guard !faults.promoteAnyReplica else { return }
+        for (resource, record) in round.state.replicas ?? [:] where hasLostPrimary(resource, record, round.state) {
+            let promoted: [NodeID] = round.state.promotedNodes(of: resource)
+            for node in round.state.configuration.nodes.map(\.id) where !promoted.contains(node) {
+                var newer: [NodeID] = record.nodes(newerThan: node)
+                // After a restart of all instances, the primary may have writes that no entry has recorded.
+                if !record.primaries.contains(node), !runsAsRecorded(resource, on: node, record, round.state) {
+                    newer += record.primaries
+                }
+                let turns: [Bool] = newer.map { hasTurn(resource, on: $0, input, &round) }
+                if turns.contains(true) { input.promotionScores[resource, default: [:]][node] = .minusInfinity }
+            }
+        }
+    }
+
+    /// The absent node that a promotion on `target` waits for, because it has newer data; nil for none.
+    func absentReplica(
+        newerThan target: NodeID,
+        for unit: ResourceName,
+        _ plan: PlacementPlan,
+        _ state: ClusterState
+    )
+        -> NodeID?
+    {
+        guard state.replicas != nil, UnitName.isPromotion(unit), !faults.promoteAnyReplica else { return nil }
+        let resource: ResourceName = UnitName.configured(unit)
+        guard let record: ReplicaRecord = state.replicas?[resource], hasLostPrimary(resource, record, state),
+            !state.promotedNodes(of: resource).contains(target)
+        else { return nil }
+        return record.nodes(newerThan: target).first { node in
+            switch plan.input.nodes[node] {
+            // A site without fencing has chosen to continue without a lost node.
+            case .unavailable(.lost)?: state.configuration.properties.stonithEnabled || !state.mayRun(node)
+            case .unavailable(.fencing)?, .unavailable(.leaving)?: true
+            default: false
+            }
+        }
+    }
+
+    /// Whether no instance that was promoted still runs; a switchover is left to the scores.
+    private func hasLostPrimary(_ resource: ResourceName, _ record: ReplicaRecord, _ state: ClusterState) -> Bool {
+        !record.primaries.contains { runsAsRecorded(resource, on: $0, record, state) }
+    }
+
+    private func runsAsRecorded(
+        _ resource: ResourceName,
+        on node: NodeID,
+        _ record: ReplicaRecord,
+        _ state: ClusterState
+    )
+        -> Bool
+    {
+        let instance: ResourceName = state.configuration.unit(of: resource, on: node)
+        return state.assignments[instance].map { record.covers($0) && runs(instance, $0, state) == true } ?? false
+    }
+
+    /// Whether the instance on a node is on its way to being promoted; `plan` is still that of the last round.
+    private mutating func hasTurn(
+        _ resource: ResourceName,
+        on node: NodeID,
+        _ input: PlacementInput,
+        _ round: inout Round
+    )
+        -> Bool
+    {
+        let configuration: ClusterConfiguration = round.state.configuration
+        let instance: ResourceName = configuration.unit(of: resource, on: node)
+        let given: Assignment? = round.state.assignments[instance]
+        switch input.nodes[node] {
+        case .unavailable(.lost)?, .unavailable(.fencing)?, .unavailable(.leaving)?, .unavailable(.witness)?:
+            return false
+        default: break
+        }
+        if let given, runs(instance, given, round.state) == true {
+            let roles: [ResourceName] = UnitName.promotions(of: resource, configuration.clone(of: resource)?.promoted)
+            let isOffered: Bool = round.state.promotionScore(of: resource, on: node).map { $0 >= Score(0) } ?? false
+            return promotionTurns.lasts(instance, in: isOffered ? .offered : .running, &round)
+                || roles.contains { plan?.node(of: $0) == node }
+        }
+        if let given, report(of: instance, on: node).map({ $0.epoch == given.epoch && $0.state == .starting }) == true,
+            round.state.failures[instance]?[node] == nil
+        {
+            return true
+        }
+        // The last plan shows whether the node gets an instance, unless the node was not ready for it.
+        let isJoining: Bool =
+            (input.nodes[node] != .available || plan?.input.nodes[node] != .available)
+            && !configuration.isInMaintenance(node)
+        return (isJoining || plan?.node(of: instance) == node) && promotionTurns.lasts(instance, in: .pending, &round)
+    }
+
+    /// Whether a unit runs under its assignment; nil while its node's agent has not told this leader.
+    private func runs(_ unit: ResourceName, _ given: Assignment, _ state: ClusterState) -> Bool? {
+        if nodes[given.node]?.isLost == true { return false }
+        guard isHeard(given.node, state), present(given.node)?.incarnation == given.incarnation,
+            report(of: given.node) != nil
+        else { return nil }
+        return runState(of: unit, given) == .running
+    }
+}
