@@ -18,9 +18,6 @@ extension NodeCore {
     /// The most operators' requests in flight on a leader.
     public static var mostRequests: Int { ProposalTracker.limit }
 
-    /// How many restarts of an agent one node may miss while another node sees them.
-    public static let unseenRestarts: Incarnation = 1000
-
     /// The highest protocol level that this node supports.
     public var level: UInt8 { levelGate.supported }
     /// Whether this node must stop because the cluster's protocol level is above its own.
@@ -114,7 +111,7 @@ extension NodeCore {
     /// It is well above the latest one known here: other nodes may have seen later ones, and would reject the node.
     public func incarnationFloor(ofNextLifeOf node: NodeID) -> Incarnation? {
         let newest: Incarnation = newestIncarnation(of: node)
-        return newest == 0 ? nil : newest + Self.unseenRestarts
+        return newest == 0 ? nil : newest + ClusterState.unseenRestarts
     }
 
     /// Whether this is one of two voters without quorum, which must go on treating a reverted peer as lost.

@@ -66,7 +66,7 @@ extension RecoveryCore {
                 var newer: [NodeID] = record.nodes(newerThan: node)
                 // After a restart of all instances, the primary may have writes that no entry has recorded.
                 if !record.primaries.contains(node), !runsAsRecorded(resource, on: node, record, round.state) {
-                    newer += record.primaries
+                    newer += record.trustedPrimaries
                 }
                 let turns: [Bool] = newer.map { hasTurn(resource, on: $0, input, &round) }
                 if turns.contains(true) { input.promotionScores[resource, default: [:]][node] = .minusInfinity }

@@ -10,6 +10,11 @@ extension ClusterState {
     /// The highest count of failures that is kept.
     public static let highestFailureCount = 1_000_000
 
+    /// How many restarts of an agent one node may miss while another node sees them.
+    ///
+    /// A node that returns with an empty or reverted disk skips that many incarnations.
+    public static let unseenRestarts: Incarnation = 1000
+
     /// Applies an entry.
     ///
     /// - Parameter command: The entry; a stale one changes nothing.
@@ -107,6 +112,7 @@ extension ClusterState {
 
     private mutating func announce(_ node: NodeID, _ incarnation: Incarnation) {
         if incarnation > incarnations[node, default: 0] {
+            if incarnation - incarnations[node, default: 0] >= Self.unseenRestarts { pruneReplicas(lost: node) }
             endFailures(of: Array(failures.keys), on: node, after: incarnations[node, default: 0])
             incarnations[node] = incarnation
             probes?.leftRunning[node] = nil

@@ -23,6 +23,9 @@ public struct ReplicaRecord: Hashable, Codable, Sendable {
     /// Whether an assignment is the one that was recorded.
     public func covers(_ assignment: Assignment) -> Bool { assignment.epoch <= epoch }
 
+    /// The primaries that are not written off.
+    public var trustedPrimaries: [NodeID] { primaries.filter { !writtenOff.contains($0) } }
+
     /// The nodes whose instances ran beside a primary after that of `node`, and are not written off; the latest first.
     public func nodes(newerThan node: NodeID) -> [NodeID] {
         generations.prefix { !$0.contains(node) }.joined().filter { !writtenOff.contains($0) }
@@ -70,9 +73,9 @@ extension ClusterState {
         }
     }
 
-    /// Drops the clones and nodes that the configuration no longer has.
-    mutating func pruneReplicas() {
-        let nodes: [NodeID] = configuration.nodes.map(\.id)
+    /// Drops the clones and nodes that the configuration no longer has, and a node whose disk is `lost`.
+    mutating func pruneReplicas(lost: NodeID? = nil) {
+        let nodes: [NodeID] = configuration.nodes.map(\.id).filter { $0 != lost }
         replicas = replicas?.filter { configuration.clone(of: $0.key)?.promoted != nil }.mapValues { record in
             var record: ReplicaRecord = record
             record.generations = record.generations.map { $0.filter(nodes.contains) }.filter { !$0.isEmpty }

@@ -83,6 +83,19 @@ struct PermanentAttributesTests {
         #expect(state.recorded?.lasting[a] == ["status": "DISCONNECT"])
         #expect(state.recorded?.lasting[d] == (primary == d ? nil : ["status": "DISCONNECT"]))
     }
+
+    @Test(arguments: [false, true])
+    func `The last primary has the newest data after a restart, but not with another disk`(hasLostDisk: Bool) {
+        var state = cluster()
+        for unit in [instance, UnitName.promoted(of: "db")] {
+            state.run(.assign([NewAssignment(resource: unit, node: a, incarnation: 1)]))
+        }
+        state.run(.replicas("db", primaries: [a], running: [a, d]))
+        state.run(.replicas("db", primaries: [a], running: [a]))
+        state.run(.announce(node: a, incarnation: hasLostDisk ? 2 + ClusterState.unseenRestarts : 2))
+        #expect(state.replicas?["db"]?.nodes(newerThan: d) == (hasLostDisk ? [] : [a]))
+        #expect(state.replicas?["db"]?.nodes(newerThan: a) == (hasLostDisk ? [d] : []))
+    }
 }
 
 extension ClusterState {

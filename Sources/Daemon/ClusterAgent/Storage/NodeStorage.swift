@@ -68,7 +68,7 @@ final class NodeStorage {
     func recordRevert(on mark: BranchMark, known: Incarnation, key: BranchRecord.Key?) -> AgentExit {
         let cause: String = "this node runs from an old disk image"
         do {
-            try BranchRecord(mark, former: known + NodeCore.unseenRestarts, key: key).write(paths)
+            try BranchRecord(mark, former: known + ClusterState.unseenRestarts, key: key).write(paths)
             return .restart("\(cause): the agent restarts and rejoins as a learner")
         } catch { return quarantine("\(cause), and \(paths.rejoin) cannot be written: \(error)") }
     }

@@ -1,6 +1,7 @@
 import Consensus
 import NodeCore
 import Primitives
+import ReplicatedState
 import TransportCore
 
 /// Snapshots of a host's disk, and the transport's refusal of a host that runs from one (RULE 4.1-a).
@@ -51,7 +52,7 @@ extension ClusterSimulator {
         note(peerIndex, "runs from an old disk image, and restarts as a learner")
         endAgent(peerIndex, surviving: 0)
         peer.replaceDisk(with: DurableState(isNewcomer: true, branch: DurableBranch(mark: mark)))
-        peer.disk.incarnation = known + NodeCore.unseenRestarts
+        peer.disk.incarnation = known + ClusterState.unseenRestarts
         startAgent(peer.id)
         return true
     }
