@@ -28,7 +28,9 @@ extension ConsensusCore {
             // A learner could not continue instead, and nothing was committed with its help.
             if counts(peer), !isForeign(peer), peer.lastPosition > log.last { return .knowsMore(node) }
         }
-        return nil
+        // A node that has rejoined since this one stopped is missing from its voter set.
+        let nodes: Attendance = attendance
+        return nodes.hasNewerLog ? nodes.longestLog.map { .knowsMore($0) } : nil
     }
 
     /// Whether all other voters are heard and have lost their disks.
