@@ -102,6 +102,8 @@ extension NodeCore {
             releaseGuardIfLeft(into: &effects)
         }
         execute(.lease(until: end, term: consensus.leaseTerm), now: now, into: &effects)
+        // The lease may have admitted a sheet that was held back.
+        notifyExecutorOfAppliedIndex(now: now, into: &effects)
         updateLiveness(of: id, now: now, into: &effects)
     }
 
