@@ -13,7 +13,7 @@ struct Proposals {
         case announce(NodeID)
         case left(NodeID)
         case bypassEnded(NodeID)
-        case replicas(ResourceName, primaries: [NodeID], running: [NodeID])
+        case replicas(ResourceName, ReplicaRecord.Update)
         case release(ResourceName, Epoch)
         case assign(ResourceName)
         case fenceOrdered(NodeID)

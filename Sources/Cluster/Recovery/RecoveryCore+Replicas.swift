@@ -5,25 +5,19 @@ import ReplicatedState
 
 /// Keeps a replica that has missed writes from being promoted before one that has them (`ReplicaRecord`).
 extension RecoveryCore {
-    private typealias Replicas = (primaries: [NodeID], running: [NodeID])
-
     /// Records which instances run beside a primary.
     mutating func recordReplicas(_ round: inout Round) {
         guard round.state.protocolLevel >= ReplicaRecord.protocolLevel else { return }
         for clone in round.state.configuration.clones ?? [] where clone.promoted != nil && clone.copiesPerNode == nil {
-            guard
-                let (primaries, running) = changedReplicas(of: clone, round.state) ?? caughtUpReplicas(of: clone, round)
-            else { continue }
-            want(
-                .replicas(clone.resource, primaries: primaries, running: running),
-                .replicas(clone.resource, primaries: primaries, running: running),
-                &round
-            )
+            guard let update = changedReplicas(of: clone, round.state) ?? caughtUpReplicas(of: clone, round) else {
+                continue
+            }
+            want(.replicas(clone.resource, update), .replicas(clone.resource, update), &round)
         }
     }
 
     /// What runs now, if a primary does and the record differs.
-    private func changedReplicas(of clone: ResourceClone, _ state: ClusterState) -> Replicas? {
+    private func changedReplicas(of clone: ResourceClone, _ state: ClusterState) -> ReplicaRecord.Update? {
         let primaries: [NodeID] = UnitName.promotions(of: clone.resource, clone.promoted).compactMap { role in
             guard let given: Assignment = state.assignments[role], runs(role, given, state) == true else { return nil }
             return withdrawals.contains(role, given) ? nil : given.node
@@ -40,11 +34,15 @@ extension RecoveryCore {
             if isRunning, record?.covers(given) != true { hasRestarts = true }
             return isRunning
         }
-        return hasRestarts || record?.current != running || record?.primaries != primaries ? (primaries, running) : nil
+        let unmonitored: [NodeID] = running.filter {
+            !primaries.contains($0) && isHandsOff(state.configuration.unit(of: clone.resource, on: $0), $0, state)
+        }
+        let update: ReplicaRecord.Update = .init(primaries: primaries, running: running, unmonitored: unmonitored)
+        return hasRestarts || record?.latest != update ? update : nil
     }
 
     /// The record with a crashed standby whose recovery fetches the last writes from the demoted primary.
-    private func caughtUpReplicas(of clone: ResourceClone, _ round: Round) -> Replicas? {
+    private func caughtUpReplicas(of clone: ResourceClone, _ round: Round) -> ReplicaRecord.Update? {
         let configuration: ClusterConfiguration = round.state.configuration
         guard let record: ReplicaRecord = round.state.replicas?[clone.resource], let node = record.primaries.first,
             case .waitsForResource(let instance)? =
@@ -53,7 +51,7 @@ extension RecoveryCore {
         let running: [NodeID] = configuration.nodes.map(\.id).filter {
             record.current.contains($0) || configuration.unit(of: clone.resource, on: $0) == instance
         }
-        return running == record.current ? nil : (record.primaries, running)
+        return running == record.current ? nil : ReplicaRecord.Update(primaries: record.primaries, running: running)
     }
 
     /// Bars the promotion of instances while one with newer data has its turn.
@@ -63,11 +61,10 @@ extension RecoveryCore {
         for (resource, record) in round.state.replicas ?? [:] where hasLostPrimary(resource, record, round.state) {
             let promoted: [NodeID] = round.state.promotedNodes(of: resource)
             for node in round.state.configuration.nodes.map(\.id) where !promoted.contains(node) {
-                var newer: [NodeID] = record.nodes(newerThan: node)
+                let hasRestarted: Bool = !runsAsRecorded(resource, on: node, record, round.state)
+                var newer: [NodeID] = record.nodes(newerThan: node, hasRestarted: hasRestarted)
                 // After a restart of all instances, the primary may have writes that no entry has recorded.
-                if !record.primaries.contains(node), !runsAsRecorded(resource, on: node, record, round.state) {
-                    newer += record.trustedPrimaries
-                }
+                if hasRestarted, !record.primaries.contains(node) { newer += record.trustedPrimaries }
                 let turns: [Bool] = newer.map { hasTurn(resource, on: $0, input, &round) }
                 if turns.contains(true) { input.promotionScores[resource, default: [:]][node] = .minusInfinity }
             }
@@ -85,16 +82,33 @@ extension RecoveryCore {
     {
         guard state.replicas != nil, UnitName.isPromotion(unit), !faults.promoteAnyReplica else { return nil }
         let resource: ResourceName = UnitName.configured(unit)
-        guard let record: ReplicaRecord = state.replicas?[resource], hasLostPrimary(resource, record, state),
+        guard let record: ReplicaRecord = state.replicas?[resource], record.awaitsAbsentNodes,
+            hasLostPrimary(resource, record, state),
             !state.promotedNodes(of: resource).contains(target)
         else { return nil }
-        return record.nodes(newerThan: target).first { node in
+        let hasRestarted: Bool = !runsAsRecorded(resource, on: target, record, state)
+        return record.nodes(newerThan: target, hasRestarted: hasRestarted).first { node in
             switch plan.input.nodes[node] {
             // A site without fencing has chosen to continue without a lost node.
             case .unavailable(.lost)?: state.configuration.properties.stonithEnabled || !state.mayRun(node)
             case .unavailable(.fencing)?, .unavailable(.leaving)?: true
             default: false
             }
+        }
+    }
+
+    /// Reports the node that agents wait for while they offer no instance, so that the status gives the way out.
+    func noteAwaitedPrimaries(_ round: inout Round) {
+        let state: ClusterState = round.state
+        guard state.recorded?.cluster.isEmpty == false else { return }
+        for clone in state.configuration.clones ?? [] where clone.promoted != nil {
+            let role: ResourceName = UnitName.promoted(of: clone.resource)
+            guard state.promotedNodes(of: clone.resource).isEmpty, plan?.node(of: role) == nil,
+                state.configuration.resource(named: role)?.enabled == true,
+                state.promotionScores(of: clone.resource).isEmpty,
+                let node: NodeID = state.configuration.nodes.map(\.id).first(where: state.isAwaitedByAgents)
+            else { continue }
+            round.conditions.append(.blocked(role, .mayBeStale(node)))
         }
     }
 

@@ -202,6 +202,7 @@ public struct RecoveryCore: Sendable {
             endLeaves(&round)
             endBypasses(&round)
             recordReplicas(&round)
+            noteAwaitedPrimaries(&round)
         } else {
             // They will be applied all the same, so the next plan must not propose others in their place.
             var places: [ResourceName: NodeID] = [:]

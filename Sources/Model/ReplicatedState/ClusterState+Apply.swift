@@ -66,9 +66,8 @@ extension ClusterState {
         case .bypass(let nodes): beginBypass(of: nodes)
         case .bypassEnded(let node): endBypass { $0 == node }
         case .attributesReturned(let node, let attributes): adopt(attributes, from: node)
-        case .replicas(let resource, let primaries, let running):
-            countingAttributes { $0.recordReplicas(of: resource, primaries: primaries, running: running) }
-        case .branchForced: operatorChanges = (operatorChanges ?? 0) + 1
+        case .replicas(let resource, let update): countingAttributes { $0.recordReplicas(of: resource, update) }
+        case .branchForced: noteForcedBranch()
         case .stopAll: stopped = incarnations
         case .stopAllEnded: stopped = nil
         case .stopAllLeavingResources: stopAllLeavingResources()

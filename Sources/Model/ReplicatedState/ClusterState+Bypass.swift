@@ -32,7 +32,27 @@ extension ClusterState {
     }
 
     /// Whether a promotion may wait for a node's data, and no operator has accepted its loss.
-    public func isDataAwaited(from node: NodeID) -> Bool { isBypassOpen(for: node) || hasNewerReplica(on: node) }
+    public func isDataAwaited(from node: NodeID) -> Bool {
+        isBypassOpen(for: node) || hasNewerReplica(on: node) || isAwaitedByAgents(node)
+    }
+
+    /// Whether a clone has no primary, while an agent's cluster attribute names a node that is off.
+    ///
+    /// `redis` keeps its last primary there, and with `wait_last_known_master` offers no other instance.
+    public func isAwaitedByAgents(_ node: NodeID) -> Bool {
+        guard protocolLevel >= Self.dataAwareLevel, !mayRun(node), let name: NodeName = configuration.node(node)?.name,
+            recorded?.cluster.values.contains(name) == true
+        else { return false }
+        return (configuration.clones ?? []).contains { $0.promoted != nil && promotedNodes(of: $0.resource).isEmpty }
+    }
+
+    /// Deletes the agents' cluster attributes that name a node whose data is written off.
+    mutating func dropAttributes(naming node: NodeID) {
+        guard protocolLevel >= Self.dataAwareLevel else { return }
+        for (name, value) in recorded?.cluster ?? [:] where value == configuration.node(node)?.name {
+            recorded?.make(AttributeChange(.cluster, name, nil))
+        }
+    }
 
     func holdsPromotions(for node: NodeID) -> Bool {
         isBypassOpen(for: node) && configuration.node(node)?.role.runsResources == true
@@ -52,6 +72,7 @@ extension ClusterState {
     /// An operator accepts the loss of a node's data, but it may still boot on its own branch.
     mutating func writeOff(_ node: NodeID) {
         writeOffReplicas(on: node)
+        dropAttributes(naming: node)
         guard isBypassOpen(for: node) else { return }
         writtenOff = (writtenOff ?? []) + [node]
         closeAttributeHandover(hasWriteOff: true)

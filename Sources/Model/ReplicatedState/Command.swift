@@ -139,7 +139,7 @@ public enum Change: Hashable, Codable, Sendable {
     /// Hands over what the agents had recorded on the branch of such a node.
     indirect case attributesReturned(NodeID, PermanentAttributes)
     /// Records where a clone is promoted, and on which nodes its instances run meanwhile.
-    case replicas(ResourceName, primaries: [NodeID], running: [NodeID])
+    indirect case replicas(ResourceName, ReplicaRecord.Update)
     /// Probes these resources, or (nil) all, again on every node.
     case refresh([ResourceName]?)
     /// Assigns units to the nodes on which probes found them, if the configuration still has that version.

@@ -83,6 +83,7 @@ extension ClusterState {
             result.replace(base.nodes[id] ?? [:], with: returned.nodes[id] ?? [:], of: .node(id, .forever))
         }
         recorded = result
+        for lost in writtenOff ?? [] { dropAttributes(naming: lost) }
         let own: [PromotionBar] = (promotionBars ?? []).filter {
             !base.bars.contains($0) && !returned.bars.contains($0)
         }

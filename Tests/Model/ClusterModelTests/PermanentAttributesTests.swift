@@ -90,8 +90,8 @@ struct PermanentAttributesTests {
         for unit in [instance, UnitName.promoted(of: "db")] {
             state.run(.assign([NewAssignment(resource: unit, node: a, incarnation: 1)]))
         }
-        state.run(.replicas("db", primaries: [a], running: [a, d]))
-        state.run(.replicas("db", primaries: [a], running: [a]))
+        state.run(.replicas("db", ReplicaRecord.Update(primaries: [a], running: [a, d])))
+        state.run(.replicas("db", ReplicaRecord.Update(primaries: [a], running: [a])))
         state.run(.announce(node: a, incarnation: hasLostDisk ? 2 + ClusterState.unseenRestarts : 2))
         #expect(state.replicas?["db"]?.nodes(newerThan: d) == (hasLostDisk ? [] : [a]))
         #expect(state.replicas?["db"]?.nodes(newerThan: a) == (hasLostDisk ? [d] : []))

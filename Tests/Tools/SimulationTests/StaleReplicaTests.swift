@@ -84,6 +84,31 @@ struct StaleReplicaTests {
         #expect(try site.starts(role, within: 6) && site.cluster.places(of: role) != [n3])
     }
 
+    @Test(arguments: [true, false])
+    mutating func `A replica in maintenance counts only if it has kept running`(isStopped: Bool) throws {
+        try standby(true, n1)
+        site.cluster.configure { $0.nodes[1].maintenance = true }
+        try site.run(3)
+        if isStopped { site.host(n2).active[UnitName.copy(of: ClusterOptions.copied, on: "n2")] = nil }
+        try powerOff(n3)
+        site.cluster.configure { $0.nodes[1].maintenance = false }
+        #expect(try site.starts(role, within: 10) != isStopped)
+    }
+
+    @Test
+    mutating func `The status names a dead node that the agent waits for, and a confirmation ends that wait`() throws {
+        let batch = AttributeBatch(node: n3, life: Random128(high: 1, low: 1), number: 1)
+        let changes = [AttributeChange(.cluster, "web_REPL_INFO", "n3"), AttributeChange(.cluster, "other", "n1")]
+        site.cluster.change(.attributes(changes, batch), on: try #require(site.cluster.leader))
+        site.cluster.configure { $0.locationRules = nil }
+        try site.run(3)
+        try powerOff(n3)
+        let leader = try #require(site.cluster.leader)
+        #expect(site.core(of: leader)?.notices.contains(.blocked(role, .mayBeStale(n3))) == true)
+        #expect(try site.outcome(of: .confirmOff(node: "n3"), on: n1) == nil)
+        #expect(site.cluster.state.recorded?.cluster == ["other": "n1"])
+    }
+
     private mutating func standby(_ isOn: Bool, _ nodes: NodeID...) throws {
         site.cluster.configure { configuration in
             for node in nodes { configuration.nodes[Int(node.rawValue) - 1].standby = isOn }

@@ -87,6 +87,19 @@ extension NodeCore {
         }
     }
 
+    /// Proposes the first entries of an operator's branch.
+    mutating func logForcedBranch(now: Instant, into effects: inout [NodeEffect]) {
+        confirmations.haveForcedBranch = false
+        if state.configuration.hasPromotableClone { proposeOwn(.branchForced, now: now, into: &effects) }
+        // No fence is requested for a node in maintenance, so its confirmation would not reach the log.
+        for node in state.configuration.nodes.map(\.id)
+        where state.configuration.isInMaintenance(node) && state.mayRun(node) {
+            guard let incarnation: Incarnation = state.incarnations[node], consensus.isProvenOff(node, incarnation)
+            else { continue }
+            proposeOwn(.fenceConfirmed(node: node, incarnation: incarnation), now: now, into: &effects)
+        }
+    }
+
     private func missingNodes(of configured: [Node]) -> NodeSet {
         if consensus.isQuorate || lacksAnyLog { return NodeSet() }
         if let wait: ColdStartWait = coldStart.wait { return NodeSet(wait.nodes) }

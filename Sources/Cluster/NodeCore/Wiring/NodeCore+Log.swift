@@ -65,10 +65,7 @@ extension NodeCore {
                 for branch in unrecorded { proposeOwn(.historyGaveWay(branch), now: now, into: &effects) }
             }
         }
-        if confirmations.haveForcedBranch, isLeading {
-            confirmations.haveForcedBranch = false
-            if state.configuration.hasPromotableClone { proposeOwn(.branchForced, now: now, into: &effects) }
-        }
+        if confirmations.haveForcedBranch, isLeading { logForcedBranch(now: now, into: &effects) }
         if state.protocolLevel < levelGate.supported, leadsWithAllApplied, let level: UInt8 = nextClusterLevel() {
             proposeOwn(.raiseLevel(level), now: now, into: &effects)
         }

@@ -101,10 +101,14 @@ extension ChangePlanner {
         let incarnation: Incarnation = try newestIncarnation(of: target)
         let isHeardElsewhere: Bool = core.consensus.lostAndHeardByLeaseHolders.contains(target)
         let change: Change = .fenceConfirmed(node: target, incarnation: incarnation)
-        if !isHeardElsewhere, state.isProvenDead(target, incarnation), state.probes?.leftRunning[target] == nil {
-            return state.isDataAwaited(from: target)
-                ? Plan([change], notes: ["the cluster no longer waits for the data of \(name)"])
-                : Plan([], notes: ["\(name) is already known to be off"])
+        if !isHeardElsewhere, !state.mayRun(target), state.probes?.leftRunning[target] == nil {
+            let isKnownOff: Bool = state.isProvenDead(target, incarnation)
+            if state.isDataAwaited(from: target) {
+                // A start that the log has not seen needs an entry of its own before the write-off.
+                let note: String = "the cluster no longer waits for the data of \(name)"
+                return Plan(isKnownOff ? [change] : [change, change], notes: [note])
+            }
+            if isKnownOff { return Plan([], notes: ["\(name) is already known to be off"]) }
         }
         // An operator who knows that the node is off need not wait for its grace.
         if isHeardElsewhere || !core.notices.contains(.fenceAwaitsReturn(target)),

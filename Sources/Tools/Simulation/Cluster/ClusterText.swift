@@ -70,7 +70,7 @@ enum ClusterText {
         case .stopAllEnded: "end of stop all"
         case .bypass(let nodes): "bypass of \(nodes)"
         case .bypassEnded(let node): "return of \(node)"
-        case .replicas(let resource, let primaries, let running): "\(resource) on \(running), promoted on \(primaries)"
+        case .replicas(let resource, let seen): "\(resource) on \(seen.running), promoted on \(seen.primaries)"
         case .branchForced: "forced branch"
         case .attributesReturned(let node, _): "attributes of \(node)"
         case .historyGaveWay(let history): "end of history \(history)"

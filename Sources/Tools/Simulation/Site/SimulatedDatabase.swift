@@ -115,11 +115,8 @@ struct SimulatedDatabase: Sendable {
         for index in instances.indices { SimulatedRequests.recordAttributes(index, &cluster) }
     }
 
-    /// A client writes to each primary that it reaches, and returns those that acknowledge it.
-    ///
-    /// `isOwed` is false in a split brain that the set-up accepts.
-    mutating func write(isOwed: Bool, _ cluster: borrowing ClusterSimulator) -> [Int] {
-        var writers: [Int] = []
+    /// A client writes to each primary that it reaches; `isOwed` is false in a split brain that the set-up accepts.
+    mutating func write(isOwed: Bool, _ cluster: borrowing ClusterSimulator) {
         for index in primaries where isWritable(index, cluster) {
             let synchronous: [Int] = agent.synchronousReplicas(cluster.hosts[index].agent?.core.state.recorded)
                 .compactMap { cluster.index(of: $0) }.filter { $0 != index }
@@ -128,7 +125,6 @@ struct SimulatedDatabase: Sendable {
             lastRow += 1
             instances[index].rows.append(lastRow)
             for replica in synchronous { instances[replica].rows = instances[index].rows }
-            writers.append(index)
             guard isOwed else { continue }
             if agent == .anyReplica {
                 instances[index].recent.append((lastRow, cluster.now))
@@ -136,7 +132,6 @@ struct SimulatedDatabase: Sendable {
                 owed.insert(lastRow)
             }
         }
-        return writers
     }
 
     /// The site accepts the loss of the rows that one of these hosts lacks.

@@ -3,6 +3,7 @@ import ClusterModel
 import Consensus
 import NodeCore
 import Primitives
+import ReplicatedState
 import RequestCore
 
 /// An operator who reads only the status, and follows docs/guide/procedures.md.
@@ -27,7 +28,7 @@ struct SimulatedOperator {
             if !names.isEmpty {
                 last = try declareOff(names, on: index) ?? "the confirmation of \(names) has no effect"
             }
-            if try site.wait(Self.effectTime, until: isServed) { return }
+            if try site.wait(Self.effectTime, until: isServed) { return try endMaintenance(on: index) }
         }
         throw site.cluster.failure("G5: the procedure ends with the service down: \(last)")
     }
@@ -57,6 +58,14 @@ struct SimulatedOperator {
         site.noteChanges()
         site.forfeit(unlessOn: site.powered)
         return try declare(names, on: index)
+    }
+
+    /// Ends a maintenance again whose end only the nodes that were declared off had.
+    private func endMaintenance(on index: Int) throws(SimulationFailure) {
+        let nodes: [Node] = site.hosts[index].agent?.core.state.configuration.nodes ?? []
+        let names: [NodeName] = nodes.filter(\.maintenance).map(\.name)
+        guard !names.isEmpty else { return }
+        _ = try site.request(.edit(.setMaintenance(nodes: names, maintenance: false), expected: nil), on: index)
     }
 
     private func declare(_ names: [NodeName], on index: Int) throws(SimulationFailure) -> String? {

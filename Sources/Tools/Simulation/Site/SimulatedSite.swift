@@ -121,10 +121,10 @@ final class SimulatedSite {
     /// A client writes a row.
     func write() {
         nextWrite = now + Self.writeInterval
-        let writers: [Int] = database.write(isOwed: !owners.acceptsSplitBrain(at: now), cluster)
+        database.write(isOwed: !owners.acceptsSplitBrain(at: now), cluster)
         noteChanges()
-        // A write changes this side too, and outranks the changes that only a stopped peer has.
-        if setup.splits, !writers.isEmpty { changes.forfeit(unlessOn: powered) }
+        // A primary on this side outranks the changes that only a stopped peer has.
+        if setup.splits, !database.primaries.isEmpty { changes.forfeit(unlessOn: powered) }
     }
 
     /// Notes which acknowledged changes each node shows.

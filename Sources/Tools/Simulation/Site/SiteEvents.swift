@@ -108,6 +108,7 @@ struct SiteEvents {
         case .standby(let role):
             if isSettled, site.powered == site.members, let index: Int = host(role) { try membership.standby(index) }
         case .unstandby: try membership.endStandby()
+        case .maintenance: if isSettled, site.powered == site.members { try stopReplicaByHand() }
         case .edit: try edit()
         case .write: site.write()
         }
@@ -209,6 +210,24 @@ struct SiteEvents {
             try site.wait(.seconds(Int.random(in: 4...12, using: &site.random)))
         }
         return order
+    }
+
+    private func stopReplicaByHand() throws(SimulationFailure) {
+        guard site.standby == nil, let active: Int = host(.active),
+            let index: Int = byRole.dropFirst().first(where: site.runsResources), let name: NodeName = site.names[index]
+        else { return }
+        func setMaintenance(_ isOn: Bool) throws(SimulationFailure) {
+            let edit: ConfigurationEdit = .setMaintenance(nodes: [name], maintenance: isOn)
+            if let failure: String = try site.request(.edit(edit, expected: nil), on: index) {
+                throw site.cluster.failure("G5: maintenance cannot be set: \(failure)")
+            }
+            try site.wait(Self.settleTime)
+        }
+        try setMaintenance(true)
+        site.hosts[index].active[UnitName.copy(of: SiteService.database.name, on: name)] = nil
+        try site.wait(Self.settleTime)
+        try shutDown(active)
+        try setMaintenance(false)
     }
 
     private func restartSwitch(_ order: [SiteStep.Port]) throws(SimulationFailure) {

@@ -51,6 +51,8 @@ public enum SiteStep: Hashable, Sendable, CustomStringConvertible {
     case standby(Role)
     /// The standby ends.
     case unstandby
+    /// A replica is stopped by hand in maintenance, which ends after the active node has shut down.
+    case maintenance
     /// An operator changes the configuration on any node that the service network reaches.
     case edit
     /// A client writes, and the next step follows before the row is replicated.
@@ -69,7 +71,7 @@ public enum SiteStep: Hashable, Sendable, CustomStringConvertible {
         }
         let rest: [SiteStep] = [
             .boot, .blockedHeartbeats, .snapshot(isCold: false), .snapshot(isCold: true), .addNode, .edit, .write,
-            .unstandby,
+            .unstandby, .maintenance,
         ]
         return subsets.map(shutdowns) + subsets.map(powerCut) + orders.map(switchRestart) + ofOneNode + rest
     }
@@ -95,6 +97,7 @@ public enum SiteStep: Hashable, Sendable, CustomStringConvertible {
         case .replace(let role): "replace:\(role.rawValue)"
         case .standby(let role): "standby:\(role.rawValue)"
         case .unstandby: "unstandby"
+        case .maintenance: "maintenance"
         case .edit: "edit"
         case .write: "write"
         }
