@@ -81,8 +81,8 @@ struct BranchClaim: Hashable, Sendable {
         if hadOther != otherHadThis { return hadOther }
         // The other branch would promote older data. Discarded changes are saved, and discarded writes are not.
         switch (service?.primary, other.service?.primary) {
-        case (.running?, .stopped?): return true
-        case (.stopped?, .running?): return false
+        case (.running?, .stopped?) where other.service?.isSurvivor == false: return true
+        case (.stopped?, .running?) where service?.isSurvivor == false: return false
         default: break
         }
         let parted: UInt64 = mark.changesShared(with: other.mark)
