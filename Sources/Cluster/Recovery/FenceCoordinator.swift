@@ -148,6 +148,8 @@ struct FenceCoordinator: Sendable {
                 attempt.means = FenceMeans(node: leader, devices: [FenceMeans.watchdog])
             } else if round.state.lacksFencing(node, incarnation) {
                 attempt.result = .failed("no fence device can fence the node")
+            } else if node == leader, record.request != nil, round.state.isLastVoter(node) {
+                attempt.result = .failed("cancelled: no other node is left to fence it")
             } else if node == leader {
                 stepDown(because: nil, &round)
                 return nil

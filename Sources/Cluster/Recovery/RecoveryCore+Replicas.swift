@@ -106,6 +106,9 @@ extension RecoveryCore {
             guard state.promotedNodes(of: clone.resource).isEmpty, plan?.node(of: role) == nil,
                 state.configuration.resource(named: role)?.enabled == true,
                 state.promotionScores(of: clone.resource).isEmpty,
+                state.configuration.unitNames(of: clone.resource).contains(where: {
+                    plan?.node(of: $0) != nil || state.failures[$0] != nil
+                }),
                 let node: NodeID = state.configuration.nodes.map(\.id).first(where: state.isAwaitedByAgents)
             else { continue }
             round.conditions.append(.blocked(role, .mayBeStale(node)))

@@ -33,15 +33,15 @@ extension ClusterState {
 
     /// Whether a promotion may wait for a node's data, and no operator has accepted its loss.
     public func isDataAwaited(from node: NodeID) -> Bool {
-        isBypassOpen(for: node) || hasNewerReplica(on: node) || isAwaitedByAgents(node)
+        isBypassOpen(for: node) || hasNewerReplica(on: node) || !mayRun(node) && isAwaitedByAgents(node)
     }
 
-    /// Whether a clone has no primary, while an agent's cluster attribute names a node that is off.
+    /// Whether a clone has no primary, while an agent's cluster attribute names a node that is off or in standby.
     ///
     /// `redis` keeps its last primary there, and with `wait_last_known_master` offers no other instance.
     public func isAwaitedByAgents(_ node: NodeID) -> Bool {
-        guard protocolLevel >= Self.dataAwareLevel, !mayRun(node), let name: NodeName = configuration.node(node)?.name,
-            recorded?.cluster.values.contains(name) == true
+        guard protocolLevel >= Self.dataAwareLevel, let known: Node = configuration.node(node),
+            known.standby || !mayRun(node), recorded?.cluster.values.contains(known.name) == true
         else { return false }
         return (configuration.clones ?? []).contains { $0.promoted != nil && promotedNodes(of: $0.resource).isEmpty }
     }

@@ -16,6 +16,9 @@ extension ClusterState {
         if departures[node, default: 0] >= incarnation {
             return .refused("\(node) left cleanly in this incarnation")
         }
+        if command.request != nil, let other: Node = pendingFence(leavingOnly: node) {
+            return .refused("\(other.name) is being fenced, so no node would be left; wait until it is back")
+        }
         if var known = fences[node], known.incarnation >= incarnation {
             guard known.incarnation == incarnation, known.outcome != .verified else {
                 return .refused("\(node) was already fenced")
@@ -33,6 +36,20 @@ extension ClusterState {
         record.request = command.request
         open(record, of: node)
         return .applied(version)
+    }
+
+    /// Whether every other voter is proven dead, so that none could fence this node.
+    public func isLastVoter(_ node: NodeID) -> Bool {
+        configuration.voters.allSatisfy { $0.id == node || !mayRun($0.id) }
+    }
+
+    /// A voter that is being fenced, if no other would be left beside `node`.
+    private func pendingFence(leavingOnly node: NodeID) -> Node? {
+        let others: [Node] = configuration.voters.filter { $0.id != node && mayRun($0.id) }
+        guard protocolLevel >= Self.dataAwareLevel, others.allSatisfy({ currentFence(of: $0.id) == .ordered }) else {
+            return nil
+        }
+        return others.first
     }
 
     mutating func confirmFence(of node: NodeID, _ incarnation: Incarnation, _ command: Command) -> RequestAnswer {

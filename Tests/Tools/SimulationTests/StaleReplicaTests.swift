@@ -96,13 +96,18 @@ struct StaleReplicaTests {
     }
 
     @Test
-    mutating func `The status names a dead node that the agent waits for, and a confirmation ends that wait`() throws {
+    mutating func `The status names the node that the agent waits for, and a confirmation ends that wait`() throws {
         let batch = AttributeBatch(node: n3, life: Random128(high: 1, low: 1), number: 1)
         let changes = [AttributeChange(.cluster, "web_REPL_INFO", "n3"), AttributeChange(.cluster, "other", "n1")]
         site.cluster.change(.attributes(changes, batch), on: try #require(site.cluster.leader))
         site.cluster.configure { $0.locationRules = nil }
         try site.run(3)
+        try standby(true, n3)
+        #expect(
+            site.core(of: try #require(site.cluster.leader))?.notices.contains(.blocked(role, .mayBeStale(n3))) == true
+        )
         try powerOff(n3)
+        try standby(false, n3)
         let leader = try #require(site.cluster.leader)
         #expect(site.core(of: leader)?.notices.contains(.blocked(role, .mayBeStale(n3))) == true)
         #expect(try site.outcome(of: .confirmOff(node: "n3"), on: n1) == nil)
