@@ -58,9 +58,21 @@ extension RecoveryCore {
     mutating func preferNewerReplicas(in input: inout PlacementInput, _ round: inout Round) {
         defer { promotionTurns.endRound() }
         guard !faults.promoteAnyReplica else { return }
-        for (resource, record) in round.state.replicas ?? [:] where hasLostPrimary(resource, record, round.state) {
-            let promoted: [NodeID] = round.state.promotedNodes(of: resource)
-            for node in round.state.configuration.nodes.map(\.id) where !promoted.contains(node) {
+        for (resource, record) in round.state.replicas ?? [:] {
+            let state: ClusterState = round.state
+            let roles: [ResourceName] = UnitName.promotions(
+                of: resource,
+                state.configuration.clone(of: resource)?.promoted
+            )
+            if roles.contains(where: { role in state.assignments[role].map { runs(role, $0, state) == true } ?? false })
+            {
+                continue
+            }
+            // A switchover that was planned while the primary ran goes on.
+            let targets: [NodeID] =
+                hasLostPrimary(resource, record, state) ? [] : roles.compactMap { plan?.node(of: $0) }
+            let exempt: [NodeID] = state.promotedNodes(of: resource) + targets
+            for node in state.configuration.nodes.map(\.id) where !exempt.contains(node) {
                 let hasRestarted: Bool = !runsAsRecorded(resource, on: node, record, round.state)
                 var newer: [NodeID] = record.nodes(newerThan: node, hasRestarted: hasRestarted)
                 // After a restart of all instances, the primary may have writes that no entry has recorded.
@@ -115,7 +127,7 @@ extension RecoveryCore {
         }
     }
 
-    /// Whether no instance that was promoted still runs; a switchover is left to the scores.
+    /// Whether no instance that was promoted still runs.
     private func hasLostPrimary(_ resource: ResourceName, _ record: ReplicaRecord, _ state: ClusterState) -> Bool {
         !record.primaries.contains { runsAsRecorded(resource, on: $0, record, state) }
     }

@@ -36,6 +36,7 @@ struct SiteScenarioTests {
             (97_000_005_722, "no-devices-2 maintenance shutdowns:0"),
             (97_000_009_819, "unfenced-2 maintenance reboot:active"),
             (97_000_019_102, "unfenced-2+last-node-serves dead-ports:idle pause:idle"),
+            (97_000_024_345, "devices-3+any-replica power-cut:0+2 dead-ports:idle"),
             (97_000_016_104, "unfenced-2+last-node-serves blocked-heartbeats shutdown:active"),
             (97_000_008_062, "unfenced-2 add-node dead-ports:active"),
             (97_000_022_373, "devices-2+any-replica standby:idle crash:active"),
