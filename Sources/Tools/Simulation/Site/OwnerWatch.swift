@@ -13,6 +13,10 @@ struct OwnerWatch: Sendable {
     private var stale: [Int: [Int]] = [:]
     /// Whether one of them runs without reaching any of those.
     private(set) var hasStaleSide: Bool = false
+    /// The hosts of an unfenced pair that were primaries at the same time, and have not rejoined since.
+    private var diverged: [Int] = []
+    /// Those of them that were off while the other ran.
+    private var overtaken: Set<Int> = []
     private var splitUntil: TrueTime = 0
     private var addressSplitUntil: TrueTime = 0
     private var overlapSince: TrueTime?
@@ -34,12 +38,25 @@ struct OwnerWatch: Sendable {
     /// These hosts have become one cluster.
     mutating func rejoined(_ hosts: [Int]) {
         stale = stale.filter { !hosts.contains($0.key) || !$0.value.contains(where: hosts.contains) }
+        if diverged.allSatisfy(hosts.contains) { (diverged, overtaken) = ([], []) }
+    }
+
+    /// Each side of a split believes that it stopped last. If they then run in turns, they still have not heard each
+    /// other, and the one that returns is stale.
+    private mutating func followDiverged(_ hosts: [SimulatedHost]) {
+        let running: [Int] = diverged.filter { hosts[$0].isPowered }
+        guard running.count == 1 else { return }
+        let others: [Int] = diverged.filter { $0 != running[0] }
+        if overtaken.contains(running[0]) { stale[running[0]] = others }
+        overtaken = Set(others)
     }
 
     /// Returns a violation, if there is one.
     mutating func check(_ hosts: [SimulatedHost], primaries: [Int], at now: TrueTime) -> String? {
         let powered: [SimulatedHost] = hosts.filter { $0.isMember && $0.isPowered }
         let isSplit: Bool = powered.count > 1 && powered.contains { $0.port.heartbeatsFrom > now || $0.pause != nil }
+        if setup.fencing == .disabled, isSplit, primaries.count > 1 { diverged = primaries }
+        followDiverged(hosts)
         hasStaleSide = stale.contains { index, others in
             hosts[index].isPowered && (isSplit || !others.contains { hosts[$0].isRunning })
         }
