@@ -35,11 +35,8 @@ class Cluster:
         result: Result = self._lab.on(NODES[0], script, timeout=2 * SETTLE_SECONDS)
         if result.returncode:
             raise SetupError(f"the cluster does not settle: {result.stderr.strip()}")
-        status, resources, constraints = _documents(result.stdout)
-        state: State = State()
-        _read_resources(resources, state)
-        _read_constraints(constraints, state)
-        return Snapshot(state, _read_status(status, state), status["version"])
+        status, resources, constraints = documents(result.stdout)
+        return Snapshot(*read_cluster(status, resources, constraints), status["version"])
 
     def restore(self, earlier: Snapshot) -> Snapshot:
         must(self.run(f"config rollback {earlier.version} --with-state --force --yes"))
@@ -51,13 +48,20 @@ class Cluster:
         return self.settle()
 
 
-def _documents(text: str) -> list[Any]:
-    documents: list[Any] = []
+def read_cluster(status: Document, resources: list[Document], constraints: Document) -> tuple[State, Placement]:
+    state: State = State()
+    _read_resources(resources, state)
+    _read_constraints(constraints, state)
+    return state, _read_status(status, state)
+
+
+def documents(text: str) -> list[Any]:
+    result: list[Any] = []
     while text := text.lstrip():
         document, end = json.JSONDecoder().raw_decode(text)
-        documents.append(document)
+        result.append(document)
         text = text[end:]
-    return documents
+    return result
 
 
 def _read_resources(resources: list[Document], state: State) -> None:
