@@ -136,16 +136,13 @@ extension NodeExecutor {
             let configured = configuration?.resource(named: name)
         else { return }
         guard hasStartSlot(name, pass) else { return }
+        if awaitsLaterMembers(&cell, now: pass.now, into: &effects) { return }
         cell.resource = configured
         cell.epoch = wanted
         cell.failures = 0
         cell.repetition = 0
         cell.reason = ""
         cell.response = nil
-        if exchange(&cell.restartsDependents, with: false), hasRunningDependents(cell) {
-            cell.phase = .stopping(.restart)
-            return stop(&cell, name, pass.now, into: &effects)
-        }
         start(&cell, isRequested: true, &pass, into: &effects)
     }
 
@@ -159,7 +156,8 @@ extension NodeExecutor {
         // Meanwhile it may have been deleted, or lost that name.
         guard cell.isWanted, units.contains(name) else { return cell.close(.stopped) }
         guard pass.isDue(until), mayStart(name), hasStartSlot(name, pass) else { return }
-        if isAboveStoppingMember(name) || awaitsPermit(cell, now: pass.now) { return }
+        if isAboveWaitingMember(name) || awaitsPermit(cell, now: pass.now) { return }
+        if awaitsLaterMembers(&cell, now: pass.now, into: &effects) { return }
         if let configured = configuration?.resource(named: name) { cell.resource = configured }
         start(&cell, isRequested: false, &pass, into: &effects)
     }

@@ -20,18 +20,45 @@ extension NodeExecutor {
         }
     }
 
-    func hasRunningDependents(_ cell: ResourceCell) -> Bool {
-        dependents(of: cell).contains { cells[$0]?.phase == .running }
+    /// Marks the members that a change has put before another one, and that do not run.
+    ///
+    /// A file system that is mounted beneath a running service would not get its writes.
+    mutating func markInsertions(since former: ClusterConfiguration?) {
+        guard let configuration, let former, configuration.groups != former.groups else { return }
+        for group in Set(configuration.groups ?? []).subtracting(former.groups ?? []) where group.ordered != false {
+            let units: [ResourceName] = group.resources.map { configuration.unit(of: $0, on: node) }
+            let lastActive: Int =
+                units.lastIndex { cells[$0].map { !$0.isDown && $0.phase != .unprobed } ?? false } ?? 0
+            for (index, member) in group.resources.enumerated().prefix(lastActive) {
+                let unit: ResourceName = units[index]
+                let known: Set<ResourceName> = Set(former.stack(with: member).drop { $0 != member })
+                guard cells[unit]?.phase != .running, !known.isSuperset(of: group.resources[index...]) else { continue }
+                cells[unit]?.restartsDependents = true
+            }
+        }
+    }
+
+    /// Stops the later members that run without a unit which is about to start; returns whether any is left.
+    mutating func awaitsLaterMembers(
+        _ cell: inout ResourceCell,
+        now: Instant,
+        into effects: inout [ExecutorEffect]
+    ) -> Bool {
+        cell.restartsDependents = cell.restartsDependents && stopDependents(of: cell, now: now, into: &effects)
+        return cell.restartsDependents
     }
 
     /// Whether an earlier member of a unit's group waits for it to stop.
     ///
-    /// The member directly before it may still run then, and starting the unit again would hold up that stop for ever.
-    func isAboveStoppingMember(_ name: ResourceName) -> Bool {
+    /// The member directly before it may still run then, and starting the unit again would hold up that one for ever.
+    func isAboveWaitingMember(_ name: ResourceName) -> Bool {
         let copied: ResourceName? = UnitName.resource(ofCopy: name)
         guard let configuration else { return false }
         return configuration.stack(with: copied ?? name).prefix { $0 != copied ?? name }.contains { member in
-            if case .stopping? = cells[configuration.unit(of: member, on: node)]?.phase { true } else { false }
+            let unit: ResourceName = configuration.unit(of: member, on: node)
+            guard let cell: ResourceCell = cells[unit] else { return false }
+            if case .stopping = cell.phase { return true }
+            return cell.restartsDependents && cell.isWanted && cell.isDown && !isHandsOff(unit, cell)
         }
     }
 

@@ -88,6 +88,7 @@ extension NodeExecutor {
             cells[orphan.name] = ResourceCell(resource: orphan)
             mostPromoted = max(mostPromoted, orphan.copy?.promoted ?? 0)
         }
+        markInsertions(since: former)
         redefined = configured.filter { cells[$0.name]?.resource.kind != $0.kind }
         names = cells.keys.sorted()
         if let orders = sheet?.epochs { for name in names { cells[name]?.wanted = orders[name] } }

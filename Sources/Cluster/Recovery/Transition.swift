@@ -32,6 +32,8 @@ public struct Transition: Sendable {
     private let sequence: StartSequence?
     /// The units that run now and would end up on the same node.
     private var staying: [ResourceName: NodeID] = [:]
+    /// The units that would start on a node.
+    private var arriving: [ResourceName] = []
 
     /// Compares a state with a plan.
     ///
@@ -51,6 +53,7 @@ public struct Transition: Sendable {
             places[name] = configuration.isManaged(name, on: current ?? target) ? target : current
             if current == places[name] { staying[name] = current }
             if state.abandons(name, for: configuration) { places[name] = current }
+            if places[name] != nil, places[name] != current, !UnitName.isPromotion(name) { arriving.append(name) }
         }
         let redefined: [Resource] = classifyRedefinitions(since: state.configuration, reloadable: reloadable)
         // Instances that take turns never interrupt a dependent that needs any one of them.
@@ -92,7 +95,7 @@ public struct Transition: Sendable {
     /// These units, and all that are restarted because of them or because of what starts, stops or moves.
     private func consequences(ofRestarting redefined: [Resource]) -> [ResourceName: Cause] {
         var causes: [ResourceName: Cause] = Dictionary(redefined.map { ($0.name, .redefined) }) { $1 }
-        for unit in redefined { addStacked(on: unit.name, to: &causes) }
+        for name in redefined.map(\.name) + arriving.sorted() { addStacked(on: name, to: &causes) }
         guard let sequence else { return causes }
         var paused: Set<ResourceName> = []
         for name in sequence.names {
@@ -113,7 +116,7 @@ public struct Transition: Sendable {
     }
 
     private func addStacked(on name: ResourceName, to causes: inout [ResourceName: Cause]) {
-        guard let unit: Resource = units[name], let node: NodeID = staying[name] else { return }
+        guard let unit: Resource = units[name], let node: NodeID = places[name] else { return }
         let roles: [ResourceName] = unit.copy.map { UnitName.promotions(of: $0.resource, $0.promoted) } ?? []
         for other in configuration.unitsStopped(before: unit, on: node, promotedRoles: roles)
         where staying[other] == node && causes[other] == nil && configuration.isManaged(other, on: node) {

@@ -21,4 +21,24 @@ struct GroupRestartTests {
             script.end(step)
         }
     }
+
+    @Test(arguments: [["a", "b", "c"], ["c", "b", "a"], ["b", "c", "a"]], [0, 1, 2])
+    func `A member that is put into a group starts after the later ones have stopped`(members: [String], index: Int) {
+        var configuration = Clusters.three().with(Clusters.process("a"), Clusters.process("b"), Clusters.process("c"))
+        let running = members.filter { $0 != members[index] }
+        configuration.groups = [ResourceGroup(name: "g", resources: running)]
+        var script = ExecutorScript(configuration)
+        script.lease(for: 1_000_000)
+        script.order([running[0]: 1, running[1]: 2], 1)
+        for member in running { script.end("start \(member)") }
+        configuration.groups?[0].resources = members
+        script.give(.configuration(configuration, version: 2))
+        script.order([running[0]: 1, running[1]: 2, members[index]: 3], 2, version: 2)
+        for step in members[(index + 1)...].reversed().map({ "stop \($0)" }) + members[index...].map({ "start \($0)" })
+        {
+            #expect(script.pending == [step])
+            script.end(step)
+        }
+        #expect(script.pending.isEmpty)
+    }
 }

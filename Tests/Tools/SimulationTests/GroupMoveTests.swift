@@ -51,6 +51,21 @@ struct GroupMoveTests {
         #expect(places == [other, other] && orders.isEmpty)
     }
 
+    @Test(arguments: [("solo", []), ("client", ["app", "client"]), ("disk", ["app"])])
+    mutating func `A member restarts the later ones if it has to start`(added: String, stopped: [String]) throws {
+        try edit(.deleteConstraint(id: "after"))
+        var disk = Resource(name: "disk", kind: .process(.init(command: ["/bin/disk"])))
+        disk.enabled = false
+        try edit(.createResource(disk))
+        var wanted = try site.cluster.state.configuration.applying(
+            .addToGroup(group: "shop", resources: [added], place: .before("app"))
+        )
+        if added == "disk" { wanted = try wanted.applying(.setEnabled(resources: [added], enabled: true)) }
+        try edit(.replaceAll(wanted))
+        #expect(site.stopped == stopped)
+        #expect(places == [home, home] && site.cluster.places(of: added) == [home])
+    }
+
     @Test(arguments: ["shop", "vip", "app"])
     mutating func `A move fails if a later member cannot start`(moved: String) throws {
         let (responses, target) = (site.cluster.observer.responses, other)
