@@ -9,6 +9,10 @@ public enum CommandWords {
         var word: String.UnicodeScalarView?
         var quote: Unicode.Scalar?
         var scalars = text.unicodeScalars.makeIterator()
+        func append(_ scalar: Unicode.Scalar) {
+            if word == nil { word = String.UnicodeScalarView() }
+            word?.append(scalar)
+        }
         while let scalar = scalars.next() {
             switch (quote, scalar) {
             case (nil, " "), (nil, "\t"), (nil, "\n"), (nil, "\r"):
@@ -28,9 +32,8 @@ public enum CommandWords {
                 }
                 let keepsBackslash = quote != nil && !["\"", "\\", "$", "`"].contains(next)
                 if keepsBackslash { word?.append("\\") }
-                word = (word ?? String.UnicodeScalarView()) + [next]
-            default:
-                word = (word ?? String.UnicodeScalarView()) + [scalar]
+                append(next)
+            default: append(scalar)
             }
         }
         if let quote { throw WordProblem("command", "the command has no closing \(quote)", remedy: "close the quote") }

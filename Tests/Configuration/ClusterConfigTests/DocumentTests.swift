@@ -3,6 +3,7 @@ import ClusterModel
 import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
+import RuleLanguage
 import Testing
 
 @Suite
@@ -153,11 +154,18 @@ struct DocumentTests {
 
     @Test
     func `A huge value is refused with its place, and not repeated`() {
-        let huge = String(repeating: "a b ", count: 10_000)
-        let found = errors("listeners:\n  - name: a\n    servers:\n      - \(huge)\n")
-        #expect(found.count == 1 && found[0].contains("4:9") && found[0].contains("longer than 32768 bytes"))
-        #expect(found[0].utf8.count < 200)
-        #expect(errors("files:\n  - path: /page\n    content: \(huge)\n").allSatisfy { !$0.contains("32768") })
+        let huge = String(repeating: "ab", count: 20_000)
+        let found = errors("merge: true\nlisteners:\n  - name: a\n    bind: '*:80'\n    mode: \(huge)\n")
+        #expect(found.count == 1 && found[0].hasPrefix("5:"))
+        #expect(found.allSatisfy { $0.utf8.count < 2100 })
+    }
+
+    @Test
+    func `One value may hold many rules`() throws {
+        let rules = (1...900).map { "redirect location /new/page-\($0) if { path /old/page-\($0) }" }
+        let listener = "{name: a, bind: '*:80', mode: http, http-request: '\(rules.joined(separator: "; "))'}"
+        let document = try ClusterDocument(yaml: "merge: true\nlisteners: [\(listener)]")
+        #expect(document.configuration.listeners.first?.rules?.httpRequest == rules)
     }
 
     @Test

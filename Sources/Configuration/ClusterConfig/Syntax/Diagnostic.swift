@@ -29,11 +29,19 @@ public struct Diagnostic: Hashable, Sendable, CustomStringConvertible {
     /// What to do about it; empty where `text` says it already.
     public var remedy: String
 
+    /// The most characters of a text; it may quote a value of any length.
+    private static let longestText: Int = 1000
+
     /// States what is wrong.
     public init(_ position: SourcePosition, _ text: String, remedy: String = "") {
         self.position = position
-        self.text = text
-        self.remedy = remedy
+        self.text = Self.shortened(text)
+        self.remedy = Self.shortened(remedy)
+    }
+
+    private static func shortened(_ text: String) -> String {
+        guard text.utf8.count > longestText, text.count > longestText else { return text }
+        return "\(text.prefix(longestText / 2))…\(text.suffix(longestText / 2))"
     }
 
     /// `12:5: there is no option "blance"; did you mean "balance"?`; compilers' form once a file's name stands before it.

@@ -47,7 +47,6 @@ struct SyntaxComposer {
         switch event.kind {
         case .documentStart: documentStart = position
         case .scalar(let text, let isPlain):
-            try checkLength(of: text, at: position)
             let isEmpty: Bool = isPlain && ["", "~", "null", "Null", "NULL"].contains(text)
             let node: SyntaxNode = SyntaxNode(content: isEmpty ? .empty : .scalar(text), position: position)
             try add(Value(node: node, bytes: text.utf8.count), anchor: event.anchor, isMerge: isPlain && text == "<<")
@@ -68,14 +67,6 @@ struct SyntaxComposer {
         let limit: String =
             root.count > SyntaxLimits.nodes ? "\(SyntaxLimits.nodes) values" : "\(SyntaxLimits.expandedBytes) bytes"
         throw failure(root.node.position, "aliases expand the file to more than \(limit)", "use fewer nested aliases")
-    }
-
-    private func checkLength(of text: String, at position: SourcePosition) throws(Diagnostics) {
-        guard text.utf8.count > SyntaxLimits.lineBytes, open.last?.key?.name != "content",
-            text.utf8.split(separator: 0x0A).contains(where: { $0.count > SyntaxLimits.lineBytes })
-        else { return }
-        let remedy: String = "shorten it; long lists and pages belong in a file under files"
-        throw failure(position, "this value is longer than \(SyntaxLimits.lineBytes) bytes", remedy)
     }
 
     private mutating func begin(_ event: YAMLEvent, isMapping: Bool) throws(Diagnostics) {

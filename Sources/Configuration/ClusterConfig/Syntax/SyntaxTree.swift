@@ -39,8 +39,6 @@ enum SyntaxLimits {
     static let nodes = 500_000
     static let expandedBytes: Int = 4 * bytes
     static let depth = 32
-    /// A line of one value, except a file's content: four times the longest rule, so parsers never see much more.
-    static let lineBytes: Int = 32_768
 }
 
 extension SyntaxNode {

@@ -4,6 +4,9 @@ import Primitives
 
 /// Reads and writes a server as a haproxy.cfg `server` line after `server NAME`, with `Server.options`.
 public enum ServerWords {
+    /// The rest of a line is not read after so many, because each costs a search for a similar keyword.
+    private static let mostProblems: Int = 50
+
     /// Reads `ADDRESS:PORT option …`, `NAME:PORT option …` or `/PATH option …`.
     ///
     /// The server has those of `defaults` that its own options do not replace or negate.
@@ -69,7 +72,7 @@ public enum ServerWords {
         var rest: ArraySlice<String> = words
         var given: [String] = []
         var negated: Set<String> = []
-        while let word: String = rest.popFirst() {
+        while gathering.problems.count < mostProblems, let word: String = rest.popFirst() {
             if let name: String = defaults.negatedOption(word) {
                 negated.insert(name)
                 continue

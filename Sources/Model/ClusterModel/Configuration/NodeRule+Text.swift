@@ -150,9 +150,15 @@ private struct Reading {
         }
         var parts = [try operand(depth: depth)]
         var isAll = true
+        var count: Int = 1
         func joined() -> NodeRule { parts.count == 1 ? parts[0] : isAll ? .all(parts) : .any(parts) }
         while case .word(let word)? = rest.first, ["and", "or"].contains(word.lowercased()) {
             rest.removeFirst()
+            // Each change of the operator nests the rule further, so the count cannot wait for its end.
+            count += 1
+            guard count <= NodeRule.mostConditions else {
+                throw NodeRuleError("a rule can have at most \(NodeRule.mostConditions) conditions")
+            }
             let joinsAll = word.lowercased() == "and"
             if parts.count > 1, joinsAll != isAll { parts = [joined()] }
             isAll = joinsAll

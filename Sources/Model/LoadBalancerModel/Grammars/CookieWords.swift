@@ -49,8 +49,8 @@ enum CookieWords {
         case "httponly": cookie.httpOnly = true
         case "secure": cookie.secure = true
         case "dynamic": cookie.dynamic = true
-        case "domain": cookie.domains = (cookie.domains ?? []) + [try value(word, &words)]
-        case "attr": cookie.attributes = (cookie.attributes ?? []) + [try value(word, &words)]
+        case "domain": cookie.domains.add(try value(word, &words))
+        case "attr": cookie.attributes.add(try value(word, &words))
         case "maxidle": cookie.maxIdle = try time(word, &words)
         case "maxlife": cookie.maxLife = try time(word, &words)
         default:

@@ -49,7 +49,7 @@ enum HTTPCheckWords {
         if name.lowercased() == "host", check.host == nil {
             check.host = value
         } else {
-            check.headers = (check.headers ?? []) + [CheckHeader(name, value)]
+            check.headers.add(CheckHeader(name, value))
         }
     }
 
@@ -61,7 +61,7 @@ enum HTTPCheckWords {
             case "send": try readSend(&reader, &check)
             case "expect":
                 let rule = try readExpectation(&reader)
-                check.expect = (check.expect ?? []) + [rule]
+                check.expect.add(rule)
             case "disable-on-404": check.disableOn404 = true
             case let word: throw reader.unknown(word ?? "", ["send", "expect", "disable-on-404"])
             }

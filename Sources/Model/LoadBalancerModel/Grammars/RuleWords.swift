@@ -119,8 +119,9 @@ struct RuleReader {
         var word = try value(of: "expect")
         var isNegated = false
         while word.hasPrefix("!") {
-            isNegated.toggle()
-            word.removeFirst()
+            let rest: Substring = word.drop { $0 == "!" }
+            if (word.count - rest.count) % 2 == 1 { isNegated.toggle() }
+            word = String(rest)
             if word.isEmpty { word = try value(of: "!") }
         }
         return (isNegated, word)

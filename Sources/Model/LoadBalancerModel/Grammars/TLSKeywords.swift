@@ -10,7 +10,7 @@ extension ListenerTLS {
         let value: String = option.values == .boolean ? "true" : try rest.value(of: keyword)
         switch keyword {
         case "crt": certificates.append(try Values.path(keyword, value))
-        case "crt-list": lists = (lists ?? []) + [try Values.path(keyword, value)]
+        case "crt-list": lists.add(try Values.path(keyword, value))
         default: try Self.options.apply(Setting(name: keyword, value: value), to: &self, bare: .milliseconds)
         }
         return true
