@@ -29,6 +29,10 @@ public struct HAProxyHost {
     let environment: [String: String]
     let readFile: (String) -> String?
     let resolve: (String) -> IPAddress?
+    /// Whether a server's Unix socket is at its path as written, although `chroot` puts it elsewhere.
+    public var ignoresChroot: (_ written: String, _ belowChroot: String) -> Bool = { _, _ in false }
+    /// False while older nodes keep the cluster from using `set-src`.
+    public var hasSetSource: Bool = true
 
     /// Describes a host.
     ///

@@ -35,11 +35,11 @@ struct CombinedImport {
     /// Whether a cluster file can list the nodes.
     var hasAddresses: Bool { configuration.nodes.allSatisfy { !$0.addresses.isEmpty } }
 
-    init(_ inputs: ImportInputs, files: ReferencedFiles) throws(CommandFailure) {
+    init(_ inputs: ImportInputs, files: ReferencedFiles, target: ImportTarget = ImportTarget()) throws(CommandFailure) {
         self.inputs = inputs
         findings = inputs.findings
         if inputs.cib != nil || inputs.corosync != nil { try importPacemaker() }
-        if !inputs.haproxy.isEmpty { try importHAProxy(files) }
+        if !inputs.haproxy.isEmpty { try importHAProxy(files, target) }
         if !inputs.keepalived.isEmpty { try importKeepalived(files) }
         checkBinds(of: proxies)
         checkTLSPaths()
@@ -65,7 +65,7 @@ struct CombinedImport {
         }
     }
 
-    private mutating func importHAProxy(_ files: ReferencedFiles) throws(CommandFailure) {
+    private mutating func importHAProxy(_ files: ReferencedFiles, _ target: ImportTarget) throws(CommandFailure) {
         let (named, known): ([NodeName], [NodeName]) = (inputs.haproxyNodes, configuration.nodes.map(\.name))
         if !known.isEmpty, let node: NodeName = named.first(where: { !known.contains($0) }) {
             throw CommandFailure(.usage, "\(node)=: there is no such node; use one of \(known.joined(separator: ", "))")
@@ -74,11 +74,13 @@ struct CombinedImport {
         var sections: [NodeName: [ImportedProxy]] = [:]
         for node in named.isEmpty ? [""] : named {
             let own: [HAProxyFile] = inputs.haproxyFiles(of: node)
-            let host: HAProxyHost = HAProxyHost(
+            var host: HAProxyHost = HAProxyHost(
                 environment: files.host.environment,
                 readFile: { files.text($0, besides: own[0].name, isPerNode: !node.isEmpty) },
                 resolve: files.host.resolve
             )
+            host.ignoresChroot = { target.ignoresChroot($0, $1, files.host) }
+            host.hasSetSource = target.hasSetSource
             let imported: ImportedProxies = ImportedProxies(files: own, host: host)
             var variant: ClusterConfiguration = configuration
             variant.listeners = imported.listeners

@@ -19,6 +19,8 @@ public struct HostAccess {
     public var addresses: () throws(CommandFailure) -> Set<IPAddress> = HostAddresses.read
     /// When a file was last written, in seconds since 1970; nil if that is unknown.
     var modified: (_ path: String) -> Int? = { _ in nil }
+    /// Whether a path leads to a Unix socket.
+    var isSocket: (_ path: String) -> Bool = { _ in false }
     /// Deletes a file; false on failure.
     var remove: (_ path: String) -> Bool = { _ in false }
 
@@ -52,6 +54,10 @@ public struct HostAccess {
         host.modified = { path in
             var status: stat = stat()
             return lstat(path, &status) == 0 ? status.st_mtim.tv_sec : nil
+        }
+        host.isSocket = { path in
+            var status: stat = stat()
+            return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFSOCK
         }
         host.remove = { unlink($0) == 0 }
         return host

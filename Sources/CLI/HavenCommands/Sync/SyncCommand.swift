@@ -47,6 +47,7 @@ struct SyncCommand: AgentCommand {
     var paths: [String]
 
     func run(_ session: Session) throws(CommandFailure) {
-        try SyncRun(command: self, files: try SyncFiles(paths, host: session.host), session: session).run()
+        let files: SyncFiles = try SyncFiles(paths, host: session.host, target: ImportTarget(asking: session))
+        try SyncRun(command: self, files: files, session: session).run()
     }
 }

@@ -10,18 +10,33 @@ import RuleLanguage
 
 /// The arguments of `haven lb sync`, read once and converted.
 struct SyncFiles {
-    let imported: CombinedImport
+    private(set) var imported: CombinedImport
     /// The directories without a `*.cfg` file, and the files without a byte.
     let empty: [String]
     private let environment: [String: String]
 
-    init(_ paths: [String], host: HostAccess) throws(CommandFailure) {
+    init(_ paths: [String], host: HostAccess, target: ImportTarget = ImportTarget()) throws(CommandFailure) {
         let inputs: ImportInputs = try ImportInputs(paths, host: host)
         if let other: String = inputs.cib?.file ?? inputs.corosync?.file ?? inputs.keepalived.first?.name {
             throw CommandFailure(.usage, "\(other): not a haproxy.cfg; convert it with haven import")
         }
-        imported = try CombinedImport(inputs, files: ReferencedFiles(host: host, root: nil))
+        imported = try CombinedImport(inputs, files: ReferencedFiles(host: host, root: nil), target: target)
         (empty, environment) = (inputs.empty, host.environment)
+    }
+
+    /// Whether the cluster has these files as the release of protocol level 5 imported them.
+    func matchAtLevel5(_ current: ClusterConfiguration, on node: NodeName, _ host: HostAccess) -> Bool {
+        var target: ImportTarget = ImportTarget(current)
+        target.hasSetSource = false
+        let referenced: ReferencedFiles = ReferencedFiles(host: host, root: nil)
+        guard let older: CombinedImport = try? CombinedImport(imported.inputs, files: referenced, target: target) else {
+            return false
+        }
+        var files: SyncFiles = self
+        files.imported = older
+        guard var source: SyncSource = try? files.source(on: node, host, current: current) else { return false }
+        source.configuration.reduceToLevel5()
+        return (try? SyncPlan(source, author: node, current: current, version: 0))?.changesSharedSettings == false
     }
 
     /// The findings, without those that ask for the inputs of a whole import.

@@ -101,7 +101,7 @@ struct SyncRun {
         let (current, version): (ClusterConfiguration, ConfigurationVersion) = try VersionClient(session).revealed()
         var source: SyncSource = try files.source(on: node, session.host, current: current)
         let level: UInt8 = try session.status().level ?? 0
-        if level < 6 { try stopUnlessAccepted(source.configuration.reduceToLevel5(), as: "protocol-level") }
+        if level < 6 { source.configuration.reduceToLevel5() }
         if level < 5 { try reduceToLevel4(&source.configuration) }
         let plan: SyncPlan
         do throws(EditError) {
@@ -158,7 +158,7 @@ struct SyncRun {
     ) -> String? {
         guard plan.changesSharedSettings, !command.force, let record: SyncRecord = current.sync, record.author != node,
             let receipt: SyncReceipt = SyncReceipt.read(session), receipt.digest == digest,
-            receipt.serial < record.serial
+            receipt.serial < record.serial, !files.matchAtLevel5(current, on: node, session.host)
         else { return nil }
         for difference in ConfigurationDifference.between(current, plan.configuration) {
             session.printError("not applied: \(difference)")
@@ -235,7 +235,11 @@ struct SyncRun {
         if !problems.isEmpty { throw refusal(problems, remedy: nil) }
     }
 
-    private func isAccepted(_ name: String) -> Bool { command.acceptLosses || command.acceptLoss.contains(name) }
+    private func isAccepted(_ name: String) -> Bool {
+        // The release of protocol level 6 had another name for this loss.
+        let names: [String] = name.hasSuffix(".set-src") ? [name, "protocol-level"] : [name]
+        return command.acceptLosses || names.contains(where: command.acceptLoss.contains)
+    }
 
     private func refusal(_ problems: [String], losses: [String]) -> CommandFailure {
         let flags: String = Set(losses).sorted().map { "--accept-loss \($0)" }.joined(separator: " ")

@@ -271,6 +271,11 @@ struct RuleConverter {
 
     /// Appends a line to a list, or returns why it cannot be used.
     private mutating func keep(_ words: [String], in list: List) -> Explanation? {
+        if !draft.context.host.hasSetSource, list != \.acls,
+            words.dropFirst(list == \.tcpRequest ? 1 : 0).first == "set-src"
+        {
+            return Explanation("set-src needs protocol level 6", "upgrade every node")
+        }
         var trial: ListenerRules = ListenerRules()
         let condition: ArraySlice<String> = list == \.acls ? [] : words.drop { $0 != "if" && $0 != "unless" }
         var isInBraces: Bool = false

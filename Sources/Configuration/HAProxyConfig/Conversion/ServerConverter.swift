@@ -73,7 +73,11 @@ struct ServerConverter {
     private func server(_ name: String, at address: String, _ directive: Directive) -> Server? {
         do throws(Explanation) {
             var server: Server = try server(name, at: address)
-            if let outside: String = server.path.flatMap(draft.context.globals.outsideChroot) {
+            guard let path: String = server.path, let outside: String = draft.context.globals.outsideChroot(path)
+            else { return server }
+            if draft.context.host.ignoresChroot(path, outside) {
+                draft.report.add(.note, directive, "the socket stays at \(path); under HAProxy it would be \(outside)")
+            } else {
                 server.path = outside
                 let reason: String = "outside of HAProxy's chroot the socket is \(outside)"
                 draft.report.add(.note, directive, reason, "let the user haven-proxy write to it")

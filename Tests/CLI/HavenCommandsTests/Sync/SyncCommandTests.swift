@@ -257,23 +257,59 @@ struct SyncCommandTests {
     }
 
     @Test
-    func `Below protocol level 6, set-src is a loss, and cannot be left out where a rule tests the address`() {
+    func `Below protocol level 6, set-src is a loss under the name of either release`() {
         func rules() -> [String]? { site.configuration.listener(named: "api")?[.httpRequest] }
         site.level = 5
         site.deploy(SyncedSite.template + " http-request set-src hdr(x-client)\n")
-        #expect(site.sync().errors.contains("--accept-loss protocol-level"))
-        #expect(site.sync(1, "--accept-losses h.cfg").code == 0 && rules() == [])
-        site.level = 6
-        #expect(site.sync().code == 0 && rules() == ["set-src hdr(x-client)"])
-        func keepsSource(beside lines: String...) -> Bool {
-            var guarded = site.configuration
-            guarded.listeners[0][.httpRequest] += lines
-            return guarded.reduceToLevel5() == [] && guarded.listeners.contains { $0.level(atLeast: 5) == 6 }
+        #expect(site.sync().errors.contains("--accept-loss http-request.set-src"))
+        for flag in ["--accept-losses", "--accept-loss http-request.set-src", "--accept-loss protocol-level"] {
+            #expect(site.sync(1, "\(flag) h.cfg").code == 0 && rules() == [])
         }
-        #expect(keepsSource(beside: "deny if { src 10.0.0.1 }"))
-        #expect(keepsSource(beside: "deny if { base32+src,hex -m end 0A000001 }"))
-        #expect(keepsSource(beside: "set-var(txn.ip) src", "deny if { var(txn.ip) -m ip 10.0.0.1 }"))
-        #expect(keepsSource(beside: "set-header X-IP %[src]", "deny if { hdr_ip(x-ip) 10.0.0.1 }"))
-        #expect(!keepsSource(beside: "set-header X-IP %[src]", "deny if { hdr(host) old }"))
+        site.level = 6
+        #expect(site.sync(1, "--accept-loss http-request.set-src h.cfg").code == 0)
+        #expect(rules() == ["set-src hdr(x-client)"])
+    }
+
+    @Test
+    func `Files that only a newer release reads differently are not older than the cluster's`() {
+        let files = SyncedSite.template + " http-request set-src hdr(x-client)\n"
+        site.level = 5
+        for (node, text) in [(2, files), (1, files + " balance source\n"), (1, files)] {
+            site.deploy(text, to: [node])
+            #expect(site.sync(node, "--accept-losses h.cfg").code == 0)
+        }
+        site.level = 6
+        #expect(site.sync(2).code == 0)
+        #expect(site.configuration.listener(named: "api")?[.httpRequest] == ["set-src hdr(x-client)"])
+    }
+
+    @Test
+    func `Accepting the loss of set-src does not weaken a rule that tests the address`() {
+        site.level = 5
+        site.syncAll()
+        site.deploy(
+            SyncedSite.template + " http-request set-src hdr(x-client)\n http-request deny if { src 10.0.0.1 }\n"
+        )
+        for flag in ["--accept-loss http-request.set-src", "--accept-loss protocol-level"] {
+            #expect(site.sync(1, "\(flag) h.cfg").code == 1)
+        }
+        #expect(site.configuration.listener(named: "api")?[.httpRequest] == [])
+    }
+
+    @Test(
+        arguments: [
+            (nil, [], "/jail/s"), (nil, ["/s"], "/s"), (nil, ["/s", "/jail/s"], "/jail/s"), ("/s", [], "/s"),
+            ("/s", ["/s", "/jail/s"], "/s"), ("/s", ["/jail/s"], "/jail/s"), ("/jail/s", ["/s"], "/jail/s"),
+        ] as [(String?, Set<String>, String)]
+    )
+    func `With chroot, a server's socket stays where it works`(stored: String?, sockets: Set<String>, path: String) {
+        if let stored {
+            site.deploy(SyncedSite.template + " server local \(stored)\n")
+            site.syncAll()
+        }
+        site.sockets = sockets
+        site.deploy("global\n chroot /jail\n" + SyncedSite.template + " server local /s\n")
+        site.syncAll()
+        #expect(site.configuration.listener(named: "api")?.servers.last?.path == path)
     }
 }

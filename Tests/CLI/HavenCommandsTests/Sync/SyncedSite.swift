@@ -3,11 +3,12 @@ import AdminIO
 import ClusterModel
 import ConfigurationSchema
 import Foundation
-import HavenCommands
 import LoadBalancerModel
 import Primitives
 import ReplicatedState
 import Testing
+
+@testable import HavenCommands
 
 /// Three nodes with their own files and addresses, and one cluster in memory.
 final class SyncedSite {
@@ -17,6 +18,7 @@ final class SyncedSite {
     var files: [Int: [String: String]] = [1: [:], 2: [:], 3: [:]]
     var level: UInt8 = 4
     var hasLeader = true
+    var sockets: Set<String> = []
     var storedCertificates = (1...3).map { "/ssl/lb_n\($0)-vip.pem" }
     /// Runs once, between the planning and the commit of the next change.
     var beforeCommit: (() -> Void)?
@@ -74,6 +76,7 @@ final class SyncedSite {
         var session = local.session
         session.print = { output.append($0) }
         session.printError = { errors.append($0) }
+        session.host.isSocket = sockets.contains
         // The first node holds the virtual IP.
         session.host.addresses = { Set((node == 1 ? [1, 30] : [node]).compactMap { IPAddress("10.0.0.\($0)") }) }
         session.send = { [self] request throws(AdminClientError) in

@@ -124,4 +124,33 @@ struct TakeoverPlanTests {
         #expect(result.output.text == "sync|--if-changed|a b.cfg|conf.d|it's\n$x|new||")
         #expect(result.exit == .exited(code: 3))
     }
+
+    @Test
+    func `An undo finds HAProxy's files in the script of any release`() throws {
+        let survey = NodeSurvey(
+            haproxyInputs: ["a b.cfg", "conf.d"],
+            haproxyDirectory: "/etc/it's",
+            haproxyEnvironment: ["OLD": "a=b\nexec 'x'", "EMPTY": ""]
+        )
+        let read = try #require(SyncScript(text: SyncScript(survey, losses: []).text(program: "/usr/sbin/haven")))
+        #expect(read.paths == survey.haproxyInputs && read.directory == survey.haproxyDirectory)
+        #expect(read.environment == survey.haproxyEnvironment)
+        let level5 = """
+            # HAProxy's unit runs this instead of HAProxy; haven takeover --undo removes it.
+            # The variables that HAProxy had, unless the unit sets them.
+            [ "${LANG+set}" ] || export LANG='C'
+            cd '/' || exit
+            exec '/usr/sbin/haven' lb sync '--accept-loss=option.nolinger' '/etc/haproxy/haproxy.cfg'
+
+            """
+        #expect(SyncScript(text: level5)?.paths == ["/etc/haproxy/haproxy.cfg"])
+        #expect(SyncScript(text: level5.replacing("lb sync", with: "status")) == nil)
+    }
+
+    @Test
+    func `A process that has exited counts as ended`() throws {
+        let shell = try ChildProcess.run(Invocation("/bin/sh", ["-c", "printf $$"]), timeout: .seconds(60))
+        #expect(RunningProcess(id: try #require(Int32(shell.output.text))).hasEnded)
+        #expect(!RunningProcess(id: getpid()).hasEnded)
+    }
 }

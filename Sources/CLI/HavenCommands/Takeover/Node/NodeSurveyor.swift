@@ -48,11 +48,13 @@ final class NodeSurveyor {
 
     /// Records the program's service, and returns its main process if it runs.
     private func findService(of program: FormerProgram) throws -> RunningProcess? {
-        let processes: [RunningProcess] = try RunningProcess.all(named: program.processName)
+        // keepalived forks for each run of a script, and such a process may be gone before its unit is read.
+        let processes: [(process: RunningProcess, unit: String?)] = try RunningProcess.all(named: program.processName)
+            .map { ($0, $0.unit) }.filter { !$0.0.hasEnded }
         let service: SystemService = SystemService(unit: processes.first?.unit ?? "\(program.rawValue).service")
         let mainID: Int32? = Int32(try service.property("MainPID"))
-        let main: RunningProcess? = processes.first { $0.id == mainID }
-        if let stray: RunningProcess = processes.first(where: { main == nil || $0.unit != service.unit }) {
+        let main: RunningProcess? = processes.first { $0.process.id == mainID }?.process
+        if let stray: RunningProcess = processes.first(where: { main == nil || $0.unit != service.unit })?.process {
             survey.faults.append(
                 "\(program.rawValue) (process \(stray.id)) does not run as a single systemd service of its own; for "
                     + "containers and several instances, migrate with haven import"

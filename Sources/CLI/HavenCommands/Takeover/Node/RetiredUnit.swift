@@ -40,16 +40,20 @@ struct RetiredUnit {
     /// Writes the script, and records this node's files as synced, so that they do not undo a later change.
     static func prepare(_ sync: StoredUnit<SyncScript>, serial: UInt64, _ session: Session) throws {
         try write(sync.value.text(program: SystemProgram.haven), to: script, in: scriptDirectory, mode: 0o600)
-        try sync.write(SyncScript.recordPath, session)
         guard let files: SyncFiles = files(of: sync.value, session.host) else { return }
         try SyncReceipt(files, serial: serial).write(session)
     }
 
+    /// The sync that HAProxy's unit runs on this node; nil if there is none.
+    static func installedSync(_ host: HostAccess) throws -> SyncScript? {
+        host.isFile(script) ? SyncScript(text: String(decoding: try host.read(script), as: UTF8.self)) : nil
+    }
+
     /// Enters HAProxy's directory; nil if the files cannot be read, as on a node where it did not run.
-    static func files(of sync: SyncScript, _ host: HostAccess) -> SyncFiles? {
+    static func files(of sync: SyncScript, _ host: HostAccess, target: ImportTarget = ImportTarget()) -> SyncFiles? {
         var own: HostAccess = host
         own.environment = sync.environment
-        return chdir(sync.directory) == 0 ? try? SyncFiles(sync.paths, host: own) : nil
+        return chdir(sync.directory) == 0 ? try? SyncFiles(sync.paths, host: own, target: target) : nil
     }
 
     func retire() throws {
@@ -84,7 +88,7 @@ struct RetiredUnit {
             unlink(KeepalivedRecord.path)
         } else if former.program == .haproxy {
             if unlink(Self.script) == 0 { rmdir(Self.scriptDirectory) }
-            unlink(SyncScript.recordPath)
+            unlink(SyncScript.formerRecordPath)
         }
     }
 

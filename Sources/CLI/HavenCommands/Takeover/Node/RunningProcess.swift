@@ -45,6 +45,9 @@ struct RunningProcess {
             .last { $0.hasSuffix(".service") }
     }
 
+    /// Whether it has exited; a zombie has no program file either.
+    var hasEnded: Bool { link("exe") == nil }
+
     /// A path of its command line, made absolute.
     func resolving(_ path: String) -> String { path.hasPrefix("/") ? path : "\(link("cwd") ?? "")/\(path)" }
 

@@ -6,7 +6,7 @@ import RuleLanguage
 
 /// What one node's haproxy.cfg and keepalived.conf say now; an undo does not lose that.
 ///
-/// A part is nil if its files cannot be read, or if an earlier release took the site over.
+/// A part is nil if its files cannot be read, or if the release that took the site over left that unit idle.
 struct FormerFiles: Codable {
     /// The configuration of the request after a sync of this node's files.
     var synced: ClusterConfiguration?
@@ -58,8 +58,9 @@ extension FormerFiles {
             record.applied = files
             keepalived = record
         }
-        guard let script: SyncScript = try StoredUnit<SyncScript>.read(SyncScript.recordPath, host)?.value,
-            let source: SyncSource = try? RetiredUnit.files(of: script, host)?.source(on: node, host, current: base)
+        guard let script: SyncScript = try RetiredUnit.installedSync(host),
+            let files: SyncFiles = RetiredUnit.files(of: script, host, target: ImportTarget(base)),
+            let source: SyncSource = try? files.source(on: node, host, current: base)
         else { return }
         synced = try? SyncPlan(source, author: node, current: base, version: 0).configuration
     }

@@ -1,11 +1,14 @@
+import ConfigurationSchema
 import ImportReport
 
 /// The `haven lb sync` that HAProxy's unit runs after a takeover.
 struct SyncScript: Codable {
     /// While this exists, a start only activates the unit.
     static let activationMark: String = "/run/haven-takeover.activate"
-    /// Where a node stores this value, with which an undo reads the files.
-    static let recordPath: String = TakeoverContext.directory + "/haproxy.json"
+    /// Where the release of protocol level 6 kept a copy of this value.
+    static let formerRecordPath: String = TakeoverContext.directory + "/haproxy.json"
+    /// Every release has written the same after this line.
+    private static let heading: String = "# The variables that HAProxy had, unless the unit sets them."
     private static let startedMark: String = "/run/haven-takeover.started"
     /// What systemd and HAProxy's master set for one run of the service.
     private static let transientPrefixes: [String] = [
@@ -21,6 +24,23 @@ struct SyncScript: Codable {
     init(_ survey: NodeSurvey, losses: [ImportFinding]) {
         (directory, paths, environment) = (survey.haproxyDirectory, survey.haproxyInputs, survey.haproxyEnvironment)
         options = Self.options(accepting: losses)
+    }
+
+    /// Reads the script of any release; nil if it was edited beyond recognition.
+    init?(text: String) {
+        guard let start: String.Index = text.firstRange(of: Self.heading)?.upperBound,
+            var words: ArraySlice<String> = try? CommandWords.split(String(text[start...]))[...]
+        else { return nil }
+        var variables: [String: String] = [:]
+        while words.first == "[", let assignment: String = words.dropFirst(5).first {
+            variables[String(assignment.prefix { $0 != "=" })] = String(assignment.drop { $0 != "=" }.dropFirst())
+            words = words.dropFirst(6)
+        }
+        let rest: [String] = Array(words)
+        guard rest.count > 8, rest[0] == "cd", rest[4] == "exec", rest[6...7] == ["lb", "sync"] else { return nil }
+        (directory, environment) = (rest[1], variables)
+        options = rest[8...].filter { $0.hasPrefix("--accept-loss") }
+        paths = rest[8...].filter { !$0.hasPrefix("--") }
     }
 
     /// The options with which a sync accepts the losses that the takeover has accepted.
@@ -49,7 +69,7 @@ struct SyncScript: Codable {
                 case $(systemctl is-system-running) in initializing | starting) exit 0 ;; esac
               fi
             fi
-            # The variables that HAProxy had, unless the unit sets them.
+            \(Self.heading)
             \(variables.joined(separator: "\n"))
             cd \(Self.quoted(directory)) || exit
             exec \(Self.quoted(program)) lb sync \(command.joined(separator: " "))
