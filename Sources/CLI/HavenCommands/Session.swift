@@ -34,6 +34,8 @@ public struct Session {
     public var prompt: (_ hasReadInput: Bool) -> Prompt? = { _ in nil }
     /// Whether changes go to a file instead of the cluster.
     var isStaged: Bool = false
+    /// Whether `send` leaves out what exists already, for `--if-not-exists`.
+    var skipsExisting: Bool = false
 
     /// Joins all.
     public init(
@@ -92,6 +94,7 @@ public struct Session {
 
     /// Changes the configuration; `force` skips the agent's checks.
     public func edit(_ edit: ConfigurationEdit, force: Bool = false) throws(CommandFailure) {
+        if edit.addsConstraint, !skipsExisting { return try add(constraint: edit, force: force) }
         try conclude(try submit(edit, expected: nil, force: force))
     }
 

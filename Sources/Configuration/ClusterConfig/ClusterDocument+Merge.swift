@@ -31,6 +31,7 @@ extension ClusterDocument {
         keepUnlessNamed("standby-cuts-sessions", \.standbyCutsSessions)
         keepUnlessNamed("refuse-unsafe-stop", \.refusesUnsafeStop)
         if format > 1 { result = OperatorState.keeping(of: current, in: result, except: namedState) }
+        result = namedMeta.resolving(result, current: current).keepingGroupConstraints(of: current)
         return OperatorState.continuingDrains(of: current, in: result)
     }
 

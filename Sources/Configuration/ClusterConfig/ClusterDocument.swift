@@ -28,6 +28,7 @@ public struct ClusterDocument: Sendable {
     /// From 2 on it keeps the operator state that it does not name.
     public let format: Int
     let namedState: Set<OperatorState.Item>
+    let namedMeta: NamedMeta
     let operationSettings: [String: [(operation: String, settings: [Setting])]]
     let secretPositions: [String: [String: SourcePosition]]
     /// What the file may not mean as it is read.
@@ -66,6 +67,7 @@ public struct ClusterDocument: Sendable {
         propertySettings = lowering.propertySettings
         format = lowering.format
         namedState = lowering.namedState
+        namedMeta = lowering.namedMeta
         operationSettings = lowering.operationSettings
         secretPositions = lowering.secretPositions
         doubts = Diagnostics(lowering.warnings + UnitlessTimes.diagnostics(in: root)).list

@@ -28,6 +28,9 @@ public enum OperatorState {
         var ending: String
     }
 
+    /// The meta attributes that are state, of a resource or a group.
+    static let metaAttributes: [String] = [GroupMeta.targetRole, GroupMeta.isManaged]
+
     /// One line for each item that is set, such as "node ctl1 is in standby".
     public static func summary(of configuration: ClusterConfiguration) -> [String] {
         entries(of: configuration).map(\.condition)
@@ -38,7 +41,19 @@ public enum OperatorState {
         of current: ClusterConfiguration,
         in wanted: ClusterConfiguration
     ) -> ClusterConfiguration {
-        keeping(of: current, in: wanted, except: [])
+        var result: ClusterConfiguration = keeping(of: current, in: wanted, except: [])
+        for group in wanted.groups ?? [] {
+            guard let old: ResourceGroup = current.group(named: group.name) else { continue }
+            for name in metaAttributes where old.hasMeta || group.hasMeta {
+                result.assignMeta(name, old.meta?[name], toGroup: group.name) { member in
+                    guard let former: Resource = current.resource(named: member.name) else {
+                        return member[meta: name] == nil || group.passesOn(name, to: member)
+                    }
+                    return old.resources.contains(former.name) && old.passesOn(name, to: former)
+                }
+            }
+        }
+        return result
     }
 
     static func keeping(
@@ -109,7 +124,7 @@ public enum OperatorState {
     }
 
     /// The configuration without any state.
-    static func removed(from configuration: ClusterConfiguration) -> ClusterConfiguration {
+    public static func removed(from configuration: ClusterConfiguration) -> ClusterConfiguration {
         var result: ClusterConfiguration = configuration
         result.properties.maintenanceMode = false
         for index in result.nodes.indices {
@@ -118,6 +133,9 @@ public enum OperatorState {
         for index in result.resources.indices {
             (result.resources[index].enabled, result.resources[index].managed) = (true, true)
             result.resources[index].staysUnpromoted = nil
+        }
+        for group in configuration.groups ?? [] where group.hasMeta {
+            for name in metaAttributes { result.assignMeta(name, nil, toGroup: group.name) { _ in true } }
         }
         for index in result.fenceDevices.indices { result.fenceDevices[index].disabled = nil }
         for (index, listener) in configuration.listeners.enumerated() {

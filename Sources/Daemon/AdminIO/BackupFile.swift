@@ -27,8 +27,13 @@ public struct BackupFile: Codable, Sendable {
     public let version: ConfigurationVersion
     /// When the backup was made, in milliseconds since 1970.
     public let time: Int64
+    /// `refuse-unsafe-stop` as it applied, whose default depends on the cluster's past; nil from an older release.
+    public let refusesUnsafeStop: Bool?
     /// The protocol level that the content needs.
     private let protocolLevel: UInt8
+
+    /// Whether it may be from the release of protocol level 5, which always refused an unsafe stop.
+    public var mayBeOfLevel5: Bool { refusesUnsafeStop == nil && protocolLevel == 5 }
 
     /// What is read first, because a newer configuration may not decode, or decode without its newer settings.
     private struct Requirement: Decodable {
@@ -40,8 +45,10 @@ public struct BackupFile: Codable, Sendable {
         _ configuration: ClusterConfiguration,
         certificates: [StoredCertificate] = [],
         version: ConfigurationVersion,
-        time: Int64
+        time: Int64,
+        refusesUnsafeStop: Bool? = nil
     ) {
+        self.refusesUnsafeStop = refusesUnsafeStop
         self.configuration = configuration
         self.version = version
         self.time = time

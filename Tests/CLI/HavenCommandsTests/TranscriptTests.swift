@@ -194,7 +194,7 @@ struct TranscriptTests {
         #expect(result.code == 1)
         #expect(
             result.errors == """
-                Error: f.yaml:3:29: unknown key "typo" in resource "A"; keys: name, agent, parameters, secrets, operations, meta, utilization
+                Error: f.yaml:3:29: unknown key "typo" in resource "A"; keys: name, agent, parameters, secrets, operations, meta, inherited, utilization
                 Error: f.yaml:4:12: "listeners" must be a list, not a string; start each item with "- "
                 """
         )

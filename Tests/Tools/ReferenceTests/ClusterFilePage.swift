@@ -151,6 +151,8 @@ enum ClusterFilePage {
                 """,
                 "operations": "[Operation options](operation-options.md) by operation.",
                 "meta": "[Meta attributes](meta-attributes.md).",
+                "inherited":
+                    "The names in `meta` that only repeat the values of its group. JSON exports have this list.",
                 "utilization": "The capacity that the resource, or each clone instance, needs.",
             ],
             forms: ["resources: [{?}]"]
@@ -222,6 +224,8 @@ enum ClusterFilePage {
                 "name": "Required.", "resources": "Required. The members; a resource can be in one group.",
                 "ordered": "`false` lets a member restart or be disabled [without the later ones](cluster.md#groups). "
                     + "It is not stored below protocol level 6.",
+                "meta": "[Meta attributes](meta-attributes.md) for the members that do not name them. "
+                    + "Below protocol level 7, only the members store them.",
             ],
             forms: ["groups: [{?}]"]
         ),

@@ -248,6 +248,8 @@ struct ConstraintCommand: ParsableCommand {
                     let example = "VirtualIP with HAProxy score=INFINITY"
                     throw CommandFailure(.usage, "expected RESOURCE with RESOURCE [score=SCORE], such as \(example)")
                 }
+                let constraints: PcsConstraints = try PcsConstraints(session)
+                (bare[0], bare[2]) = constraints.colocated(bare[0], with: bare[2], score: score ?? .infinity)
                 let edit = ConfigurationEdit.addColocation(
                     resource: bare[0],
                     with: bare[2],
@@ -257,7 +259,6 @@ struct ConstraintCommand: ParsableCommand {
                     influence: influence,
                     role: role
                 )
-                let constraints: PcsConstraints = try PcsConstraints(session)
                 if constraints.skipsFenceDevice(among: [bare[0], bare[2]]) { return }
                 guard score ?? .infinity == .infinity, role == nil else { return try session.edit(edit) }
                 try constraints.add(mandatory: edit, of: bare[0], with: bare[2])

@@ -69,6 +69,13 @@ struct ConstraintIndex {
         // A member answers to its group's name only if the group has no such constraint.
         let ofGroup: Entry? = matches.first { $0.resources != resolved[$0.id] }
         if let first: Entry = ofGroup ?? matches.first { return first.id }
+        // A member's constraint that was added again for its group has become the group's.
+        let ofMember: Entry? = entries.first { entry in
+            var former: Entry = entry
+            former.resources = resolved[entry.id] ?? []
+            return pcsIDs(of: former).contains(id.lowercased())
+        }
+        if let ofMember { return ofMember.id }
         // pcs numbers the further constraints that would get the same id.
         guard let dash: String.Index = id.lastIndex(of: "-"), let number: Int = Int(id[id.index(after: dash)...])
         else { return nil }

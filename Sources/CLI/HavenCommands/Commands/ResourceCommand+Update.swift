@@ -38,15 +38,14 @@ extension ResourceCommand {
         func run(_ session: Session) throws(CommandFailure) {
             let configuration: ClusterConfiguration = try session.configuration().0
             let parts: PcsResourceWords = try PcsResourceWords(words, updating: name, in: configuration)
-            let members: [Resource] =
-                parts.describesPrimitive
-                ? [try configuration.primitive(named: name)] : try configuration.resources(named: [name])
-            let changed: [Resource] = try members.map(parts.updating)
-            let clone: ResourceClone? = try parts.changed(configuration.clone(addressedBy: name))
-            try session.edit(
-                clone == nil && changed.count == 1 ? .replaceResource(changed[0]) : .replaceResources(changed, clone),
-                force: force
-            )
+            let subject: String = parts.describesPrimitive ? try configuration.primitive(named: name).name : name
+            let change: MetaChange = MetaChange(name: subject, words: parts.meta, session: session)
+            try change.commit(force: force, in: configuration) { present throws(CommandFailure) in
+                let changed: [Resource] = try present.resources(named: [subject]).map(parts.updating)
+                let clone: ResourceClone? = try parts.changed(present.clone(addressedBy: name))
+                return clone == nil && changed.count == 1
+                    ? .replaceResource(changed[0]) : .replaceResources(changed, clone)
+            }
             try session.setOrdered(parts.isGroupOrdered, ofGroup: name)
             session.note(parts.notes)
         }
@@ -64,8 +63,9 @@ extension ResourceCommand {
                 haven resource meta App resource-stickiness=200 priority=
                 haven resource meta Redis-clone clone-max=2 notify=true
 
-                An attribute set on a group applies to each member; one set on a clone applies to the cloned resource. \
-                ordered=false lets the members of a group restart or be disabled without the later ones.
+                The members of a group inherit its attributes, unless they have their own. An attribute set on a clone \
+                applies to the cloned resource. ordered=false lets the members of a group restart or be disabled \
+                without the later ones.
                 """
         )
 
@@ -88,10 +88,12 @@ extension ResourceCommand {
             _ = try Words.settings(words.filter { $0 != "meta" }, example: "resource-stickiness=200")
             let parts: PcsResourceWords = try PcsResourceWords(["meta"] + words, updating: name, in: configuration)
             let attributes: [String] = parts.meta + parts.cloneChanges(to: configuration.clone(addressedBy: name))
-            let edit = try Words.reading { () throws(WordProblems) in
-                try ResourceWords.update(metaOf: name, in: configuration, words: attributes)
+            let change: MetaChange = MetaChange(name: name, words: parts.meta, session: session)
+            try change.commit(force: checks.force, in: configuration) { present throws(CommandFailure) in
+                try Words.reading { () throws(WordProblems) in
+                    try ResourceWords.update(metaOf: name, in: present, words: attributes)
+                }
             }
-            try session.edit(edit, force: checks.force)
             try session.setOrdered(parts.isGroupOrdered, ofGroup: name)
             session.note(parts.notes)
         }

@@ -67,7 +67,7 @@ struct ResourceCommand: ParsableCommand {
             let chosen: [Resource] = try configuration.resources(named: names)
             if json { return try session.printJSON(ResourceJSON.all(chosen, in: configuration)) }
             for resource in configuration.inGroupOrder(chosen) {
-                let group: ResourceName? = configuration.group(with: resource.name)?.name
+                let group: ResourceGroup? = configuration.group(with: resource.name)
                 session.print(ConfigurationText.text(resource, configuration.clone(of: resource.name), group: group))
             }
         }

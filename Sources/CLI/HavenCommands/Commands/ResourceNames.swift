@@ -107,6 +107,10 @@ extension Session {
         let devices: [String] = names.filter(configuration.isFenceDevice)
         let others: [String] = names.filter { !devices.contains($0) }
         if !others.isEmpty { try edit(.setEnabled(resources: others, enabled: isEnabled)) }
+        let groups: [String] = others.filter { isEnabled && configuration.group(named: $0) != nil }
+        if !groups.isEmpty, let after: ClusterConfiguration = try? self.configuration().0 {
+            note(groups.flatMap { GroupNotes.ownValues(of: [GroupMeta.targetRole], inGroup: $0, after) })
+        }
         if !devices.isEmpty { try edit(.setFenceDevices(devices, enabled: isEnabled)) }
     }
 }

@@ -24,6 +24,18 @@ struct PcsConstraints {
         return true
     }
 
+    /// The two sides of a colocation.
+    ///
+    /// Releases before protocol level 6 accepted an optional one of a group with itself or its first member, by taking
+    /// the last member as the primary.
+    func colocated(_ dependent: String, with primary: String, score: Score) -> (String, String) {
+        let members: [ResourceName] = configuration.members(of: primary)
+        guard score != .infinity, members.count > 1, configuration.firstMember(of: dependent) == members[0] else {
+            return (dependent, primary)
+        }
+        return (members[0], members[members.count - 1])
+    }
+
     /// Adds a location rule; one that turns probes off for a node becomes a constraint on that node.
     func add(_ rule: LocationRule) throws(CommandFailure) {
         guard rule.discovery == .never, rule.role == nil, rule.scoreAttribute == nil,

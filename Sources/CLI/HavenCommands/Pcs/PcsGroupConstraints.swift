@@ -10,31 +10,34 @@ enum PcsGroupConstraints {
         guard let groups: [ResourceGroup] = before.groups,
             let after: ClusterConfiguration = try? edits.reduce(before, { try $0.applying($1) })
         else { return [] }
-        return groups.flatMap { group -> [String] in
-            let members: [ResourceName]? = after.group(named: group.name)?.resources
-            if members == group.resources { return [] }
-            var notes: [String] = []
-            let own: [String] = before.constraints.filter { $0.subjects.contains(group.name) }.map(\.id)
-            let left: [String] = after.constraints.filter { own.contains($0.id) && !$0.subjects.contains(group.name) }
+        return GroupNotes.targetRoles(from: before, to: after)
+            + groups.flatMap { group -> [String] in
+                let members: [ResourceName]? = after.group(named: group.name)?.resources
+                if members == group.resources { return [] }
+                var notes: [String] = []
+                let own: [String] = before.constraints.filter { $0.subjects.contains(group.name) }.map(\.id)
+                let left: [String] = after.constraints.filter {
+                    own.contains($0.id) && !$0.subjects.contains(group.name)
+                }
                 .map(\.id)
-            if !left.isEmpty {
-                notes.append(
-                    "these constraints of the group \(group.name) now name single resources: "
-                        + "\(left.joined(separator: ", ")); haven constraint delete removes them"
-                )
+                if !left.isEmpty {
+                    notes.append(
+                        "these constraints of the group \(group.name) now name single resources: "
+                            + "\(left.joined(separator: ", ")); haven constraint delete removes them"
+                    )
+                }
+                let ids: [String] = members.map { displaced(in: before.asWritten, from: group.resources, to: $0) } ?? []
+                if !ids.isEmpty {
+                    notes.append(
+                        "these constraints name a member, and do not follow the group \(group.name): "
+                            + "\(ids.joined(separator: ", ")); add them for the group if they were meant for it"
+                    )
+                }
+                return notes + startNotes(for: group, before, after)
             }
-            let ids: [String] = members.map { displaced(in: before.asWritten, from: group.resources, to: $0) } ?? []
-            if !ids.isEmpty {
-                notes.append(
-                    "these constraints name a member, and do not follow the group \(group.name): "
-                        + "\(ids.joined(separator: ", ")); add them for the group if they were meant for it"
-                )
-            }
-            return notes + startNotes(for: group, before, after)
-        }
     }
 
-    /// In pcs a new member inherits the group's `disable`; here only a disabled member before it keeps it stopped.
+    /// A new member inherits nothing if only the other members are disabled, as older releases stored a disabled group.
     private static func startNotes(
         for group: ResourceGroup,
         _ before: ClusterConfiguration,

@@ -89,8 +89,15 @@ struct Proposal {
             throw CommandFailure(.failed, error.text(file: file))
         }
         if !StagedFile.hasBase(text) { wanted = wanted.keepingSynced(of: current) }
+        let stopGuard: StopGuard = StopGuard(session: session)
+        wanted = stopGuard.implicit(in: wanted, current: current)
         for warning in document.warnings(applying: wanted, to: current) { session.printError("warning: \(warning)") }
-        try self.init(wanted, basedOn: (current, version), source: file, document: document)
+        try self.init(
+            wanted,
+            basedOn: (stopGuard.base(current, for: wanted), version),
+            source: file,
+            document: document
+        )
         let known: Set<ExternalDependency> = Set(ExternalDependency.tlsFiles(of: current))
         for needed in session.missing(ExternalDependency.tlsFiles(of: merged).filter { !known.contains($0) }) {
             session.printError("warning: the TLS file \(needed.name) was not found on this node; every node needs it")
@@ -174,14 +181,24 @@ struct Proposal {
         return changesNothing(plan)
     }
 
-    /// Makes constraints that are stored on members follow the groups that the file names, which a plan does not show.
+    /// Stores the constraints and meta attributes that the file gives to groups, and that only their members have so far.
+    ///
+    /// A plan does not show that, because it changes nothing for the present members.
     private func recordGroups(_ session: Session) throws(CommandFailure) {
-        let ids: Set<String> = ConfigurationDifference.constraints(gainingGroupsIn: merged, since: current)
-        guard !ids.isEmpty, try session.status().level ?? 0 >= ResourceGroup.objectLevel else { return }
+        let ids: Set<String> = merged.groupConstraintIDs.subtracting(current.groupConstraintIDs)
+        let changed: [ResourceName] = (merged.groups ?? []).filter { current.groups?.contains($0) != true }.map(\.name)
+        if ids.isEmpty, changed.isEmpty { return }
+        let level: UInt8 = try session.status().level ?? 0
+        guard level >= (ids.isEmpty ? GroupMeta.protocolLevel : ResourceGroup.objectLevel) else { return }
         // The cluster already behaves as the file asks, so a conflict or a lack of quorum is no failure.
         let response: AdminResponse = try session.answer(to: .edit(.replaceAll(configuration), expected: version))
-        let result: String = if case .done = response { "now follow" } else { "may not yet follow" }
-        session.note(["these constraints \(result) their groups: \(ids.sorted().joined(separator: ", "))"])
+        let result: String = if case .done = response { "now" } else { "may not yet" }
+        if !ids.isEmpty {
+            session.note(["these constraints \(result) follow their groups: \(ids.sorted().joined(separator: ", "))"])
+        }
+        if !changed.isEmpty, level >= GroupMeta.protocolLevel {
+            session.note(["these groups \(result) have the file's meta attributes: \(changed.joined(separator: ", "))"])
+        }
     }
 
     private func changesNothing(_ plan: ChangePlan) -> Bool {

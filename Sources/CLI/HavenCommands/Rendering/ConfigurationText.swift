@@ -5,15 +5,18 @@ import LoadBalancerModel
 
 /// Parts of the configuration as text, in words that create them.
 enum ConfigurationText {
-    static func text(_ resource: Resource, _ clone: ResourceClone? = nil, group: String? = nil) -> String {
+    static func text(_ resource: Resource, _ clone: ResourceClone? = nil, group: ResourceGroup? = nil) -> String {
         var lines = ["Resource: \(resource.name) (\(resource.kind.agentName))"]
-        if let group { lines.append("  Group: \(group)") }
+        if let group { lines.append("  Group: \(group.name)") }
         if let clone {
             let settings = CloneWords.settings(clone)
             lines.append("  Clone: \(clone.name)" + (settings.isEmpty ? "" : " \(line(settings))"))
         }
         add("Attributes", ResourceWords.parameters(resource.kind), &lines)
         add("Meta", ResourceWords.meta(resource), &lines)
+        if let inherited: [String] = group?.inheritedMeta(of: resource), !inherited.isEmpty {
+            lines.append("  Inherited from the group: \(inherited.joined(separator: " "))")
+        }
         add("Utilization", UtilizationWords.settings(resource.utilization), &lines)
         lines.append("  Operations:")
         for operation in ResourceWords.operations(resource) {

@@ -13,6 +13,7 @@ struct RepeatableRun {
     func run(_ command: any AgentCommand) throws(CommandFailure) {
         try session.awaitPendingChanges()
         var wrapped: Session = session
+        wrapped.skipsExisting = skipsExisting
         wrapped.send = { request throws(AdminClientError) in try send(request) }
         do throws(CommandFailure) {
             try command.run(wrapped)

@@ -40,7 +40,10 @@ struct BackupRestoration {
         )
         let title: String = "warning: not in the backup, and missing on this node:"
         for line in ExternalDependency.lines(missing, title: title) { session.printError(line) }
-        if try options.carryOut(fitted.configuration, basedOn: base, source: file, session) {
+        var wanted: ClusterConfiguration = fitted.configuration
+        let stopGuard: StopGuard = StopGuard(session: session)
+        wanted.properties.refusesUnsafeStop = try stopGuard.value(restoring: backup, over: base.0, client)
+        if try options.carryOut(wanted, basedOn: (stopGuard.base(base.0, for: wanted), base.1), source: file, session) {
             session.print("restored \(backup.origin)")
         }
         try session.restore(certificates, undoesRenewals: undoesRenewals, dryRun: options.dryRun)

@@ -55,7 +55,8 @@ extension ConfigCommand {
                 content,
                 certificates: stored,
                 version: version,
-                time: Clock.wallMilliseconds()
+                time: Clock.wallMilliseconds(),
+                refusesUnsafeStop: try? session.status().effectiveRefusesUnsafeStop
             ).text()
             if !isStandardOutput {
                 try session.writeFile(file, text + "\n")

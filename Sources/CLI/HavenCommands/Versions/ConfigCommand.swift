@@ -43,7 +43,7 @@ struct ConfigCommand: ParsableCommand {
             let masked: ClusterConfiguration = loaded.configuration.maskingAllSecrets()
             guard json else { return session.print(WholeConfigurationText.text(masked, label: loaded.label)) }
             do throws(Diagnostics) {
-                session.print(try ClusterJSON.text(yaml: ClusterYAML.export(masked, .state)))
+                session.print(try ClusterJSON.text(yaml: ClusterYAML.export(masked, .state, showsInherited: true)))
             } catch {
                 throw CommandFailure(.failed, error.text(file: loaded.label))
             }
@@ -77,8 +77,11 @@ struct ConfigCommand: ParsableCommand {
         func run(_ session: Session) throws(CommandFailure) {
             let client: VersionClient = VersionClient(session)
             let loaded: LoadedConfiguration = try source.load(client)
-            let content: ClusterConfiguration = withSecrets ? try client.revealing(loaded) : loaded.configuration
-            var text: String = ClusterYAML.export(content, withState ? .state : .definition, withSecrets: withSecrets)
+            var content: ClusterConfiguration = withSecrets ? try client.revealing(loaded) : loaded.configuration
+            if source == .current { content = StopGuard(session: session).explicit(in: content) }
+            if loaded.impliesStopGuard { content.properties.refusesUnsafeStop = true }
+            let scope: ExportScope = withState ? .state : .definition
+            var text: String = ClusterYAML.export(content, scope, withSecrets: withSecrets, showsInherited: json)
             do throws(Diagnostics) {
                 if json { text = try ClusterJSON.text(yaml: text) }
             } catch {

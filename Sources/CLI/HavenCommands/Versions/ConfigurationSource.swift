@@ -46,6 +46,9 @@ enum ConfigurationSource: ExpressibleByArgument, Hashable {
                 backup.configuration,
                 label: "\(path) (\(backup.origin))"
             )
+            loaded.impliesStopGuard =
+                backup.configuration.properties.refusesUnsafeStop == nil
+                && backup.refusesUnsafeStop ?? backup.mayBeOfLevel5
             loaded.certificates = (backup.certificates ?? []).map { CertificateView($0, usedBy: []) }
             return loaded
         }
@@ -66,10 +69,21 @@ struct LoadedConfiguration {
     let version: ConfigurationVersion?
     /// Nil unless it is a backup.
     var certificates: [CertificateView]?
+    /// Whether it is a backup to which `refuse-unsafe-stop` applied without being set.
+    var impliesStopGuard: Bool = false
 
     init(_ configuration: ClusterConfiguration, label: String, version: ConfigurationVersion? = nil) {
         self.configuration = configuration
         self.label = label
         self.version = version
+    }
+
+    /// The configuration without secrets, and with an implied property set if the other one sets it.
+    func comparable(with other: LoadedConfiguration) -> ClusterConfiguration {
+        var result: ClusterConfiguration = configuration.maskingSecrets()
+        if impliesStopGuard, other.configuration.properties.refusesUnsafeStop != nil {
+            result.properties.refusesUnsafeStop = true
+        }
+        return result
     }
 }

@@ -23,8 +23,8 @@ struct VersionComparison: Encodable {
         let new: LoadedConfiguration = try to.load(client)
         (self.from, self.to) = (old.label, new.label)
         let visible: [ConfigurationDifference] = ConfigurationDifference.between(
-            old.configuration.maskingSecrets(),
-            new.configuration.maskingSecrets()
+            old.comparable(with: new),
+            new.comparable(with: old)
         )
         let secrets: [String] = try Self.changedSecrets(old, new, client)
         var (before, after): ([CertificateView]?, [CertificateView]?) = (old.certificates, new.certificates)

@@ -65,6 +65,7 @@ enum WholeConfigurationText {
         let members: String =
             "\(group.name): \(group.resources.joined(separator: " "))"
             + (group.ordered == false ? " (ordered=false)" : "")
+            + (group.meta == nil ? "" : "\n  Meta: \(line(ResourceWords.meta(group)))")
         guard let clone: ResourceClone = configuration.clones?.first(where: { $0.resource == group.name }) else {
             return members
         }

@@ -98,6 +98,15 @@ extension Lowering {
             let value = attempt(at: text.at) { () throws(WordProblem) in try Values.boolean("ordered", text.text) }
             if value == false { group.ordered = false }
         }
+        var meta: [String: String?] = [:]
+        for entry in entries("meta", &reader) {
+            guard let setting: Setting = settings([entry], of: Resource.metaAttributes).first else { continue }
+            attempt(at: entry.value.position) { () throws(WordProblem) in
+                let (name, value): (String, String?) = try GroupMeta.canonical(setting.name, setting.value)
+                meta[name] = .some(value)
+            }
+        }
+        namedMeta.groups[group.name] = meta
         reader.finish("group \"\(group.name)\"", &diagnostics)
         return group
     }

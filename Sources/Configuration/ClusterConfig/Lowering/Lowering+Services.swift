@@ -13,6 +13,9 @@ extension Lowering {
         let secrets: [SyntaxEntry] = entries("secrets", &reader)
         let operations = entries("operations", &reader)
         let meta = entries("meta", &reader)
+        let inherited: [String] = reader.take("inherited")?.value.texts("\"inherited\"", &diagnostics).map(\.text) ?? []
+        namedMeta.resources[name] = Set(meta.map { Resource.metaAttributes.canonicalName($0.key) })
+        namedMeta.inherited[name] = Set(inherited)
         let utilization = utilization(.resources, index, &reader)
         reader.finish(what, &diagnostics)
         guard let agent else { return nil }
@@ -63,7 +66,7 @@ extension Lowering {
     }
 
     /// The entries of a mapping under a key; none where there is no such key.
-    private mutating func entries(_ key: String, _ reader: inout MappingReader) -> [SyntaxEntry] {
+    mutating func entries(_ key: String, _ reader: inout MappingReader) -> [SyntaxEntry] {
         guard let entry = reader.take(key) else { return [] }
         var fields = MappingReader(entry.value, "\"\(key)\"", &diagnostics)
         return fields.takeRest()

@@ -19,6 +19,7 @@ struct Lowering {
     /// What the file sets of each resource's operations.
     var operationSettings: [String: [(operation: String, settings: [Setting])]] = [:]
     var namedState: Set<OperatorState.Item> = []
+    var namedMeta: NamedMeta = NamedMeta()
     var warnings: [Diagnostic] = []
     var agentState: AgentState = AgentState()
 
@@ -47,6 +48,8 @@ struct Lowering {
         }
         configuration.groups.orEmpty = each("groups", .groups, &reader) { $0.group($1, $2) }
         configuration.clones.orEmpty = each("clones", .clones, &reader) { $0.clone($1, $2) }
+        namedMeta.keepsState = format > 1
+        configuration = namedMeta.resolving(configuration, current: ClusterConfiguration(name: "", nodes: []))
         if let entry = reader.take("constraints") { constraints(entry, &configuration) }
         configuration.resolveMembers()
         configuration.checks.orEmpty = each("node-checks", .checks, &reader) { $0.attachment($1, $2) }

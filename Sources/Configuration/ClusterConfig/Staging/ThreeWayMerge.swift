@@ -29,10 +29,28 @@ public struct ThreeWayMerge: Sendable {
             if section.id == .resources { result.properties = merger.properties(sides.map(\.properties)) }
             merger.merge(section, written, into: &result)
         }
+        Self.passOnMeta(to: &result, sides)
         result.resolveMembers()
         result.fencingLevels?.sort { ($0.node, $0.number) < ($1.node, $1.number) }
         if merger.conflicts.isEmpty { merger.conflicts = Self.incompatibilities(result, sides) }
         (configuration, conflicts) = (result, merger.conflicts)
+    }
+
+    /// A member that one side has added follows what the other side has done to the attributes of its group.
+    private static func passOnMeta(to merged: inout ClusterConfiguration, _ sides: MergeSides<ClusterConfiguration>) {
+        for group in merged.groups ?? [] {
+            let known: [ResourceName] = sides.base.group(named: group.name)?.resources ?? []
+            for side in [sides.staged, sides.current] {
+                guard let own: ResourceGroup = side.group(named: group.name), own.meta != group.meta else { continue }
+                let added: [Resource] = own.resources.filter { !known.contains($0) }.compactMap(side.resource(named:))
+                for name in Set((own.meta ?? [:]).keys).union((group.meta ?? [:]).keys)
+                where own.meta?[name] != group.meta?[name] {
+                    for member in added where member[meta: name] == nil || own.passesOn(name, to: member) {
+                        merged.inheritMeta(name, for: member.name)
+                    }
+                }
+            }
+        }
     }
 
     /// Changes to different objects can conflict too, as a new constraint does with the deletion of its resource.
@@ -56,6 +74,7 @@ extension Merger {
     ) {
         switch section.id {
         case .nodes: result.nodes = nodes(sides.map(\.nodes))
+        case .groups: result.groups.orEmpty = groups(sides.map(\.groups.orEmpty))
         case .clones: result.clones.orEmpty = list(sides.map(\.clones.orEmpty)) { "the clone of \($0.resource)" }
         case .locations:
             result.locations = constraints(sides.map(\.locations)) { "the location of \($0.resource) on \($0.node)" }
@@ -73,6 +92,19 @@ extension Merger {
         case .userLists: result.userLists.orEmpty = userLists(sides.map(\.userLists.orEmpty))
         case .alerts: result.alerts.orEmpty = alerts(sides.map(\.alerts.orEmpty))
         default: section.store(list(sides.map(section.objects), label: \.label), &result)
+        }
+    }
+
+    private mutating func groups(_ sides: MergeSides<[ResourceGroup]>) -> [ResourceGroup] {
+        let name: (ResourceGroup) -> String = { "group \($0.name)" }
+        return list(sides, label: name) { merger, group in
+            let label: String = name(group.current)
+            var result: ResourceGroup = group.current
+            result.resources = merger.value(group.map(\.resources), label)
+            result.ordered = merger.value(group.map(\.ordered), "ordered of \(label)")
+            result.meta = merger.dictionary(group.map(\.meta)) { "\($0) of \(label)" }
+            result.ownMeta = merger.dictionary(group.map(\.ownMeta)) { "the meta attributes of \($0)" }
+            return result
         }
     }
 

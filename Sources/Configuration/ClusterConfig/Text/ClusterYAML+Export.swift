@@ -18,13 +18,15 @@ public enum ExportScope: Sendable {
 extension ClusterYAML {
     /// The file that, applied to a cluster with this configuration, changes nothing.
     ///
-    /// It has the content of rule files, so it does not depend on the node where it is applied.
+    /// It has the content of rule files, so it does not depend on the node where it is applied. With
+    /// `showsInherited`, each member of a group has its effective meta attributes.
     public static func export(
         _ configuration: ClusterConfiguration,
         _ scope: ExportScope = .definition,
-        withSecrets: Bool = false
+        withSecrets: Bool = false,
+        showsInherited: Bool = false
     ) -> String {
-        var writer: Writer = Writer(scope: scope, inlinesSecrets: withSecrets)
+        var writer: Writer = Writer(scope: scope, inlinesSecrets: withSecrets, showsInherited: showsInherited)
         let shown: ClusterConfiguration = writer.showsSecrets ? configuration : configuration.maskingAllSecrets()
         writer.cluster(scope == .definition ? OperatorState.removed(from: shown) : shown)
         return writer.text
@@ -43,6 +45,21 @@ extension ClusterYAML.Writer {
         guard namesAllState else { return settings }
         return settings
             + unset.filter { pair in !settings.contains { $0.name == pair.key } }.map { Setting(name: $0, value: $1) }
+    }
+
+    mutating func meta(of resource: Resource, in group: ResourceGroup?) {
+        let inherited: [String] = group?.inheritedMeta(of: resource) ?? []
+        // A default must be spelt out where it overrides the group's value.
+        let defaults: [Setting] = (group?.meta ?? [:]).keys.sorted().compactMap { name in
+            guard resource[meta: name] == nil, let text: String = Resource.metaAttributes[name]?.defaultText,
+                let parsed = try? GroupMeta.canonical(name, text), parsed.value == nil
+            else { return nil }
+            return Setting(name: name, value: text)
+        }
+        let unset: KeyValuePairs<String, String> = ["is-managed": "true", "target-role": "Started"]
+        let all: [Setting] = namingState(ResourceWords.meta(resource) + defaults, unset: unset)
+        mapping("meta", all.filter { showsInherited || !inherited.contains($0.name) }, indent: 4)
+        if showsInherited, !inherited.isEmpty { line("    inherited: [\(inherited.joined(separator: ", "))]") }
     }
 
     /// A secret as YAML: the file that holds it, its value in a backup, or else the mask.

@@ -30,6 +30,8 @@ public enum ClusterYAML {
         var scope: ExportScope?
         var inlinesSecrets: Bool = false
         var secretFiles: [String: [String: String]] = [:]
+        /// Whether a member is written with the meta attributes that it inherits, which `inherited` then lists.
+        var showsInherited: Bool = false
         var text = ""
 
         mutating func cluster(_ configuration: ClusterConfiguration, merges: Bool = false) {
@@ -51,11 +53,18 @@ public enum ClusterYAML {
             }
             let properties: [Setting] = ClusterProperties.options.settings(of: configuration.properties)
             mapping("properties", namingState(properties, unset: ["maintenance-mode": "false"]), indent: 0)
-            list("resources", configuration.resources) { $0.resource($1, configuration.properties) }
+            var owners: [ResourceName: ResourceGroup] = [:]
+            for group in configuration.groups ?? [] where group.meta != nil {
+                for member in group.resources { owners[member] = group }
+            }
+            list("resources", configuration.resources) {
+                $0.resource($1, in: owners[$1.name], configuration.properties)
+            }
             list("groups", configuration.groups ?? []) { writer, group in
                 writer.line("  - name: \(scalar(group.name))")
                 writer.line("    resources: [\(group.resources.map(scalar).joined(separator: ", "))]")
                 if group.ordered == false { writer.line("    ordered: false") }
+                writer.mapping("meta", ResourceWords.meta(group), indent: 4)
             }
             list("clones", configuration.clones ?? []) { writer, clone in
                 writer.line("  - name: \(scalar(clone.name))")
@@ -107,7 +116,7 @@ public enum ClusterYAML {
             }
         }
 
-        mutating func resource(_ resource: Resource, _ properties: ClusterProperties) {
+        mutating func resource(_ resource: Resource, in group: ResourceGroup?, _ properties: ClusterProperties) {
             line("  - name: \(scalar(resource.name))")
             line("    agent: \(scalar(Self.agent(resource.kind)))")
             parameters(of: resource)
@@ -125,8 +134,7 @@ public enum ClusterYAML {
                 }
                 if monitors.count > 1 { list("      monitor", monitors) { $0.item($1, indent: 8) } }
             }
-            let unset: KeyValuePairs<String, String> = ["is-managed": "true", "target-role": "Started"]
-            mapping("meta", namingState(ResourceWords.meta(resource), unset: unset), indent: 4)
+            meta(of: resource, in: group)
             mapping("utilization", UtilizationWords.settings(resource.utilization), indent: 4)
         }
 

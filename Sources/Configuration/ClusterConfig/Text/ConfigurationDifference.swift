@@ -32,7 +32,8 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
 
     /// Everything that differs, in the order of a cluster file and then the secrets; empty when nothing does.
     ///
-    /// A masked secret, as the agent shows it, may be any.
+    /// A masked secret, as the agent shows it, may be any. A group's constraints and meta attributes count by what they
+    /// mean for its members, which is all that older releases stored.
     public static func between(
         _ old: ClusterConfiguration,
         _ new: ClusterConfiguration
@@ -40,26 +41,9 @@ public struct ConfigurationDifference: Hashable, Sendable, CustomStringConvertib
         let secrets: [SecretLocation] =
             EmbeddedSecrets(old).changes(to: EmbeddedSecrets(new))
             + SecretInventory(old).changes(to: SecretInventory(new))
-        let comparable: ClusterConfiguration = new.pinningConstraints(constraints(gainingGroupsIn: new, since: old))
+        let comparable: ClusterConfiguration = new.spellingConstraints(as: old)
         return visible(old.maskingAllSecrets().asWritten, comparable.maskingAllSecrets().asWritten)
             + secrets.map { ConfigurationDifference(kind: .changed, text: "\($0) differs") }
-    }
-
-    /// The IDs of the constraints that differ only in that they now name the group of their member.
-    ///
-    /// They count as unchanged, so that a file that names groups still matches the cluster that an older release built from it.
-    public static func constraints(
-        gainingGroupsIn new: ClusterConfiguration,
-        since old: ClusterConfiguration
-    ) -> Set<String> {
-        let ids: Set<String> = new.groupConstraintIDs.subtracting(old.groupConstraintIDs)
-        if ids.isEmpty { return [] }
-        let pinned: ClusterConfiguration = new.pinningConstraints(ids)
-        let unchanged: [ConfigurationObject] = ConfigurationSection.constraints.flatMap { section in
-            let known: [String: [ConfigurationObject]] = Dictionary(grouping: section.objects(old), by: \.name)
-            return section.objects(pinned).filter { known[$0.name] == [$0] }
-        }
-        return ids.intersection(unchanged.map(\.name))
     }
 
     private static func visible(_ old: ClusterConfiguration, _ new: ClusterConfiguration) -> [ConfigurationDifference] {

@@ -73,6 +73,9 @@ extension ResourceWords {
     /// The attributes that differ from the defaults.
     public static func meta(_ resource: Resource) -> [Setting] { Resource.metaAttributes.settings(of: resource) }
 
+    /// The meta attributes that a group passes on to its members.
+    public static func meta(_ group: ResourceGroup) -> [Setting] { sorted(group.meta ?? [:]) }
+
     static func sorted(_ values: [String: String]) -> [Setting] {
         values.sorted { $0.key < $1.key }.map { Setting(name: $0.key, value: $0.value) }
     }

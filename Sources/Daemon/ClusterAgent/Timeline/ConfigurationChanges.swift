@@ -83,12 +83,19 @@ struct ConfigurationChanges {
         if names.count < Self.mostNames { names.append(object.name) }
     }
 
+    private static func details(_ old: ResourceGroup, _ new: ResourceGroup) -> [String] {
+        let names: [String] = Set((old.meta ?? [:]).keys).union((new.meta ?? [:]).keys).sorted()
+        let meta: [String] = names.flatMap { value($0, old.meta?[$0] ?? "(default)", new.meta?[$0] ?? "(default)") }
+        let isOnlyMeta: Bool = old.resources == new.resources && old.ordered == new.ordered
+        return isOnlyMeta ? meta : ["members \(new.resources.joined(separator: ", "))"] + meta
+    }
+
     /// The allow-list: an object of any other type is only named.
     private static func allowedDetails(_ old: Any, _ new: Any) -> [String] {
         switch (old, new) {
         case (let old as Node, let new as Node): details(old, new)
         case (let old as Resource, let new as Resource): details(old, new)
-        case (_, let new as ResourceGroup): ["members \(new.resources.joined(separator: ", "))"]
+        case (let old as ResourceGroup, let new as ResourceGroup): details(old, new)
         case (let old as ResourceClone, let new as ResourceClone): options(ResourceClone.options, old, new)
         case (let old as LocationConstraint, let new as LocationConstraint): value("score", old.score, new.score)
         case (let old as ColocationConstraint, let new as ColocationConstraint): value("score", old.score, new.score)

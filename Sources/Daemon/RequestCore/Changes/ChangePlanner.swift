@@ -155,15 +155,28 @@ struct ChangePlanner {
 }
 
 extension ClusterState {
-    /// The configuration after an edit, without what older nodes would drop: a group's name in constraints, and `ordered`.
+    /// The configuration after an edit, without the parts of groups that older nodes would drop.
     func configuration(after edit: ConfigurationEdit) throws(EditError) -> ClusterConfiguration {
-        var changed: ClusterConfiguration = try configuration.applying(edit)
-        guard protocolLevel < ResourceGroup.objectLevel, let groups: [ResourceGroup] = changed.groups else {
+        var changed: ClusterConfiguration = try configuration.applying(onMembersIfNeeded(edit))
+        guard protocolLevel < GroupMeta.protocolLevel, let groups: [ResourceGroup] = changed.groups else {
             return changed
         }
+        for index in groups.indices {
+            changed.groups?[index].meta = nil
+            changed.groups?[index].ownMeta = nil
+        }
+        guard protocolLevel < ResourceGroup.objectLevel else { return changed }
         for index in groups.indices { changed.groups?[index].ordered = nil }
         changed.resolveMembers()
-        return changed.pinningConstraints(changed.groupConstraintIDs)
+        return changed.withLevel5Constraints
+    }
+
+    /// While a group cannot store its target role, its commands set every member, as on the older nodes.
+    private func onMembersIfNeeded(_ edit: ConfigurationEdit) -> ConfigurationEdit {
+        guard protocolLevel < GroupMeta.protocolLevel, case .setEnabled(let names, let enabled) = edit else {
+            return edit
+        }
+        return .setEnabled(resources: names.flatMap(configuration.members), enabled: enabled)
     }
 }
 

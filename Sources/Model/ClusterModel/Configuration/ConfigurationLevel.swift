@@ -17,6 +17,7 @@ extension ClusterConfiguration {
         if !groupConstraintIDs.isEmpty || groups?.contains(where: { $0.ordered != nil }) == true {
             level = max(level, ResourceGroup.objectLevel)
         }
+        if groups?.contains(where: \.hasMeta) == true { level = max(level, GroupMeta.protocolLevel) }
         if level < 6, !clonedAddresses.isEmpty { level = 6 }
         if sync != nil { level = max(level, SyncRecord.protocolLevel) }
         for listener in listeners { level = listener.level(atLeast: level) }

@@ -9,6 +9,10 @@ public struct ResourceGroup: Hashable, Codable, Sendable {
     public var resources: [ResourceName]
     /// False if a member may be restarted or disabled without the later ones; nil otherwise.
     public var ordered: Bool?
+    /// The meta attributes that its members inherit, as ``GroupMeta`` describes; nil for none.
+    public var meta: [String: String]?
+    /// By member, the attributes whose value is its own although the group has or had the same; nil for none.
+    public var ownMeta: [ResourceName: [String]]?
 
     /// The protocol level from which constraints and bans can name a group, and a group can be unordered.
     public static let objectLevel: UInt8 = 6

@@ -104,10 +104,7 @@ extension ClusterConfiguration {
         orders.orEmpty.append(new)
     }
 
-    /// Releases before protocol level 6 took the last member of a primary group, whatever the score.
     private func withLastMember(_ constraint: ColocationConstraint) -> ColocationConstraint {
-        var result: ColocationConstraint = constraint
-        result.with = constraint.withGroup.flatMap { members(of: $0).last } ?? constraint.with
-        return result
+        ConstraintIdentity(in: self).level5Form(of: constraint)
     }
 }

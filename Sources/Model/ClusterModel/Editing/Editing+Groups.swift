@@ -14,6 +14,8 @@ extension ClusterConfiguration {
     /// Puts resources into a group, which may be new, and takes them out of the one that they were in.
     mutating func addToGroup(_ name: String, _ members: [ResourceName], _ place: GroupPlace) throws(EditError) {
         for member in members { _ = try position(of: member, in: resources) }
+        let joining: [ResourceName] = members.filter { group(with: $0)?.name != name }
+        for member in joining { dropInheritedMeta(of: member) }
         var list = groups ?? []
         if !list.contains(where: { $0.name == name }) { list.append(ResourceGroup(name: name, resources: [])) }
         for index in list.indices { list[index].resources.removeAll(where: members.contains) }
@@ -27,13 +29,15 @@ extension ClusterConfiguration {
         list[at].resources.insert(contentsOf: members, at: index)
         try checkClones(of: list)
         setGroups(list)
+        for member in joining { adoptGroupMeta(for: member) }
     }
 
-    /// Takes resources out of a group, all where none is named; they run on, each for itself.
+    /// Takes resources out of a group, all where none is named; they lose what they have inherited.
     mutating func removeFromGroup(_ name: String, _ members: [ResourceName]) throws(EditError) {
         var list = groups ?? []
         let at = try position(of: name, in: list)
         for member in members { _ = try list[at].position(of: member) }
+        for member in members.isEmpty ? list[at].resources : members { dropInheritedMeta(of: member) }
         list[at].resources.removeAll { members.isEmpty || members.contains($0) }
         try checkClones(of: list)
         setGroups(list)

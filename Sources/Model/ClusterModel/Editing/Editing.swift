@@ -8,6 +8,13 @@ extension ClusterConfiguration {
     /// The result has no problem that this configuration does not have, so that one that is bad already can be mended
     /// step by step.
     public func applying(_ edit: ConfigurationEdit) throws(EditError) -> ClusterConfiguration {
+        guard let repeated: RepeatedConstraint = RepeatedConstraint(edit, in: self) else {
+            return try applyingAsNew(edit)
+        }
+        return (try? validating(repeated.configuration)) ?? self
+    }
+
+    func applyingAsNew(_ edit: ConfigurationEdit) throws(EditError) -> ClusterConfiguration {
         let changed: ClusterConfiguration = try edited(by: edit)
         do throws(EditError) {
             return try validating(changed)
@@ -42,6 +49,7 @@ extension ClusterConfiguration {
         var copy: ClusterConfiguration = asWritten
         try copy.make(edit)
         copy.resolveMembers()
+        copy.pruneGroupMeta()
         copy.reattach(after: edit, of: self)
         copy.pruneSyncRecord()
         return copy
@@ -84,7 +92,7 @@ extension ClusterConfiguration {
         case .setAttributes(let name, let values): try setAttributes(of: name, values)
         case .setNodeUtilization(let name, let values): try setUtilization(ofNode: name, values)
         case .createResource(let resource): try create(resource, in: \.resources)
-        case .replaceResource(let resource): try replace(resource, in: \.resources)
+        case .replaceResource(let resource): try replace([resource], nil)
         case .replaceResources(let changed, let clone): try replace(changed, clone)
         case .deleteResource(let name): for member in members(of: name) { try deleteResource(member) }
         case .setEnabled(let names, let enabled): try setEnabled(names, enabled)
@@ -194,19 +202,36 @@ extension ClusterConfiguration {
     }
 
     private mutating func setEnabled(_ names: [ResourceName], _ enabled: Bool) throws(EditError) {
-        for name in names.flatMap(members) {
-            let at = try position(of: name, in: resources)
-            resources[at].enabled = enabled
-            if enabled { resources[at].staysUnpromoted = nil }
+        for name in names {
+            for member in members(of: name) { _ = try position(of: member, in: resources) }
+            if group(named: name) != nil {
+                setMeta(GroupMeta.targetRole, to: enabled ? nil : GroupMeta.stopped, ofGroup: name)
+                continue
+            }
+            let index: Int = try position(of: firstMember(of: name), in: resources)
+            resources[index].enabled = enabled
+            if enabled { resources[index].staysUnpromoted = nil }
+            claimMeta(GroupMeta.targetRole, for: resources[index].name)
         }
     }
 
+    /// As in pcs, this sets the attribute on each member, and only ends a group's own.
     private mutating func setManaged(_ names: [ResourceName], _ managed: Bool) throws(EditError) {
-        for name in names.flatMap(members) { resources[try position(of: name, in: resources)].managed = managed }
+        for name in names {
+            if managed, group(named: name) != nil { setMeta(GroupMeta.isManaged, to: nil, ofGroup: name) }
+            for member in members(of: name) {
+                resources[try position(of: member, in: resources)].managed = managed
+                claimMeta(GroupMeta.isManaged, for: member)
+            }
+        }
     }
 
     private mutating func replace(_ changed: [Resource], _ clone: ResourceClone?) throws(EditError) {
-        for resource in changed { try replace(resource, in: \.resources) }
+        for resource in changed {
+            let former: Resource = resources[try position(of: resource.name, in: resources)]
+            try replace(resource, in: \.resources)
+            claimChangedMeta(since: former)
+        }
         if let clone { try add(clone) }
     }
 }

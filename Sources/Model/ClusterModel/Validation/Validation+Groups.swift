@@ -15,6 +15,13 @@ extension ClusterConfiguration {
                 findings.add(place.at("name"), "a resource already has that name", remedy: "choose another name")
             }
             if group.resources.isEmpty { findings.add(place.at("resources"), "it has no member") }
+            for (name, value) in (group.meta ?? [:]).sorted(by: { $0.key < $1.key }) {
+                do throws(WordProblem) {
+                    _ = try GroupMeta.canonical(name, value)
+                } catch {
+                    findings.add(place.at("meta"), error.text, remedy: error.remedy)
+                }
+            }
             for member in group.resources {
                 findings.checkKnown(member, resourceNames, "resource", place.at("resources"))
                 guard let other = owners.updateValue(group.name, forKey: member) else { continue }

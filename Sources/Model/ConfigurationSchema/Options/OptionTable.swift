@@ -56,6 +56,11 @@ public struct OptionTable<Model: Sendable>: Sendable {
         entries.compactMap { entry in entry.render(model).map { Setting(name: entry.description.name, value: $0) } }
     }
 
+    /// The value of one option as `settings` writes it; nil for the default, and for an unknown name.
+    public func value(of name: String, in model: Model) -> String? {
+        indices[name].flatMap { entries[$0].render(model) }
+    }
+
     /// Sorts settings into the order of the table, with unknown ones last.
     public func sorted(_ settings: [Setting]) -> [Setting] {
         settings.sorted { indices[$0.name, default: .max] < indices[$1.name, default: .max] }

@@ -9,13 +9,15 @@ struct RoutineDelta: Hashable, Codable, Sendable {
     private var maintenanceMode: Bool?
     private var nodes: [Int: Node] = [:]
     private var resources: [Int: Resource] = [:]
+    /// The groups whose meta attributes have changed; nil for none, as always below protocol level 7.
+    private var groups: [Int: ResourceGroup]?
     /// By the index of the listener, then by that of the server.
     private var servers: [Int: [Int: Server]] = [:]
 
     /// Nil if the configurations differ in anything else.
     init?(from later: ClusterConfiguration, to earlier: ClusterConfiguration) {
         guard later.nodes.count == earlier.nodes.count, later.resources.count == earlier.resources.count,
-            later.listeners.count == earlier.listeners.count
+            later.listeners.count == earlier.listeners.count, later.groups?.count == earlier.groups?.count
         else { return nil }
         var undone: ClusterConfiguration = later
         if later.properties.maintenanceMode != earlier.properties.maintenanceMode {
@@ -31,6 +33,13 @@ struct RoutineDelta: Hashable, Codable, Sendable {
             undone.resources[index].enabled = earlier.resources[index].enabled
             undone.resources[index].managed = earlier.resources[index].managed
             resources[index] = earlier.resources[index]
+        }
+        for (index, group) in (earlier.groups ?? []).enumerated() where group != later.groups?[index] {
+            var meta: [String: String] = undone.groups?[index].meta ?? [:]
+            for name in [GroupMeta.targetRole, GroupMeta.isManaged] { meta[name] = group.meta?[name] }
+            undone.groups?[index].meta = meta.isEmpty ? nil : meta
+            undone.groups?[index].ownMeta = group.ownMeta
+            groups = (groups ?? [:]).merging([index: group]) { $1 }
         }
         for index in Self.differences(later.listeners, earlier.listeners) {
             guard let changed: [Int: Server] = Self.servers(from: later.listeners[index], to: earlier.listeners[index])
@@ -61,6 +70,7 @@ struct RoutineDelta: Hashable, Codable, Sendable {
         merged.maintenanceMode = older.maintenanceMode ?? maintenanceMode
         merged.nodes.merge(nodes) { first, _ in first }
         merged.resources.merge(resources) { first, _ in first }
+        if let groups { merged.groups = groups.merging(older.groups ?? [:]) { $1 } }
         merged.servers.merge(servers) { first, second in first.merging(second) { server, _ in server } }
         return merged
     }
@@ -71,6 +81,7 @@ struct RoutineDelta: Hashable, Codable, Sendable {
         guard Self.replace(nodes, in: &earlier.nodes), Self.replace(resources, in: &earlier.resources) else {
             return nil
         }
+        guard Self.replace(groups ?? [:], in: &earlier.groups.orEmpty) else { return nil }
         for (index, changed) in servers {
             guard earlier.listeners.indices.contains(index),
                 Self.replace(changed, in: &earlier.listeners[index].servers)
@@ -91,6 +102,7 @@ struct RoutineDelta: Hashable, Codable, Sendable {
         let serverCount: Int = servers.values.reduce(0) { $0 + $1.count }
         return SizeEstimate.sum(nodes.values, SizeEstimate.bytes)
             + SizeEstimate.sum(resources.values, SizeEstimate.bytes)
+            + SizeEstimate.sum((groups ?? [:]).values, SizeEstimate.bytes)
             + serverCount * SizeEstimate.server + SizeEstimate.small
     }
 }

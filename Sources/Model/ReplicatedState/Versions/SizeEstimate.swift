@@ -29,7 +29,7 @@ enum SizeEstimate {
         case let device as FenceDevice: large + texts(device.parameters) + texts(device.targets)
         case let file as RuleFile: small + file.content.utf8.count
         case let list as UserList: sum(list.users) { small + texts($0.groups) }
-        case let group as ResourceGroup: small + texts(group.resources)
+        case let group as ResourceGroup: bytes(of: group)
         case let alert as Alert: sum([alert.settings] + alert.recipients.map(\.settings)) { large + texts($0.options) }
         case let check as NodeCheck: large + texts(check.resources) + texts(check.command ?? [check.http ?? ""])
         case let script as NotifyScript: large + texts(script.resources + script.commands.joined())
@@ -39,6 +39,11 @@ enum SizeEstimate {
     }
 
     static func bytes(of node: Node) -> Int { small + texts(node.attributes ?? [:]) }
+
+    static func bytes(of group: ResourceGroup) -> Int {
+        small + texts(group.resources) + texts(group.meta ?? [:])
+            + sum(group.ownMeta ?? [:]) { texts([$0.key] + $0.value) }
+    }
 
     static func bytes(of resource: Resource) -> Int {
         switch resource.kind {

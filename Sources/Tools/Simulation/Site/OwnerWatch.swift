@@ -41,8 +41,9 @@ struct OwnerWatch: Sendable {
         if diverged.allSatisfy(hosts.contains) { (diverged, overtaken) = ([], []) }
     }
 
-    /// Each side of a split believes that it stopped last. If they then run in turns, they still have not heard each
-    /// other, and the one that returns is stale.
+    /// Marks a side of a split as stale when it returns after the other has run.
+    ///
+    /// Each believes that it stopped last, and they still have not heard each other.
     private mutating func followDiverged(_ hosts: [SimulatedHost]) {
         let running: [Int] = diverged.filter { hosts[$0].isPowered }
         guard running.count == 1 else { return }

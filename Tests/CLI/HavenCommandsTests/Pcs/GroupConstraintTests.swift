@@ -82,12 +82,16 @@ struct GroupConstraintTests {
         let new = cluster.configuration
         var old = new.pinningConstraints(new.groupConstraintIDs)
         #expect(old.level < 6 && ConfigurationDifference.between(old, new).isEmpty)
-        #expect(ConfigurationDifference.between(new, old).count == 7)
+        #expect(ConfigurationDifference.between(new, old).isEmpty)
         let restated = try old.applying(.addLocation(resource: "g", node: "ctl1", score: Score(7), id: nil))
         #expect(restated.locations.map(\.id) == ["location-a-ctl1-7"])
         old.colocations[1].with = "c"
+        let repeated = try old.applying(.addColocation(resource: "y", with: "g", score: Score(-100), id: nil))
+        #expect(
+            repeated.colocations == old.colocations.map { $0.id == new.colocations[1].id ? new.colocations[1] : $0 }
+        )
         #expect(throws: EditError.constraintExists(id: "colocation-y-c--100")) {
-            try old.applying(.addColocation(resource: "y", with: "g", score: Score(-100), id: nil))
+            try old.applying(.addColocation(resource: "y", with: "g", score: Score(-7), id: nil))
         }
     }
 
@@ -108,8 +112,8 @@ struct GroupConstraintTests {
         ("resource group add g z", false), ("resource meta g ordered=false\nresource group add g z", true),
         ("resource disable z\nresource group add g z --before a", false),
     ])
-    func `A new member that runs in a disabled group is pointed out`(commands: String, runs: Bool) {
-        cluster.script("resource disable g")
+    func `A new member that runs among disabled members is pointed out`(commands: String, runs: Bool) {
+        cluster.script("resource disable a b c")
         #expect(cluster.script(commands).contains("runs although the rest of the group g is disabled") == runs)
     }
 

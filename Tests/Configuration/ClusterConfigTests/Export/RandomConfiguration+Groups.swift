@@ -15,6 +15,15 @@ extension RandomConfiguration {
             return .replaceAll(wanted)
         }
         if chance(3) { attempt { .setEnabled(resources: [$0.pick(["b1", "b2"])], enabled: false) } }
+        for (name, value) in [("target-role", "Stopped"), ("resource-stickiness", "70"), ("critical", "false")]
+        where chance(3) {
+            attempt { state in
+                var wanted = state.configuration
+                wanted.setMeta(name, to: value, ofGroup: "a")
+                if state.chance() { wanted.claimMeta(name, for: "a2") }
+                return .replaceAll(wanted)
+            }
+        }
         let (one, other) = pick([("a", "b"), ("b", "a")])
         attempt { _ in .addLocation(resource: one, node: "n1", score: Score(5), id: nil) }
         attempt { _ in

@@ -55,7 +55,10 @@ struct AddressSetEditor {
         for resource in dropped { try edit(.deleteResource(resource.name)) }
         guard var target: ResourceName = configuration.placementTargets(of: set.addresses).first else { return }
         if let group: ResourceGroup = configuration.group(named: target), group.resources.count == 1 {
+            let member: Resource? = configuration.resource(named: group.resources[0])
             try edit(.removeFromGroup(group: target, resources: []))
+            // The address stands for the instance now, so it keeps what it has inherited.
+            if let member { try edit(.replaceResource(member)) }
             target = group.resources[0]
         }
         if isNew {
