@@ -143,13 +143,15 @@ struct SettlementWatchTests {
     }
 
     @Test
-    func `An unmanaged resource fails only the commands that ask it to stop there`() {
+    func `An unmanaged resource warns only the commands that ask it to stop there`() {
         let left = unmanaged("DB:a", on: "a")
         let missed: [ChangeGoal] = [
             .stopped("DB"), .vacated("a"), .banned("DB", from: "a", isPromotion: false),
             .banned("DB", from: nil, isPromotion: false),
         ]
-        for goal in missed { #expect(verdict(left, left, goals: [goal]) == .failed(["DB:a still runs on a: why"])) }
+        for goal in missed {
+            #expect(verdict(left, left, goals: [goal]) == .settled(warnings: ["DB:a still runs on a: why"]))
+        }
         let met: [ChangeGoal] = [
             .started("DB"), .stopped("Web"), .vacated("b"), .banned("DB", from: "b", isPromotion: false),
             .banned("DB", from: "a", isPromotion: true),
@@ -166,14 +168,29 @@ struct SettlementWatchTests {
     }
 
     @Test
-    func `Enabling fails if nothing will start the resource`() {
+    func `Enabling warns if a setting keeps the resource from starting`() {
         var dependent = reading(unit("Web", .idle))
         dependent.cluster.units[0].isWanted = false
         dependent.cluster.unmanaged = []
         for stopped in [dependent, unmanaged("Web", on: nil)] {
-            #expect(verdict(stopped, stopped, goals: [.started("Web")]) == .failed(["Web runs nowhere: why"]))
+            #expect(
+                verdict(stopped, stopped, goals: [.started("Web")]) == .settled(warnings: ["Web runs nowhere: why"])
+            )
             #expect(verdict(stopped, stopped, subjects: ["Web"]) == .settled(warnings: []))
         }
+    }
+
+    @Test(arguments: [Unit.Activity.idle, .waiting])
+    func `A resource that a standby keeps from starting is a warning, unless it ran before`(activity: Unit.Activity) {
+        let stalled = reading(unit("Web", activity))
+        var held = stalled
+        held.heldByOperator = stalled.cluster.stalled
+        func fails(_ before: SettlementReading, _ after: SettlementReading) -> Bool {
+            if case .failed = verdict(before, after, subjects: ["Web"]) { true } else { false }
+        }
+        #expect(fails(reading(), stalled) && !fails(reading(), held))
+        #expect(fails(reading(unit("Web", .running)), held))
+        #expect(reading(unit("Web", activity, failures: ["a": 1])).cluster.stalled.isEmpty)
     }
 
     @Test

@@ -1,6 +1,7 @@
 import AdminAPI
 import AdminIO
 import ArgumentParser
+import ClusterConfig
 import ClusterModel
 import Glibc
 import LinuxIO
@@ -23,6 +24,8 @@ final class SettlementWait {
     private var isRefused: Bool = false
     /// The IDs of the findings before the change.
     private var knownFindings: Set<String> = []
+    /// The last answer of `heldByOperator`, which costs the leader a forecast.
+    private var held: (stalled: Set<ResourceName>, version: ConfigurationVersion, result: Set<ResourceName>)?
 
     /// Reads the cluster as it is before the command.
     init(limit: Duration, command: (any ParsableCommand)?, _ session: Session) throws(CommandFailure) {
@@ -66,7 +69,9 @@ final class SettlementWait {
                 let view: SettlementView = try settlement()
                 // The nodes that are left have nothing to settle.
                 if isStopping, !view.isLeading { return }
-                switch watch?.observe(reading(of: view), now: Clock.monotonic()) {
+                var reading: SettlementReading = reading(of: view)
+                reading.heldByOperator = heldByOperator(view)
+                switch watch?.observe(reading, now: Clock.monotonic()) {
                 case .pending(let pending): reasons = pending
                 case .settled(let warnings):
                     let new: [Finding] = servingFindings().filter { !knownFindings.contains($0.id) }
@@ -97,6 +102,31 @@ final class SettlementWait {
             .notListening, .addressUnassigned, .noServerUp, .nodeNotReady, .nodeCheckFailing,
         ]
         return StatusReading(session, timeout: Self.healthTimeout).health.findings.filter { codes.contains($0.code) }
+    }
+
+    private func heldByOperator(_ view: SettlementView) -> Set<ResourceName> {
+        let stalled: Set<ResourceName> = view.stalled
+        guard !stalled.isEmpty, view.isPlanned, !view.units.contains(where: { $0.activity == .changing }) else {
+            return []
+        }
+        if let held, held.stalled == stalled, held.version == view.version { return held.result }
+        guard let configuration: ClusterConfiguration = try? session.configuration().0 else { return [] }
+        let free: ClusterConfiguration = OperatorState.removed(from: configuration)
+        var result: Set<ResourceName> = []
+        if free.nodes != configuration.nodes || free.resources != configuration.resources {
+            // The forecast also starts what only waits for something else, so it is compared with that of the present.
+            guard let freed: Set<ResourceName> = starting(under: free),
+                let present: Set<ResourceName> = starting(under: configuration)
+            else { return [] }
+            result = stalled.intersection(freed).subtracting(present)
+        }
+        held = (stalled, view.version, result)
+        return result
+    }
+
+    private func starting(under configuration: ClusterConfiguration) -> Set<ResourceName>? {
+        let forecast: Forecast? = try? session.query(.forecast(Supposition(configuration: configuration)))
+        return forecast.map { Set($0.moves.filter { $0.to != nil }.map { UnitName.configured($0.resource) }) }
     }
 
     private func makeWatch() throws(CommandFailure) -> SettlementWatch {

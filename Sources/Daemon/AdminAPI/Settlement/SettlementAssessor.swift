@@ -24,6 +24,8 @@ struct SettlementAssessor: Sendable {
     private let awaited: [NodeName]
     private let earlier: [ResourceName: Unit]
     private let earlierOutages: Set<ResourceName>
+    /// The resources of which an instance was active before the change.
+    private let ranBefore: Set<ResourceName>
     /// The fail counts before the change, by unit and node; lowered when failures are cleared or expire.
     private var counts: [ResourceName: [NodeName: Int]] = [:]
 
@@ -43,6 +45,7 @@ struct SettlementAssessor: Sendable {
         // A resource that had failed stays broken while it is not wanted, as with all nodes in standby.
         let failed: [Unit] = units.filter { !$0.isWanted && $0.activity == .idle && !$0.failures.isEmpty }
         earlierOutages = Set((Self.outages(among: all) + failed).map(\.name))
+        ranBefore = Set(all.filter { $0.node != nil || $0.activity == .running }.map(\.resource))
         for unit in units {
             for failure in unit.failures { counts[unit.name, default: [:]][failure.node] = failure.count }
         }
@@ -56,9 +59,14 @@ struct SettlementAssessor: Sendable {
         lowerCounts(to: cluster.units)
         var findings: Findings = Findings()
         let ignored: Set<ResourceName> = Set(cluster.units.filter(isBrokenIndependently).map(\.name))
-        addUnits(cluster.units.filter { !ignored.contains($0.name) }, to: &findings)
-        addOutages(cluster.units + (cluster.unmanaged ?? []), ignoring: ignored, to: &findings)
-        findings.faults += missedGoals(cluster).map { (text: $0, time: SettlementWatch.failureTime) }
+        let held: Set<ResourceName> = reading.heldByOperator.subtracting(ranBefore)
+        let units: [Unit] = cluster.units.filter { !held.contains($0.resource) }
+        addUnits(units.filter { !ignored.contains($0.name) }, to: &findings)
+        addOutages(units + (cluster.unmanaged ?? []), ignoring: ignored, to: &findings)
+        findings.warnings += missedGoals(cluster)
+        findings.warnings += held.sorted().map {
+            "\($0) runs nowhere because of a standby, maintenance or unmanaged resource; see haven why \($0)"
+        }
         addCluster(cluster, to: &findings)
         for node in cluster.online { addNode(node, reading.nodes[node], ignoring: ignored, to: &findings) }
 
@@ -99,7 +107,7 @@ struct SettlementAssessor: Sendable {
 
     private func isEvicted(_ unit: Unit) -> Bool { goals.contains { $0.evicts(unit) } }
 
-    /// The goals that the cluster does not work towards, so that they show as neither activity nor outage.
+    /// The goals that the operator's own settings keep the cluster from working towards.
     private func missedGoals(_ cluster: SettlementView) -> [String] {
         // An older leader omits the unmanaged units, which may be the ones that run.
         guard let unmanaged: [Unit] = cluster.unmanaged else { return [] }

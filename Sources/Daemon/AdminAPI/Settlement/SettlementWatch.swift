@@ -6,11 +6,23 @@ public struct SettlementReading: Hashable, Sendable {
     public var cluster: SettlementView
     /// The answers of the online nodes; a node that did not answer is missing.
     public var nodes: [NodeName: NodeProgress]
+    /// Those of `cluster.stalled` that would run without standby, maintenance, and disabled or unmanaged resources.
+    public var heldByOperator: Set<ResourceName> = []
 
     /// Pairs both.
     public init(cluster: SettlementView, nodes: [NodeName: NodeProgress] = [:]) {
         self.cluster = cluster
         self.nodes = nodes
+    }
+}
+
+extension SettlementView {
+    /// The resources that should run, have not failed, and have no instance that runs or is about to.
+    public var stalled: Set<ResourceName> {
+        let others: [Unit] = units.filter {
+            ![.idle, .waiting].contains($0.activity) || $0.node != nil || !$0.failures.isEmpty
+        }
+        return Set(units.filter(\.isWanted).map(\.resource)).subtracting(others.map(\.resource))
     }
 }
 
@@ -23,7 +35,7 @@ public struct SettlementWatch: Sendable {
     public enum Verdict: Hashable, Sendable {
         /// Not settled yet, for these reasons.
         case pending([String])
-        /// Settled; the warnings are about faults that the change did not cause.
+        /// Settled; the warnings are about earlier faults, and about goals that the operator's own settings block.
         case settled(warnings: [String])
         /// It will not settle as intended, for these reasons.
         case failed([String])

@@ -32,7 +32,7 @@ struct WaitOptionTests {
     }
 
     @Test(arguments: ["resource disable Shop", "resource ban Shop", "node standby controller1", "resource delete Job"])
-    func `A later member that does not stop fails the command`(line: String) {
+    func `A later member that does not stop fails the command, unless it is unmanaged`(line: String) {
         let harness = CommandLineHarness()
         for name in ["App", "Job"] { harness.run("resource create \(name) process command=/bin/\(name) --group Shop") }
         let isBlocked = line.contains("delete")
@@ -45,7 +45,7 @@ struct WaitOptionTests {
             return .settlement(view)
         }
         let result = harness.run("\(line) --wait=200ms")
-        #expect(result.code == 1)
+        #expect(result.code == (isBlocked ? 1 : 0))
         #expect(result.errors.contains(isBlocked ? "Job is blocked" : "Job still runs on controller1"))
     }
 
