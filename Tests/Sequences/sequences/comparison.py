@@ -1,13 +1,14 @@
 """Takes one sequence through both sides, and compares after each command."""
 
-from collections.abc import Iterator
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from . import pacemaker
 from .haven import Cluster, Snapshot
+from .pacemaker import Outcome
 from .recording import Answer, Source
-from .state import Fact, Placement, State
+from .state import Actions, Fact, Placement, State
 
 # A group's members add up their points, so one may be too few to outweigh Pacemaker's other tie-breakers.
 BONUSES: tuple[int, ...] = (1, 3)
@@ -30,6 +31,12 @@ class Step:
     is_tie: bool = False
     # Whether it is a tie only once the resources that move have stopped.
     is_tie_after_stops: bool = False
+    # Compared only if the placements are equal.
+    pcs_actions: Actions = frozenset()
+    haven_actions: Actions = frozenset()
+    # Pacemaker's configuration section after the command, and whether another one would give Haven's placement.
+    configuration: str = ""
+    reproduces: Callable[[str], bool] = field(default=lambda _: False)
 
     @property
     def subject(self) -> str | None:
@@ -38,12 +45,20 @@ class Step:
             return "acceptance"
         if self.only_pcs or self.only_haven:
             return "configuration"
-        return "placement" if self.pcs_placement != self.haven_placement else None
+        if self.pcs_placement != self.haven_placement:
+            return "placement"
+        return "actions" if self.pcs_actions != self.haven_actions else None
+
+    @property
+    def is_undone(self) -> bool:
+        return self.subject in ("acceptance", "configuration")
 
     def describe(self) -> str:
+        pcs: frozenset[Fact] = self.pcs_placement | self.pcs_actions
+        haven: frozenset[Fact] = self.haven_placement | self.haven_actions
         sides: dict[str, tuple[str | None, set[Fact]]] = {
-            "pcs": (self.pcs_refusal, self.only_pcs | (self.pcs_placement - self.haven_placement)),
-            "Haven": (self.haven_refusal, self.only_haven | (self.haven_placement - self.pcs_placement)),
+            "pcs": (self.pcs_refusal, self.only_pcs | (pcs - haven)),
+            "Haven": (self.haven_refusal, self.only_haven | (haven - pcs)),
         }
         return "\n".join(
             f"  {side}: {refusal or 'accepted'}; {', '.join(' '.join(fact) for fact in sorted(facts)) or 'nothing else'}"
@@ -57,6 +72,7 @@ def compare(
     """A command that leaves different configurations is undone on both sides, so that each difference counts once."""
     answer: Answer | None
     while answer := source.answer(configuration):
+        cluster.take_actions()
         result = cluster.run(answer.command)
         settled: Snapshot = cluster.settle()
         after: State = pacemaker.read(answer.configuration)
@@ -69,27 +85,36 @@ def compare(
             only_pcs=after.facts() - settled.state.facts(),
             only_haven=settled.state.facts() - after.facts(),
         )
-        if step.subject:
+        if step.is_undone:
             snapshot = cluster.restore(snapshot)
         else:
-            configuration = answer.configuration
-            _compare_placement(step, configuration, snapshot.placement, settled.placement, directory)
+            step.configuration = configuration = answer.configuration
+            _compare_placement(step, snapshot.placement, Outcome(settled.placement, cluster.take_actions()), directory)
             snapshot = settled
         yield step
 
 
-def _compare_placement(step: Step, configuration: str, current: Placement, actual: Placement, directory: Path) -> None:
+def _compare_placement(step: Step, current: Placement, actual: Outcome, directory: Path) -> None:
     """Pacemaker starts from where Haven ran things before the command, so an earlier difference does not carry on."""
-    expected: list[Placement] = pacemaker.placements(configuration, current, directory)
-    step.haven_placement = actual
-    step.pcs_placement = actual if actual in expected else expected[-1]
-    if actual in expected:
+    expected: list[Outcome] = pacemaker.outcomes(step.configuration, current, directory)
+    match: Outcome = next((each for each in expected if each.placement == actual.placement), expected[-1])
+    step.haven_placement, step.pcs_placement = actual.placement, match.placement
+    if match.placement == actual.placement:
+        # crm_simulate is told neither of deleted resources nor of former parameters.
+        if not step.command.startswith("resource update"):
+            step.pcs_actions = match.actions
+            step.haven_actions = frozenset(action for action in actual.actions if action[1] in step.after.primitives)
         return
 
-    def is_tie(start: Placement) -> bool:
-        return any(actual in pacemaker.placements(configuration, start, directory, actual, bonus) for bonus in BONUSES)
+    def reaches(configuration: str, start: Placement, bonuses: tuple[int, ...]) -> bool:
+        return any(
+            outcome.placement == actual.placement
+            for bonus in bonuses
+            for outcome in pacemaker.outcomes(configuration, start, directory, actual.placement, bonus)
+        )
 
-    step.is_tie = is_tie(current)
+    step.is_tie = reaches(step.configuration, current, BONUSES)
     # Only resources that both sides move may have lost their stickiness.
-    moved: Placement = current - actual - step.pcs_placement
-    step.is_tie_after_stops = not step.is_tie and bool(moved) and is_tie(current - moved)
+    moved: Placement = current - actual.placement - step.pcs_placement
+    step.is_tie_after_stops = not step.is_tie and bool(moved) and reaches(step.configuration, current - moved, BONUSES)
+    step.reproduces = lambda configuration: reaches(configuration, current, (0, *BONUSES))

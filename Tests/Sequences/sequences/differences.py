@@ -1,16 +1,16 @@
-"""The differences that docs/reference/pcs-differences.md names, each with a test for its situation."""
+"""The differences that docs/reference/pcs-differences.md names, each with a test for its cause."""
 
+from collections import Counter
 from collections.abc import Callable
+from itertools import pairwise, takewhile
 
+from . import causes
+from .causes import explains, is_within_group, subjects
 from .comparison import Step
 from .state import INFINITY, Fact, State
 
 ATTRIBUTES: set[str] = {"meta", "disabled"}
 CONSTRAINTS: set[str] = {"location", "colocation", "order", "ban"}
-
-
-def _subjects(fact: Fact, state: State) -> list[str]:
-    return [word for word in fact[1:] if word in state.primitives]
 
 
 def _are_bans(facts: set[Fact]) -> bool:
@@ -32,37 +32,89 @@ def _keeps(step: Step, containers: set[str]) -> bool:
         not step.command.startswith("resource delete")
         and not step.only_pcs
         and all(
-            fact[0] in ATTRIBUTES | CONSTRAINTS and not members.isdisjoint(_subjects(fact, step.before))
+            fact[0] in ATTRIBUTES | CONSTRAINTS and not members.isdisjoint(subjects(fact, step.before))
             for fact in step.only_haven
         )
     )
 
 
-def _inherits(step: Step) -> bool:
-    """Whether only attributes differ, of resources that are or were in a group or clone."""
-    return all(
-        fact[0] in ATTRIBUTES
-        and any(state.group_of(fact[1]) or state.clone_of(fact[1]) for state in (step.before, step.after))
-        for fact in step.only_pcs | step.only_haven
+def _differing_attributes(step: Step) -> set[str]:
+    """The resources whose attributes differ; empty if anything else does."""
+    facts: set[Fact] = step.only_pcs | step.only_haven
+    return {fact[1] for fact in facts} if all(fact[0] in ATTRIBUTES for fact in facts) else set()
+
+
+def _enables_member(step: Step) -> bool:
+    name: str = step.command.split()[-1]
+    group: str | None = step.before.group_of(name)
+    is_inherited: bool = (group, "target-role") in step.before.own
+    return step.command == f"resource enable {name}" and is_inherited and _differing_attributes(step) == {name}
+
+
+def _changes_shared_value(step: Step) -> bool:
+    """Whether a command for a group has changed the own value that all members had, or those at its start."""
+    state: State = step.before
+    verb, name, *settings = step.command.split()[1:]
+    members: list[str] = state.members(name)
+    key: str = settings[0].partition("=")[0] if verb == "meta" else "target-role"
+    owners: list[str] = list(takewhile(lambda member: (member, key) in state.own, members))
+    values: set[str] = {
+        fact[3] for fact in state.settings if fact[0] == "meta" and fact[1] in members and fact[2] == key
+    }
+    is_shared: bool = owners == members and len(values) <= 1 or verb == "enable" and (name, key) not in state.own
+    differing: set[str] = _differing_attributes(step)
+    return (
+        verb in ("meta", "enable")
+        and name not in members
+        and is_shared
+        and bool(differing)
+        and differing <= set(owners)
     )
 
 
-def _is_within_group(fact: Fact, state: State) -> bool:
-    groups: list[str | None] = [state.group_of(name) for name in _subjects(fact, state)]
-    return fact[0] in ("colocation", "order") and groups[0] is not None and groups[0] == groups[1]
+def _has_one_value(step: Step) -> bool:
+    """Whether an attribute differs that both a clone and its resource or group set, or that one of them removes."""
+    verb, name = step.command.split()[1:3]
+    clone: str | None = step.before.clone_of(name)
+    if clone is None or verb not in ("meta", "enable", "disable"):
+        return False
+    other: str = step.before.clones[clone] if name == clone else clone
+    key: str = step.command.split()[3].partition("=")[0] if verb == "meta" else "target-role"
+    return (other, key) in step.before.own and bool(_differing_attributes(step))
 
 
 def _drops_optional_order(step: Step) -> bool:
-    return (
-        not step.only_haven
-        and all(fact[0] == "order" and fact[-1] == "Optional" for fact in step.only_pcs)
-        and step.command.startswith(("constraint order start", "constraint order promote", "constraint colocation add"))
-        and any(fact[0] == "colocation" and fact[-1] == str(INFINITY) for fact in step.after.constraints.values())
+    state: State = step.after
+
+    def whole(name: str) -> str:
+        return state.group_of(name) or name
+
+    together: set[tuple[str, str]] = {
+        (whole(fact[1]), whole(fact[3]))
+        for fact in state.constraints.values()
+        if fact[0] == "colocation" and fact[-1] == str(INFINITY)
+    }
+    return not step.only_haven and all(
+        fact[0] == "order" and fact[-1] == "Optional" and (whole(fact[2]), whole(fact[4])) in together
+        for fact in step.only_pcs
     )
 
 
+def _merges_with_group(step: Step) -> bool:
+    """Whether pcs has kept one of two constraints that said the same, for a member and for its group."""
+    counts: Counter[Fact] = Counter(step.before.constraints.values())
+    repeated: set[str] = {name for name, fact in step.before.constraints.items() if counts[fact] > 1}
+    kept: set[Fact] = {fact for name, fact in step.after.constraints.items() if name in repeated}
+    return not step.only_haven and step.only_pcs <= kept
+
+
 def _keeps_ban(step: Step) -> bool:
-    return step.command.startswith("constraint location") and not step.only_pcs and _are_bans(step.only_haven)
+    words: list[str] = step.command.split()
+    return (
+        words[:2] == ["constraint", "location"]
+        and not step.only_pcs
+        and step.only_haven == {("ban", step.before.members(words[2])[0], words[4].partition("=")[0])}
+    )
 
 
 def _clears_group(step: Step) -> bool:
@@ -80,25 +132,8 @@ def _pins_order(step: Step) -> bool:
     return (
         step.command.startswith("resource group add")
         and len(step.only_pcs) == len(step.only_haven)
-        and all(_is_within_group(fact, step.after) for fact in step.only_pcs | step.only_haven)
+        and all(is_within_group(fact, step.after) for fact in step.only_pcs | step.only_haven)
     )
-
-
-def _colocated_pairs(state: State) -> set[tuple[str, str]]:
-    """Each dependent with its primary; a group stands for its members."""
-    pairs: list[list[str]] = [
-        [state.group_of(name) or name for name in _subjects(fact, state)]
-        for fact in state.constraints.values()
-        if fact[0] == "colocation"
-    ]
-    return {(dependent, primary) for dependent, primary in pairs if dependent != primary}
-
-
-def _has_colocation_cycle(step: Step) -> bool:
-    edges: set[tuple[str, str]] = _colocated_pairs(step.after)
-    while further := {(one, last) for one, middle in edges for other, last in edges if middle == other} - edges:
-        edges |= further
-    return any(one == other for one, other in edges)
 
 
 def _leaves_clone(step: Step) -> bool:
@@ -109,13 +144,33 @@ def _leaves_clone(step: Step) -> bool:
     )
 
 
-def _has_other_primary(step: Step) -> bool:
-    """Whether a resource differs whose dependent has another primary too."""
-    pairs: set[tuple[str, str]] = _colocated_pairs(step.after)
-    return any(
-        primary in _differing(step) and other == dependent and second != primary
-        for dependent, primary in pairs
-        for other, second in pairs
+def _restarts_for_clone(step: Step) -> bool:
+    """Whether only the actions differ of resources that have entered or left a clone, and of what depends on them."""
+    state: State = step.after
+    affected: set[str] = {
+        name
+        for name in state.primitives
+        if name in step.before.primitives and bool(step.before.clone_of(name)) != bool(state.clone_of(name))
+    }
+    edges: list[tuple[str, str]] = [pair for members in state.groups.values() for pair in pairwise(members)]
+    for fact in state.constraints.values():
+        if fact[0] == "order" and fact[-1] == "Mandatory":
+            edges.append((fact[2], fact[4]))
+        elif fact[0] == "colocation" and fact[-1] == str(INFINITY):
+            edges.append((fact[3], fact[1]))
+    while further := {then for first, then in edges if first in affected} - affected:
+        affected |= further
+    return all(name in affected for _, name, _ in step.pcs_actions ^ step.haven_actions)
+
+
+def _shuffles_instances(step: Step) -> bool:
+    """Whether only Pacemaker restarts instances of a clone that has a preference for a node."""
+    state: State = step.after
+    located: set[str | None] = {state.clone_of(fact[1]) for fact in state.constraints.values() if fact[0] == "location"}
+    running: set[tuple[str, str]] = {(name, node) for name, node, _ in step.haven_placement}
+    return step.haven_actions <= step.pcs_actions and all(
+        state.clone_of(name) in located - {None} and (name, node) in running
+        for _, name, node in step.pcs_actions - step.haven_actions
     )
 
 
@@ -126,40 +181,6 @@ def _clears_clone(step: Step) -> bool:
         and step.before.clone_of(words[2]) is not None
         and not step.only_haven
         and _are_bans(step.only_pcs)
-    )
-
-
-def _differing(step: Step) -> set[str]:
-    """The resources whose placement differs; a group stands for its members."""
-    return {step.after.group_of(name) or name for name, _, _ in step.pcs_placement ^ step.haven_placement}
-
-
-def _has_disabled_dependent(step: Step) -> bool:
-    return any(
-        primary in _differing(step) and ("disabled", step.after.members(dependent)[0]) in step.after.settings
-        for dependent, primary in _colocated_pairs(step.after)
-    )
-
-
-def _avoids_clone(step: Step) -> bool:
-    pairs: list[list[str]] = [
-        _subjects(fact, step.after)
-        for fact in step.after.constraints.values()
-        if fact[0] == "colocation" and -INFINITY < int(fact[-1]) < 0
-    ]
-    return any(
-        (step.after.group_of(dependent) or dependent) in _differing(step) and step.after.clone_of(primary)
-        for dependent, primary in pairs
-    )
-
-
-def _follows_stopped_clone(step: Step) -> bool:
-    running: set[str] = {name for name, _, _ in step.haven_placement}
-    orders: list[list[str]] = [
-        _subjects(fact, step.after) for fact in step.after.constraints.values() if fact[0] == "order"
-    ]
-    return step.haven_placement < step.pcs_placement and any(
-        step.after.clone_of(first) and running.isdisjoint({first, then}) for first, then in orders
     )
 
 
@@ -176,31 +197,34 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "order within a group": _pcs_refuses("for resources in the same group"),
         "last member moved": _pcs_refuses("as it would leave group"),
         "order removed by a member": _pcs_refuses("No matching resources found in ordering list"),
+        "constraint added again": _pcs_refuses("duplicate already exists"),
         "member added again": _pcs_refuses("already present in group"),
     },
     "configuration": {
         "dissolved group": lambda step: _keeps(step, step.before.groups.keys() - step.after.groups.keys()),
         "unclone": lambda step: _keeps(step, step.before.clones.keys() - step.after.clones.keys()),
-        "inherited attributes": _inherits,
+        "enabled member": _enables_member,
+        "value of all members": _changes_shared_value,
+        "attribute of a clone": _has_one_value,
         "optional order against a colocation": _drops_optional_order,
         "location on a banned node": _keeps_ban,
         "clear by the first member": _clears_group,
+        "group's constraint after a member's": _merges_with_group,
         "clear of a clone": _clears_clone,
         "constraint with its own group": _pins_order,
     },
     "placement": {
         "equal scores": lambda step: step.is_tie,
         "equal scores after stops": lambda step: step.is_tie_after_stops,
-        "disabled dependent": _has_disabled_dependent,
-        "anti-colocation with a clone": _avoids_clone,
-        "order after a stopped clone": _follows_stopped_clone,
+        "disabled dependent": explains(causes.disabled_dependent),
+        "anti-colocation with a clone": explains(causes.anti_colocation_with_clone),
+        "order after a stopped clone": explains(causes.order_after_stopped_clone),
         "leaving a clone": _leaves_clone,
-        "several primaries": _has_other_primary,
-        "colocation cycle": _has_colocation_cycle,
-        "constraint within a group": lambda step: any(
-            _is_within_group(fact, step.after) for fact in step.after.constraints.values()
-        ),
+        "several primaries": explains(causes.several_primaries),
+        "colocation cycle": explains(causes.colocation_cycle),
+        "constraint within a group": explains(causes.constraint_within_group),
     },
+    "actions": {"entering or leaving a clone": _restarts_for_clone, "shuffled instances": _shuffles_instances},
 }
 
 

@@ -1,14 +1,17 @@
 """Runs commands on a lab cluster, and reads its state as a script would."""
 
 import json
+from pathlib import Path
 from typing import Any, NamedTuple
 
 from endure.lab import Lab, Result, SetupError, must
 
-from .state import META, NODES, Placement, State
+from .state import ACTIONS, META, NODES, Actions, Placement, State
 
 SETTLE_SECONDS: int = 90
 QUERIES: tuple[str, ...] = ("status", "resource config", "constraint config")
+AGENTS: tuple[str, ...] = ("/usr/lib/ocf/resource.d/heartbeat/Dummy", "/usr/lib/ocf/resource.d/pacemaker/Stateful")
+ACTION_LOG: str = "/run/actions"
 Document = dict[str, Any]
 
 
@@ -22,11 +25,27 @@ class Cluster:
     def __init__(self, lab: Lab) -> None:
         self._lab: Lab = lab
         must(lab.control("up", "--hosts", ",".join(NODES)))
+        line: str = f"case $1 in {'|'.join(ACTIONS)}) echo $1 $OCF_RESOURCE_INSTANCE >>{ACTION_LOG} ;; esac"
+        for node in NODES:
+            must(lab.on(node, f"touch {ACTION_LOG}"))
+            for agent in AGENTS:
+                copy: str = f"/var/lib/{Path(agent).name}"
+                must(lab.on(node, f"cp {agent} {copy} && sed -i '1a {line}' {copy} && mount --bind {copy} {agent}"))
         nodes: str = " ".join(f"{node}={lab.heartbeat_address(node)}" for node in NODES)
         must(self.run(f"cluster setup --start --wait={SETTLE_SECONDS} sequences {nodes}"))
 
     def run(self, command: str) -> Result:
         return self._lab.haven(NODES[0], command, timeout=SETTLE_SECONDS + 5)
+
+    def take_actions(self) -> Actions:
+        """What the agents were asked to do since the last call."""
+        actions: set[tuple[str, str, str]] = set()
+        for node in NODES:
+            log: Path = Path(f"/proc/{self._lab.boot_id(node).partition('@')[0]}/root{ACTION_LOG}")
+            for action, instance in map(str.split, log.read_text().splitlines()):
+                actions.add((action, instance.partition(":")[0], node))
+            log.write_text("")
+        return frozenset(actions)
 
     def settle(self) -> Snapshot:
         script: str = "; ".join(

@@ -58,9 +58,7 @@ def tally(name: str, steps: list[Step], counts: Counter[str], is_verbose: bool) 
         cause: str = known_difference(step) or UNEXPLAINED
         counts[f"{step.subject}: {cause}"] += 1
         if cause == UNEXPLAINED or is_verbose:
-            kept: list[str] = [
-                each.command for each in steps[:number] if each.subject in (None, "placement") and not each.pcs_refusal
-            ]
+            kept: list[str] = [each.command for each in steps[:number] if not each.is_undone and not each.pcs_refusal]
             print(f"{name}, {step.subject}, {cause}: {step.command}\n  after: {'; '.join(kept)}", flush=True)
             print(step.describe(), flush=True)
 

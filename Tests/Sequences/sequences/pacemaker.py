@@ -1,5 +1,6 @@
 """Runs pcs and crm_simulate on CIB files, without a cluster."""
 
+import hashlib
 import importlib
 import multiprocessing
 import os
@@ -7,12 +8,13 @@ import sys
 from multiprocessing.process import BaseProcess
 from pathlib import Path
 from types import ModuleType
+from typing import NamedTuple
 from xml.etree import ElementTree
 from xml.etree.ElementTree import Element, SubElement
 
 from endure.lab import Result, SetupError, execute, must
 
-from .state import INFINITY, META, NODES, Fact, Placement, State
+from .state import ACTIONS, INFINITY, META, NODES, Actions, Fact, Placement, State
 
 EMPTY: str = (
     "<configuration><crm_config/><nodes>"
@@ -85,6 +87,7 @@ def _pairs(element: Element, path: str) -> dict[str, str]:
 
 def _read_resource(element: Element, inherited: dict[str, str], state: State) -> None:
     name, meta = element.attrib["id"], inherited | _pairs(element, "meta_attributes")
+    state.own.update((name, key) for key in _pairs(element, "meta_attributes"))
     children: list[Element] = [child for child in element if child.tag in ("group", "primitive")]
     for child in children:
         _read_resource(child, meta, state)
@@ -114,11 +117,17 @@ def _constraint(given: dict[str, str], state: State) -> Fact:
     return ("colocation", resource, given.get("with-rsc-role", "Started"), primary, str(score))
 
 
-def placements(
+class Outcome(NamedTuple):
+    placement: Placement
+    # Those of all transitions up to this one.
+    actions: Actions
+
+
+def outcomes(
     configuration: str, current: Placement, directory: Path, favoured: Placement = frozenset(), bonus: int = 0
-) -> list[Placement]:
+) -> list[Outcome]:
     """What runs after each transition. The `favoured` nodes score `bonus` points more."""
-    results: list[Placement] = []
+    results: list[Outcome] = []
     state: State = read(configuration)
     while len(results) < MOST_TRANSITIONS:
         cib: Element = ElementTree.fromstring(ROOT.format(configuration))
@@ -131,10 +140,11 @@ def placements(
                 "score": str(bonus),
             }
             SubElement(cib.findall("configuration/constraints")[0], "rsc_location", attributes, role=role)
-        result: Placement = _simulate(cib, directory)
-        if results and result == current:
+        result: Outcome = _simulate(cib, directory)
+        if results and result.placement == current:
             break
-        results.append(current := result)
+        current = result.placement
+        results.append(Outcome(current, result.actions | results[-1].actions if results else result.actions))
     return results
 
 
@@ -159,6 +169,7 @@ def _add_status(cib: Element, current: Placement) -> None:
                 "rc-code": "0",
                 "op-status": "0",
                 "interval": "0",
+                "op-digest": _digest(primitive),
             }
             SubElement(SubElement(history, "lrm_resource", primitive.attrib), "lrm_rsc_op", entry)
             if primitive.get("type") == "Stateful" and role != "Stopped":
@@ -166,18 +177,33 @@ def _add_status(cib: Element, current: Placement) -> None:
                 SubElement(attributes, "nvpair", score, id=f"score-{name}-{number}")
 
 
-def _simulate(cib: Element, directory: Path) -> Placement:
+def _digest(primitive: Element) -> str:
+    """Pacemaker restarts a resource whose history lacks the digest of its parameters."""
+    pairs: str = "".join(
+        f' {name}="{value}"' for name, value in sorted(_pairs(primitive, "instance_attributes").items())
+    )
+    return hashlib.md5(f" <parameters{pairs}/>\n".encode()).hexdigest()
+
+
+def _simulate(cib: Element, directory: Path) -> Outcome:
     file: Path = directory / "simulated.xml"
     ElementTree.ElementTree(cib).write(file)
     options: list[str] = ["--simulate", "--xml-file", str(file), "--output-as=xml"]
     result: Result = execute("env", f"CIB_shadow_dir={directory}", "/usr/sbin/crm_simulate", *options)
     must(result)
-    return frozenset(
+    root: Element = ElementTree.fromstring(result.stdout)
+    placement: Placement = frozenset(
         (
             resource.attrib["id"].split(":")[0],
             node.attrib["name"],
             resource.attrib["role"].replace("Unpromoted", "Started"),
         )
-        for resource in ElementTree.fromstring(result.stdout).findall("revised_cluster_status/resources//resource")
+        for resource in root.findall("revised_cluster_status/resources//resource")
         for node in resource.findall("node")
     )
+    actions: Actions = frozenset(
+        (action.attrib["op"], action.attrib["resource"].split(":")[0], action.attrib["node"])
+        for action in root.findall("transition/rsc_action")
+        if action.attrib["op"] in ACTIONS
+    )
+    return Outcome(placement, actions)

@@ -8,6 +8,9 @@ META: tuple[str, ...] = ("resource-stickiness", "priority")
 
 # A resource, a node, and "Started" or "Promoted".
 Placement = frozenset[tuple[str, str, str]]
+# "start", "stop", "promote" or "demote", a resource, and a node.
+Actions = frozenset[tuple[str, str, str]]
+ACTIONS: tuple[str, ...] = ("start", "stop", "promote", "demote")
 # Words that begin with their kind, such as ("location", "web", "ctl1", "50"). A constraint names the primitives that
 # it applies to, so that a release without group objects can be compared too.
 Fact = tuple[str, ...]
@@ -24,6 +27,8 @@ class State:
     bans: set[tuple[str, str]] = field(default_factory=set)
     # Standby, and each primitive's parameters and effective meta attributes.
     settings: set[Fact] = field(default_factory=set)
+    # Each resource, group or clone with a meta attribute that it sets itself; known only of pcs.
+    own: set[tuple[str, str]] = field(default_factory=set)
 
     def members(self, name: str) -> list[str]:
         name = self.clones.get(name, name)

@@ -1,0 +1,108 @@
+"""Rewrites Pacemaker's configuration so that one known cause of another placement is gone.
+
+A cause explains a difference only if crm_simulate then arrives at Haven's placement.
+"""
+
+from collections.abc import Callable, Iterator
+from xml.etree import ElementTree
+from xml.etree.ElementTree import Element, SubElement
+
+from .comparison import Step
+from .state import INFINITY, NODES, Fact, State
+
+Rewrite = Callable[[Step], Iterator[str]]
+
+
+def explains(rewrite: Rewrite) -> Callable[[Step], bool]:
+    return lambda step: any(map(step.reproduces, rewrite(step)))
+
+
+def subjects(fact: Fact, state: State) -> list[str]:
+    return [word for word in fact[1:] if word in state.primitives]
+
+
+def is_within_group(fact: Fact, state: State) -> bool:
+    groups: list[str | None] = [state.group_of(name) for name in subjects(fact, state)]
+    return fact[0] in ("colocation", "order") and groups[0] is not None and groups[0] == groups[1]
+
+
+def _rewritten(step: Step, removed: set[str], locations: list[tuple[str, str, str]]) -> Iterator[str]:
+    """Nothing if there is nothing to change."""
+    root: Element = ElementTree.fromstring(step.configuration)
+    constraints: Element = root.findall("constraints")[0]
+    constraints[:] = [each for each in constraints if each.attrib["id"] not in removed]
+    for number, (name, node, score) in enumerate(locations):
+        SubElement(constraints, "rsc_location", id=f"cause-{number}", rsc=name, node=node, score=score)
+    if removed or locations:
+        yield ElementTree.tostring(root, encoding="unicode")
+
+
+def _colocations(state: State) -> dict[str, tuple[str, str]]:
+    """Each dependent with its primary, by the constraint's ID; a group stands for its members."""
+    return {
+        name: (state.group_of(fact[1]) or fact[1], state.group_of(fact[3]) or fact[3])
+        for name, fact in state.constraints.items()
+        if fact[0] == "colocation"
+    }
+
+
+def disabled_dependent(step: Step) -> Iterator[str]:
+    state: State = step.after
+    removed: set[str] = {
+        name for name, pair in _colocations(state).items() if ("disabled", state.members(pair[0])[0]) in state.settings
+    }
+    return _rewritten(step, removed, [])
+
+
+def anti_colocation_with_clone(step: Step) -> Iterator[str]:
+    """Counts the score once on each node with an instance."""
+    state: State = step.after
+    chosen: dict[str, Fact] = {
+        name: fact
+        for name, fact in state.constraints.items()
+        if fact[0] == "colocation" and -INFINITY < int(fact[-1]) < 0 and state.clone_of(fact[3])
+    }
+    locations: list[tuple[str, str, str]] = [
+        (state.clone_of(fact[1]) or fact[1], node, fact[-1])
+        for fact in chosen.values()
+        for name, node, role in sorted(step.haven_placement)
+        if name == fact[3] and fact[2] in ("Started", role)
+    ]
+    return _rewritten(step, set(chosen), locations)
+
+
+def order_after_stopped_clone(step: Step) -> Iterator[str]:
+    state: State = step.after
+    running: set[str] = {name for name, _, _ in step.haven_placement}
+    waiting: list[str] = [
+        state.clone_of(fact[4]) or fact[4]
+        for fact in state.constraints.values()
+        if fact[0] == "order" and fact[-1] == "Mandatory" and state.clone_of(fact[2]) and fact[2] not in running
+    ]
+    return _rewritten(step, set(), [(name, node, "-INFINITY") for name in waiting for node in NODES])
+
+
+def several_primaries(step: Step) -> Iterator[str]:
+    """Lets a dependent of several primaries have no influence on one of them."""
+    pairs: dict[str, tuple[str, str]] = _colocations(step.after)
+    for name, (dependent, primary) in pairs.items():
+        if any(other == dependent and second != primary for other, second in pairs.values()):
+            root: Element = ElementTree.fromstring(step.configuration)
+            root.findall(f"constraints/*[@id='{name}']")[0].set("influence", "false")
+            yield ElementTree.tostring(root, encoding="unicode")
+
+
+def colocation_cycle(step: Step) -> Iterator[str]:
+    """Removes one colocation of a cycle."""
+    pairs: dict[str, tuple[str, str]] = _colocations(step.after)
+    edges: set[tuple[str, str]] = {pair for pair in pairs.values() if pair[0] != pair[1]}
+    while further := {(one, last) for one, middle in edges for other, last in edges if middle == other} - edges:
+        edges |= further
+    for name, (dependent, primary) in pairs.items():
+        if dependent != primary and (primary, dependent) in edges:
+            yield from _rewritten(step, {name}, [])
+
+
+def constraint_within_group(step: Step) -> Iterator[str]:
+    state: State = step.after
+    return _rewritten(step, {name for name, fact in state.constraints.items() if is_within_group(fact, state)}, [])
