@@ -45,7 +45,7 @@ class Author:
 
     def _draw(self, count: int) -> None:
         weights: dict[Callable[[], None], int] = {
-            self._everyday: 30,
+            self._everyday: 26,
             self._tie: 10,
             self._grow_group: 5,
             self._repeat: 10,
@@ -54,7 +54,7 @@ class Author:
             self._service_window: 4,
             self._patch_node: 5,
             self._move: 5,
-            self._apply: 6,
+            self._apply: 8,
             self._sync: 7,
             self._edit_balancer: 5,
         }
@@ -149,7 +149,7 @@ class Author:
             f"location: [{{resource: {one}, node: {self._dice.choice(NODES)}, score: 70}}]",
         ]
         files: list[str] = [f"merge: true\nconstraints:\n  {each}" for each in constraints]
-        text: str = self._dice.choice([*files, self._balancer.cluster_file()])
+        text: str = self._dice.choice([*files, *[self._balancer.cluster_file()] * 2])
         # The shell expands this text.
         if self._run(Step(f"haven apply --yes -f - <<END\n{text}\nEND")).code == 0:
             self._checks[name] = f"haven plan --detailed-exitcode -f - <<END\n{text}\nEND"

@@ -8,7 +8,7 @@ BACKEND_PORT: int = 8080
 BACKEND_SOCKET: str = "/run/app.sock"
 PORTS: dict[str, int] = {"api": 5001, "portal": 5002, "images": 5003, "edited": 5004, "applied": 5005}
 SYNCED: tuple[str, ...] = ("api", "portal", "images")
-ADDRESSES: tuple[str, ...] = (f"127.0.0.1:{BACKEND_PORT}", f"127.0.0.1:{BACKEND_PORT}", BACKEND_SOCKET)
+ADDRESSES: tuple[str, ...] = (f"127.0.0.1:{BACKEND_PORT}", BACKEND_SOCKET)
 GLOBAL_LINES: tuple[str, ...] = (
     "chroot /var/lib/haproxy",
     "daemon",
@@ -47,7 +47,7 @@ class Balancer:
 
     def configuration(self) -> str:
         """A haproxy.cfg."""
-        lines: list[str] = ["global", *self._some(GLOBAL_LINES, 4), "defaults", "  mode http"]
+        lines: list[str] = ["global", *self._some(GLOBAL_LINES, 5), "defaults", "  mode http"]
         lines += [f"  timeout {side} 30s" for side in ("connect", "client", "server")]
         for name in self._dice.sample(SYNCED, self._dice.randint(1, 2)):
             lines += [f"listen {name}", f"  bind *:{PORTS[name]}", *self._some(PROXY_LINES, 4)]
@@ -56,11 +56,11 @@ class Balancer:
 
     def cluster_file(self) -> str:
         """A listener whose rules stand in one value, as on the command line."""
-        count: int = self._dice.choice([1, 5, 700])
+        count: int = self._dice.choice([3, 700])
         rule: str = "redirect location /new/page-& if { path /old/page-& }"
         return (
             f"merge: true\nlisteners:\n  - name: applied\n    bind: '*:{PORTS['applied']}'\n    mode: http\n"
-            f"    http-request: \"$(seq {count} | sed 's|.*|{rule}|' | paste -sd';')\"\n"
+            f"    http-request: \"$(seq {count} | sed 's|.*|{rule}|' | paste -sd';' | sed 's/;/; /g')\"\n"
             f"    servers: [one {ADDRESSES[0]}]"
         )
 
@@ -88,4 +88,4 @@ class Balancer:
 
 
 def sync(text: str, flags: str = "") -> str:
-    return with_input(f"cat >/run/haproxy.cfg && haven lb sync {flags} /run/haproxy.cfg".replace("  ", " "), text)
+    return with_input(f"{{ cat >/run/haproxy.cfg && haven lb sync /run/haproxy.cfg {flags}; }}", text)

@@ -10,6 +10,8 @@ from .script import Outcome, Script, Step, View
 from .site import Site
 
 Symptom = Literal["fails", "configuration", "name", "down"]
+CONSTRAINTS: frozenset[str] = frozenset({"location", "colocation", "order", "ban"})
+ATTRIBUTES: frozenset[str] = frozenset({"meta", "disabled"})
 
 
 @dataclass(frozen=True)
@@ -21,6 +23,8 @@ class Difference:
     new_before: View
     old: Outcome
     new: Outcome
+    # The kinds of facts that a difference in the configuration is about, because one step may have several causes.
+    kinds: frozenset[str] = frozenset()
 
     @property
     def earlier(self) -> frozenset[Fact]:
@@ -30,11 +34,11 @@ class Difference:
     @property
     def only_old(self) -> frozenset[Fact]:
         """The facts that differ since this step, and that only the release has."""
-        return self.old.view.facts - self.new.view.facts - self.earlier
+        return self._chosen(self.old.view.facts - self.new.view.facts)
 
     @property
     def only_new(self) -> frozenset[Fact]:
-        return self.new.view.facts - self.old.view.facts - self.earlier
+        return self._chosen(self.new.view.facts - self.old.view.facts)
 
     @property
     def lost_names(self) -> frozenset[str]:
@@ -44,6 +48,9 @@ class Difference:
     def lost_services(self) -> frozenset[str]:
         known: frozenset[str] = self.old_before.services - self.new_before.services
         return self.old.view.services - self.new.view.services - known
+
+    def _chosen(self, facts: frozenset[Fact]) -> frozenset[Fact]:
+        return frozenset(fact for fact in facts - self.earlier if not self.kinds or fact[0] in self.kinds)
 
     def occurs(self) -> bool:
         match self.symptom:
@@ -72,7 +79,16 @@ class Difference:
                 return f"not running: {', '.join(sorted(self.lost_services))}"
 
 
-SYMPTOMS: tuple[Symptom, ...] = ("fails", "configuration", "name", "down")
+def _candidates(step: Step, before: tuple[View, View], old: Outcome, new: Outcome) -> list[Difference]:
+    kinds: set[str] = {fact[0] for fact in old.view.facts | new.view.facts}
+    families: list[frozenset[str]] = [CONSTRAINTS, ATTRIBUTES]
+    families += [frozenset([kind]) for kind in sorted(kinds - CONSTRAINTS - ATTRIBUTES)]
+    return [
+        Difference("fails", step, *before, old, new),
+        *(Difference("configuration", step, *before, old, new, family) for family in families),
+        Difference("name", step, *before, old, new),
+        Difference("down", step, *before, old, new),
+    ]
 
 
 def replay(script: Script, site: Site) -> Iterator[list[Difference]]:
@@ -92,7 +108,7 @@ def replay(script: Script, site: Site) -> Iterator[list[Difference]]:
         if has_parted or (old.code != 0 and old.view == old_view and step.kind != "guard"):
             continue
         new: Outcome = site.run(step)
-        found: list[Difference] = [Difference(symptom, step, old_view, new_view, old, new) for symptom in SYMPTOMS]
+        found: list[Difference] = _candidates(step, (old_view, new_view), old, new)
         has_parted = found[0].occurs() and new.view == new_view != old.view
         yield [each for each in found[: 1 if has_parted else None] if each.occurs()]
         old_view, new_view = old.view, new.view

@@ -25,10 +25,14 @@ RELEASES: tuple[str, ...] = ("f804b3f4", "ae9454c6")
 # Every so many seeds, the script also runs on a half-upgraded cluster.
 MIXED_INTERVAL: int = 4
 BREAK: str = "break"
+# Which findings appear depends on the moment; Tests/Fixtures has their keys.
+MOMENTARY_KEYS: str = "status/findings"
 
 
 def parse_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description="Sends the same scripts to former releases and to HAVEN_BIN. Needs root.")
+    parser = argparse.ArgumentParser(
+        description="Sends the same scripts to former releases and to HAVEN_BIN. Needs root."
+    )
     parser.add_argument("seeds", nargs="*", type=seed_range, help="FIRST..+COUNT; without any, replays the recordings")
     parser.add_argument("--release", action="append", choices=RELEASES, help="only this release")
     parser.add_argument("--save", action="store_true", help=f"also record the scripts in {RECORDINGS}")
@@ -105,6 +109,8 @@ class Run:
                         print(f"  {difference.describe()}", flush=True)
             seen |= site.keys
         for key in sorted({key for script in written.values() for key in script.keys} - seen):
+            if key.startswith(MOMENTARY_KEYS):
+                continue
             self.counts[f"{BREAK}: JSON key"] += 1
             print(f"{release}{variant}, {BREAK}: no script has seen the JSON key {key}", flush=True)
 

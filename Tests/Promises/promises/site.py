@@ -102,7 +102,8 @@ class Site(Lab):
         self.state.settings.update(("unmanaged", each["name"]) for each in resources if not each["managed"])
         self.listeners = {each["name"]: list(each["serverLines"]) for each in listeners}
         facts: set[Fact] = {_by_group(fact, self.state) for fact in self.state.facts()}
-        services: set[str] = {name if role == "Started" else f"{name} promoted" for name, _, role in placement}
+        services: set[str] = {name for name, _, _ in placement}
+        services |= {f"{name} promoted" for name, _, role in placement if role == "Promoted"}
         return View(
             frozenset(facts | set(_listener_facts(listeners))),
             frozenset(self.state.constraints),
