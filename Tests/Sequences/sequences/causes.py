@@ -82,6 +82,17 @@ def order_after_stopped_clone(step: Step) -> Iterator[str]:
     return _rewritten(step, set(), [(name, node, "-INFINITY") for name in waiting for node in NODES])
 
 
+def interleaved_clones(step: Step) -> Iterator[str]:
+    """Gives the clones Haven's default."""
+    root: Element = ElementTree.fromstring(step.configuration)
+    clones: list[Element] = root.findall("resources/clone")
+    for number, clone in enumerate(clones):
+        attributes: Element = SubElement(clone, "meta_attributes", id=f"cause-{number}")
+        SubElement(attributes, "nvpair", id=f"cause-{number}-interleave", name="interleave", value="true")
+    if len(clones) > 1:
+        yield ElementTree.tostring(root, encoding="unicode")
+
+
 def several_primaries(step: Step) -> Iterator[str]:
     """Lets a dependent of several primaries have no influence on one of them."""
     pairs: dict[str, tuple[str, str]] = _colocations(step.after)

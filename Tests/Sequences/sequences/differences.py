@@ -166,7 +166,7 @@ def _restarts_for_clone(step: Step) -> bool:
 def _shuffles_instances(step: Step) -> bool:
     """Whether only Pacemaker restarts instances of a clone that has a preference for a node."""
     state: State = step.after
-    located: set[str | None] = {state.clone_of(fact[1]) for fact in state.constraints.values() if fact[0] == "location"}
+    located: set[str | None] = {state.clone_of(fact[1]) for fact in state.constraints.values() if fact[0] != "order"}
     running: set[tuple[str, str]] = {(name, node) for name, node, _ in step.haven_placement}
     return step.haven_actions <= step.pcs_actions and all(
         state.clone_of(name) in located - {None} and (name, node) in running
@@ -197,7 +197,7 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "order within a group": _pcs_refuses("for resources in the same group"),
         "last member moved": _pcs_refuses("as it would leave group"),
         "order removed by a member": _pcs_refuses("No matching resources found in ordering list"),
-        "constraint added again": _pcs_refuses("duplicate already exists"),
+        "constraint added again": _pcs_refuses("duplicate constraint already exists"),
         "member added again": _pcs_refuses("already present in group"),
     },
     "configuration": {
@@ -219,6 +219,7 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "disabled dependent": explains(causes.disabled_dependent),
         "anti-colocation with a clone": explains(causes.anti_colocation_with_clone),
         "order after a stopped clone": explains(causes.order_after_stopped_clone),
+        "interleaved clones": explains(causes.interleaved_clones),
         "leaving a clone": _leaves_clone,
         "several primaries": explains(causes.several_primaries),
         "colocation cycle": explains(causes.colocation_cycle),
