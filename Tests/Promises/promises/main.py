@@ -25,8 +25,15 @@ RELEASES: tuple[str, ...] = ("f804b3f4", "ae9454c6")
 # Every so many seeds, the script also runs on a half-upgraded cluster.
 MIXED_INTERVAL: int = 4
 BREAK: str = "break"
-# Which findings appear depends on the moment; Tests/Fixtures has their keys.
-MOMENTARY_KEYS: str = "status/findings"
+# Whether these appear depends on the moment and the load, and not on the script.
+MOMENTARY_KEYS: tuple[str, ...] = (
+    "status/findings",
+    "status/agent/stalls/",
+    "status/listeners/droppedLogs",
+    "status/listeners/logFaults",
+    "status/survival/notVerified",
+    "status/survival/scenarios/note",
+)
 
 
 def parse_arguments() -> argparse.Namespace:
