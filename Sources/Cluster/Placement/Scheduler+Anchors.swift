@@ -67,7 +67,7 @@ extension Scheduler {
         guard retries > 0, tried.insert(candidate).inserted else { return nil }
         retries -= 1
         var other: Scheduler = Scheduler(input)
-        other.anchors = candidate
+        (other.anchors, other.heldInstances) = (candidate, heldInstances)
         other.run()
         return other.runsMore(than: self) ? other : nil
     }
@@ -125,7 +125,7 @@ extension Scheduler {
     }
 
     /// Whether every resource has at least as many running and promoted instances as in another result, and one has more.
-    private func runsMore(than other: Scheduler) -> Bool {
+    func runsMore(than other: Scheduler) -> Bool {
         let (own, others): ([Int], [Int]) = (instanceCounts, other.instanceCounts)
         return own != others && zip(own, others).allSatisfy { $0 >= $1 }
     }

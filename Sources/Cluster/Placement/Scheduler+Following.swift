@@ -2,24 +2,35 @@ import ClusterModel
 
 /// How a resource goes where what it follows has gone.
 extension Scheduler {
-    /// Places what an item follows, and adds where that is.
+    /// Places an item's primaries, and adds the scores of its colocations with them.
     ///
-    /// Advice that would leave the item nowhere to run is passed over.
+    /// An optional anti-colocation that would leave the item no node is ignored.
     mutating func followPrimaries(of item: Int) {
-        var apart: [Int] = []
-        for edge in primaries[item] {
-            if isAdviceToPart(edge) {
-                place(edges[edge].primary)
-                apart.append(edge)
-                continue
-            }
-            let isAdvice = edges[edge].score.value < 0 && edges[edge].score != .minusInfinity
-            let memory = isAdvice || edges[edge].followerRole == .promoted ? rows.memory(of: item) : nil
-            place(edges[edge].primary)
-            follow(edge, edges[edge].primary, item)
-            if let memory, !rows.isUsable(item) { rows.restore(item, memory) }
+        let all: [Int] = primaries[item]
+        let optional: [Int] = all.filter { isOptionalAntiColocation($0) && !isAdviceToPart($0) }
+        let memory = optional.isEmpty ? nil : rows.memory(of: item)
+        for edge in all {
+            if isAdviceToPart(edge) { place(edges[edge].primary) } else { apply(edge, to: item) }
         }
+        // A later mandatory colocation may have left only the nodes that an optional one had ruled out.
+        if let memory, !rows.isUsable(item) {
+            rows.restore(item, memory)
+            for edge in all.filter({ !isOptionalAntiColocation($0) }) + optional { apply(edge, to: item) }
+        }
+        let apart: [Int] = all.filter(isAdviceToPart)
         if !apart.isEmpty { part(item, by: apart) }
+    }
+
+    private func isOptionalAntiColocation(_ edge: Int) -> Bool {
+        edges[edge].score.value < 0 && edges[edge].score != .minusInfinity
+    }
+
+    private mutating func apply(_ edge: Int, to item: Int) {
+        let mayYield: Bool = isOptionalAntiColocation(edge) || edges[edge].followerRole == .promoted
+        let memory = mayYield ? rows.memory(of: item) : nil
+        place(edges[edge].primary)
+        follow(edge, edges[edge].primary, item)
+        if let memory, !rows.isUsable(item) { rows.restore(item, memory) }
     }
 
     private mutating func follow(_ edge: Int, _ primary: Int, _ item: Int) {
@@ -92,7 +103,7 @@ extension Scheduler {
             for copy in items[clone].members { follow(edge, copy, item) }
             return
         }
-        let nodes = Set(copies.compactMap { isStuck($0) ? nil : items[$0].node })
+        let nodes = Set(copies.compactMap { isStuck($0) || isHeld($0, of: clone) ? nil : items[$0].node })
         for node in input.nodes.indices where !nodes.contains(node) { rows.add(.minusInfinity, item, node, cause) }
     }
 

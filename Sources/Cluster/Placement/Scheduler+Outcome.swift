@@ -79,21 +79,28 @@ extension Scheduler {
     }
 
     private func isSatisfied(_ need: Need, for item: Int) -> Bool {
-        if case .colocation = need.cause { return need.first.allSatisfy { canReach(need.firstAction, $0) } }
+        if case .colocation = need.cause {
+            return need.first.allSatisfy { canReach(need.firstAction, $0, beside: items[item].node) }
+        }
         let minimum = need.minimum ?? need.first.count
         return need.first.count { isDone(need.firstAction, $0, need, for: item) } >= minimum
     }
 
-    /// Whether anything of an item gets where it was to get; what was given no node was to get nowhere.
-    private func canReach(_ action: OrderAction, _ item: Int) -> Bool {
-        let copies = items[item].kind == .clone ? items[item].members : [item]
-        return copies.contains { copy in
-            items[copy].node == nil
-                || primitives(of: copy).contains {
-                    outcomes[$0].isUp && (action == .start || outcomes[$0].role == .promoted)
-                }
-        }
+    /// Whether a primary reaches what was planned for it; of a clone, the instance on the dependent's node counts.
+    ///
+    /// A primary without a node has already been taken into account by the scores.
+    private func canReach(_ action: OrderAction, _ item: Int, beside node: Int?) -> Bool {
+        let placed: [Int] = (items[item].kind == .clone ? items[item].members : [item]).filter { items[$0].node != nil }
+        let local: [Int] = placed.filter { items[$0].node == node }
+        return placed.isEmpty
+            || (local.isEmpty ? placed : local).contains { instance in
+                if action == .start { return isUp(instance) }
+                return primitives(of: instance).contains { outcomes[$0].isUp && outcomes[$0].role == .promoted }
+            }
     }
+
+    /// Whether all parts of an item that were given a node run there.
+    func isUp(_ item: Int) -> Bool { primitives(of: item).allSatisfy { items[$0].node == nil || outcomes[$0].isUp } }
 
     private func isDone(_ action: OrderAction, _ first: Int, _ need: Need, for item: Int) -> Bool {
         switch items[first].kind {

@@ -49,6 +49,8 @@ struct Scheduler {
     var hasEdgesWithoutInfluence: Bool = false
     /// The nodes on which clones must have an instance, so that their dependents find capacity.
     var anchors: [CloneAnchor] = []
+    /// The clone instances that an earlier run has placed, and that an order or a colocation then held back.
+    var heldInstances: Set<HeldInstance> = []
     /// How many items are being placed or asked, each because of the one before it.
     var depth = 0
     /// One of thousands must not exhaust the thread's stack.
@@ -87,6 +89,7 @@ struct Scheduler {
     init(deciding input: SchedulerInput) {
         self.init(input)
         run()
+        avoidHeldInstances()
         if input.strategy != .default { makeRoomForDependents() }
     }
 

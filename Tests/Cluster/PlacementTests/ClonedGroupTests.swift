@@ -54,6 +54,39 @@ struct ClonedGroupTests {
         #expect(Self.running().disabled("fs").plan.decision(for: "db:n2")?.verdict == .withoutPrimary("fs"))
     }
 
+    @Test(arguments: ["fs", "db"], [false, true])
+    func `A dependent has no location beside an instance that an order holds back`(held: String, hasStandby: Bool) {
+        var situation = Self.shop("vip", "key").colocation("vip", with: "db", .infinity).changed {
+            $0.configuration.orders = [OrderConstraint(id: "o", first: "key", then: held)]
+        }
+        if hasStandby { situation = situation.standby(2) }
+        #expect(situation.plan.node(of: "vip") != nil)
+        #expect(situation.disabled("key").plan.decision(for: "vip")?.verdict == .withoutPrimary("db"))
+    }
+
+    @Test
+    func `A dependent goes to an instance that can start`() {
+        let situation = Self.shop("vip", "key").colocation("vip", with: "db", .infinity).changed {
+            $0.configuration.clones?.append(ResourceClone(of: "key"))
+            $0.configuration.orders = [OrderConstraint(id: "o", first: "key", then: "fs")]
+        }
+        let plan = situation.location("key", 1, .minusInfinity).location("vip", 1, 50).plan
+        #expect(plan.node(of: "db:n1") == nil && plan.node(of: "db:n2") != nil)
+        #expect(plan.node(of: "vip") == NodeID(2))
+    }
+
+    @Test(arguments: [false, true])
+    func `An optional anti-colocation of one member yields to a mandatory colocation of another`(isReversed: Bool) {
+        let situation = Self.shop("disk").colocation("db", with: "disk", Score(-130))
+            .colocation("fs", with: "disk", .infinity).changed {
+                $0.configuration.clones?.append(ResourceClone(of: "disk", promoted: 1))
+                $0.promotionScores["disk"] = [NodeID(2): Score(10)]
+                for index in 0..<2 { $0.configuration.colocations[index].withRole = .promoted }
+                if isReversed { $0.configuration.colocations.reverse() }
+            }
+        #expect(situation.places.prefix(6) == [0, 2, 0, 0, 2, 0])
+    }
+
     @Test
     func `Where another node can take all of a copy, that leaves the node where a member failed`() {
         let failed = Self.running(maximum: 2).on("db:n2", 2, active: false).failed("db:n2", 2, 3)

@@ -66,6 +66,26 @@ struct GroupMoveTests {
         #expect(places == [home, home] && site.cluster.places(of: added) == [home])
     }
 
+    @Test
+    mutating func `A group leaves the instance of its primary that an order stops`() throws {
+        try edit(.deleteConstraint(id: "after"))
+        for clone in ["bus", "api"] {
+            let resource = Resource(name: clone, kind: .process(.init(command: ["/bin/\(clone)"])))
+            try edit(.createClone(resource, ResourceClone(of: clone)))
+        }
+        var wanted = site.cluster.state.configuration
+        wanted.orders = (wanted.orders ?? []) + [OrderConstraint(id: "bus-first", first: "bus", then: "api")]
+        wanted.colocations.append(ColocationConstraint(id: "by-api", resource: "vip", with: "api", score: .infinity))
+        try edit(.replaceAll(wanted))
+        try #require(places == [home, home])
+        try request(.ban(resource: "bus", node: name(home), for: nil))
+        try site.run(10)
+        #expect(places == [other, other])
+        try request(.clear(resource: "bus"))
+        try site.run(10)
+        #expect(places == [other, other] && site.cluster.places(of: "api:\(name(home))") == [home])
+    }
+
     @Test(arguments: ["shop", "vip", "app"])
     mutating func `A move fails if a later member cannot start`(moved: String) throws {
         let (responses, target) = (site.cluster.observer.responses, other)
