@@ -64,6 +64,36 @@ struct StandingOrderTests {
     }
 
     @Test
+    func `An edit names the settings that it keeps and that pcs would drop`() throws {
+        var leader = try leader()
+        func notes(_ edit: ConfigurationEdit) throws -> [String] {
+            let response = carryOut(.edit(edit, expected: nil), &leader)
+            let notes: [String]? = if case .done(_, let notes) = response { notes } else { nil }
+            return try #require(notes, "\(String(describing: response))")
+        }
+        func banned(_ name: String) -> String {
+            "\(name) stays banned from ctl1; haven resource clear \(name) ctl1 ends the ban"
+        }
+        #expect(try notes(.addToGroup(group: "shop", resources: ["app"], place: .end)) == [])
+        _ = carryOut(.ban(resource: "shop", node: "ctl1", for: nil), &leader)
+        #expect(try notes(.addLocation(resource: "shop", node: "ctl1", score: Score(-5), id: "near")) == [])
+        #expect(try notes(.deleteConstraint(id: "near")) == [])
+        #expect(
+            try notes(.addLocation(resource: "shop", node: "ctl1", score: Score(5), id: "near")) == [banned("shop")]
+        )
+        #expect(try notes(.removeFromGroup(group: "shop", resources: ["app"])) == [banned("app")])
+        #expect(try notes(.cloneResource(ResourceClone(of: "app"))) == [])
+        #expect(try notes(.setEnabled(resources: ["app"], enabled: false)) == [])
+        #expect(
+            try notes(.uncloneResource("app-clone")) == [
+                banned("app"), "app keeps these constraints: near; haven constraint delete removes them",
+                "app stays disabled; haven resource enable app starts it",
+            ]
+        )
+        #expect(leader.core.state.isBanned("app", from: NodeID(1)))
+    }
+
+    @Test
     func `A ban says how it ends, is shown while it holds, and ends by itself`() throws {
         var leader = try leader()
         let start = leader.now

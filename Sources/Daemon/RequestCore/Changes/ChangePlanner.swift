@@ -80,7 +80,8 @@ struct ChangePlanner {
         try checkDeletions(in: changed)
         var changes: [Change] = liftingStandbyLimits(for: edit)
         if changed != state.configuration { changes.insert(.configure(expected: state.version, changed), at: 0) }
-        return Plan(changes, notes: (changes.isEmpty ? ["nothing to change"] : []) + levelNotes(on: edit))
+        let notes: [String] = levelNotes(on: edit) + KeptSettings(state: state, edit: edit, changed: changed).notes
+        return Plan(changes, notes: (changes.isEmpty ? ["nothing to change"] : []) + notes)
     }
 
     /// What a cluster file asks for, and older nodes cannot store.
