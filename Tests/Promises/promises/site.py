@@ -16,6 +16,8 @@ from .script import Outcome, Step, View
 
 STEP_SECONDS: int = 150
 SETTLE_SECONDS: int = 60
+# Once a cluster has failed to settle, as with a clone that was made in maintenance, the next steps seldom change that.
+STUCK_SECONDS: int = 10
 QUERIES: tuple[str, ...] = (
     "status",
     "resource config",
@@ -33,6 +35,7 @@ class Site(Lab):
         self._programs: dict[str, Path] = dict.fromkeys(NODES, programs)
         self._start_version: int = 0
         self._status: Document = {}
+        self._is_stuck: bool = False
         self.state: State = State()
         self.listeners: dict[str, list[str]] = {}
         self.keys: set[str] = set()
@@ -90,10 +93,12 @@ class Site(Lab):
         return view
 
     def look(self) -> View:
-        lines: list[str] = [f"haven status wait {SETTLE_SECONDS} >&2", "set -e"]
+        seconds: int = STUCK_SECONDS if self._is_stuck else SETTLE_SECONDS
+        lines: list[str] = [f"haven status wait {seconds} >&2", "set -e"]
         result: Result = self.shell("; ".join(lines + [f"haven {query} --json" for query in QUERIES]))
         if result.returncode:
             raise SetupError(f"cannot read the cluster: {result.stderr.strip()}")
+        self._is_stuck = "has not settled" in result.stderr
         answers: list[Any] = documents(result.stdout)
         for query, answer in zip(QUERIES, answers, strict=True):
             self.keys.update(_keys(answer, query))
