@@ -1,6 +1,6 @@
-"""Rewrites Pacemaker's configuration so that one known cause of another placement is gone.
+"""Rewrites Pacemaker's configuration so that one known cause of another placement or other actions is gone.
 
-A cause explains a difference only if crm_simulate then arrives at Haven's placement.
+A cause explains a difference only if crm_simulate then arrives at Haven's result.
 """
 
 from collections.abc import Callable, Iterator
@@ -11,6 +11,8 @@ from .comparison import Step
 from .state import INFINITY, NODES, Fact, State
 
 Rewrite = Callable[[Step], Iterator[str]]
+# More than any finite score that the commands give.
+STICKINESS: int = 10_000
 
 
 def explains(rewrite: Rewrite) -> Callable[[Step], bool]:
@@ -82,14 +84,29 @@ def order_after_stopped_clone(step: Step) -> Iterator[str]:
     return _rewritten(step, set(), [(name, node, "-INFINITY") for name in waiting for node in NODES])
 
 
-def interleaved_clones(step: Step) -> Iterator[str]:
-    """Gives the clones Haven's default."""
+def colocation_implies_order(step: Step) -> Iterator[str]:
+    """Starts the dependent of each mandatory colocation after its primary."""
     root: Element = ElementTree.fromstring(step.configuration)
-    clones: list[Element] = root.findall("resources/clone")
+    constraints: Element = root.findall("constraints")[0]
+    mandatory: list[Element] = constraints.findall("rsc_colocation[@score='INFINITY']")
+    for number, colocation in enumerate(mandatory):
+        order: Element = SubElement(constraints, "rsc_order", id=f"cause-{number}")
+        for side, end in (("first", "with-rsc"), ("then", "rsc")):
+            order.set(side, colocation.attrib[end])
+            order.set(f"{side}-action", "promote" if colocation.get(f"{end}-role") == "Promoted" else "start")
+    if mandatory:
+        yield ElementTree.tostring(root, encoding="unicode")
+
+
+def shuffled_instances(step: Step) -> Iterator[str]:
+    """Keeps the instances in place that Pacemaker would swap between nodes."""
+    root: Element = ElementTree.fromstring(step.configuration)
+    names: set[str | None] = {step.after.clone_of(name) for name in step.shuffled}
+    clones: list[Element] = [clone for clone in root.findall("resources/clone") if clone.attrib["id"] in names]
     for number, clone in enumerate(clones):
-        attributes: Element = SubElement(clone, "meta_attributes", id=f"cause-{number}")
-        SubElement(attributes, "nvpair", id=f"cause-{number}-interleave", name="interleave", value="true")
-    if len(clones) > 1:
+        attributes: Element = SubElement(clone, "meta_attributes", id=f"cause-{number}", score="1")
+        SubElement(attributes, "nvpair", id=f"cause-{number}-0", name="resource-stickiness", value=str(STICKINESS))
+    if clones:
         yield ElementTree.tostring(root, encoding="unicode")
 
 

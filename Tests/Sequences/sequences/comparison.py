@@ -1,8 +1,11 @@
 """Takes one sequence through both sides, and compares after each command."""
 
+from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
+
+from endure.lab import SetupError
 
 from . import pacemaker
 from .haven import Cluster, Snapshot
@@ -25,7 +28,11 @@ class Step:
     haven_refusal: str | None
     only_pcs: set[Fact]
     only_haven: set[Fact]
-    # The placements are compared only if all else is equal.
+    # What Haven's command has printed.
+    haven_output: str = ""
+    # Where Haven ran things before the command.
+    former_placement: Placement = frozenset()
+    # Empty if only one side has accepted the command.
     pcs_placement: Placement = frozenset()
     haven_placement: Placement = frozenset()
     is_tie: bool = False
@@ -34,7 +41,9 @@ class Step:
     # Compared only if the placements are equal.
     pcs_actions: Actions = frozenset()
     haven_actions: Actions = frozenset()
-    # Pacemaker's configuration section after the command, and whether another one would give Haven's placement.
+    # The resources that only Pacemaker stops and starts on one node, if the placements differ.
+    shuffled: frozenset[str] = frozenset()
+    # Pacemaker's configuration section after the command, and whether another one would give Haven's result.
     configuration: str = ""
     reproduces: Callable[[str], bool] = field(default=lambda _: False)
 
@@ -53,6 +62,16 @@ class Step:
     def is_undone(self) -> bool:
         return self.subject in ("acceptance", "configuration")
 
+    @property
+    def changes_what_runs(self) -> bool:
+        """Whether a resource runs or is promoted more often on one side, on whichever nodes."""
+        return _census(self.pcs_placement) != _census(self.haven_placement)
+
+    @property
+    def stops_more(self) -> bool:
+        """Whether something that ran is down in Haven, and goes on running in Pacemaker."""
+        return bool((_census(self.former_placement) & _census(self.pcs_placement)) - _census(self.haven_placement))
+
     def describe(self) -> str:
         pcs: frozenset[Fact] = self.pcs_placement | self.pcs_actions
         haven: frozenset[Fact] = self.haven_placement | self.haven_actions
@@ -66,6 +85,14 @@ class Step:
         )
 
 
+def _census(placement: Placement) -> Counter[tuple[str, str]]:
+    return Counter((name, role) for name, _, role in placement)
+
+
+def _restarts(actions: Actions) -> set[tuple[str, str]]:
+    return {(name, node) for action, name, node in actions if action == "stop" and ("start", name, node) in actions}
+
+
 def compare(
     source: Source, configuration: str, cluster: Cluster, snapshot: Snapshot, directory: Path
 ) -> Iterator[Step]:
@@ -74,7 +101,10 @@ def compare(
     while answer := source.answer(configuration):
         cluster.take_actions()
         result = cluster.run(answer.command)
-        settled: Snapshot = cluster.settle()
+        try:
+            settled: Snapshot = cluster.settle()
+        except SetupError as error:
+            raise SetupError(f"{answer.command}: {error}") from None
         after: State = pacemaker.read(answer.configuration)
         step: Step = Step(
             answer.command,
@@ -84,7 +114,12 @@ def compare(
             haven_refusal=result.stderr.strip() if result.returncode else None,
             only_pcs=after.facts() - settled.state.facts(),
             only_haven=settled.state.facts() - after.facts(),
+            haven_output=result.stdout + result.stderr,
+            former_placement=snapshot.placement,
         )
+        if step.subject == "configuration":
+            step.haven_placement = settled.placement
+            step.pcs_placement = pacemaker.outcomes(answer.configuration, snapshot.placement, directory)[-1].placement
         if step.is_undone:
             snapshot = cluster.restore(snapshot)
         else:
@@ -104,7 +139,12 @@ def _compare_placement(step: Step, current: Placement, actual: Outcome, director
         if not step.command.startswith("resource update"):
             step.pcs_actions = match.actions
             step.haven_actions = frozenset(action for action in actual.actions if action[1] in step.after.primitives)
+            step.reproduces = lambda configuration: (
+                Outcome(actual.placement, step.haven_actions) in pacemaker.outcomes(configuration, current, directory)
+            )
         return
+
+    step.shuffled = frozenset(name for name, _ in _restarts(match.actions) - _restarts(actual.actions))
 
     def reaches(configuration: str, start: Placement, bonuses: tuple[int, ...]) -> bool:
         return any(

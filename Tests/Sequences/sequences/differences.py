@@ -214,20 +214,53 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "constraint with its own group": _pins_order,
     },
     "placement": {
+        "shuffled instances": explains(causes.shuffled_instances),
         "equal scores": lambda step: step.is_tie,
         "equal scores after stops": lambda step: step.is_tie_after_stops,
         "disabled dependent": explains(causes.disabled_dependent),
         "anti-colocation with a clone": explains(causes.anti_colocation_with_clone),
         "order after a stopped clone": explains(causes.order_after_stopped_clone),
-        "interleaved clones": explains(causes.interleaved_clones),
         "leaving a clone": _leaves_clone,
         "several primaries": explains(causes.several_primaries),
         "colocation cycle": explains(causes.colocation_cycle),
         "constraint within a group": explains(causes.constraint_within_group),
+        "colocation implies an order": explains(causes.colocation_implies_order),
     },
-    "actions": {"entering or leaving a clone": _restarts_for_clone, "shuffled instances": _shuffles_instances},
+    "actions": {
+        "entering or leaving a clone": _restarts_for_clone,
+        "shuffled instances": _shuffles_instances,
+        "colocation implies an order": explains(causes.colocation_implies_order),
+    },
+}
+
+# Only the causes below may change what runs, as opposed to where it runs.
+# Haven keeps a setting, as its releases did. The command must print how to remove it.
+KEEPS_SETTING: set[str] = {"dissolved group", "unclone", "location on a banned node"}
+REMEDIES: tuple[str, ...] = ("haven constraint delete", "haven resource clear", "haven resource enable")
+# Haven runs more: scripts for its releases expect that, or Pacemaker stops an instance without need.
+STARTS_MORE: set[str] = {
+    "enabled member",
+    "value of all members",
+    "clear by the first member",
+    "clear of a clone",
+    "shuffled instances",
+}
+# Pacemaker runs a resource against a mandatory constraint, so only here may Haven stop what Pacemaker leaves running.
+KEEPS_CONSTRAINT: set[str] = {
+    "order after a stopped clone",
+    "colocation cycle",
+    "constraint within a group",
+    "colocation implies an order",
 }
 
 
+def _can_explain(cause: str, step: Step) -> bool:
+    if not step.changes_what_runs or cause in KEEPS_CONSTRAINT:
+        return True
+    is_announced: bool = cause in KEEPS_SETTING and any(remedy in step.haven_output for remedy in REMEDIES)
+    return not step.stops_more and (is_announced or cause in STARTS_MORE)
+
+
 def known_difference(step: Step) -> str | None:
-    return next((name for name, applies in KNOWN[step.subject or ""].items() if applies(step)), None)
+    known: dict[str, Callable[[Step], bool]] = KNOWN[step.subject or ""]
+    return next((cause for cause, applies in known.items() if _can_explain(cause, step) and applies(step)), None)

@@ -50,16 +50,21 @@ def set_up_site(cluster: Cluster, options: argparse.Namespace, directory: Path) 
     return configuration
 
 
+def kept_commands(steps: list[Step]) -> list[str]:
+    return [step.command for step in steps if not step.is_undone and not step.pcs_refusal]
+
+
 def tally(name: str, steps: list[Step], counts: Counter[str], is_verbose: bool) -> None:
     for number, step in enumerate(steps):
         if not step.subject:
             counts["the same: refused by both" if step.pcs_refusal else "the same"] += 1
             continue
         cause: str = known_difference(step) or UNEXPLAINED
-        counts[f"{step.subject}: {cause}"] += 1
+        subject: str = step.subject + (", and what runs" if step.changes_what_runs else "")
+        counts[f"{subject}: {cause}"] += 1
         if cause == UNEXPLAINED or is_verbose:
-            kept: list[str] = [each.command for each in steps[:number] if not each.is_undone and not each.pcs_refusal]
-            print(f"{name}, {step.subject}, {cause}: {step.command}\n  after: {'; '.join(kept)}", flush=True)
+            kept: list[str] = kept_commands(steps[:number])
+            print(f"{name}, {subject}, {cause}: {step.command}\n  after: {'; '.join(kept)}", flush=True)
             print(step.describe(), flush=True)
 
 
@@ -74,7 +79,11 @@ def run(lab: Lab, options: argparse.Namespace) -> int:
     for name, source in sources.items():
         # Only the latest versions are kept, so each sequence returns to the start of the previous one.
         start = cluster.restore(start)
-        steps: list[Step] = list(compare(source, site, cluster, start, lab.directory))
+        steps: list[Step] = []
+        try:
+            steps.extend(compare(source, site, cluster, start, lab.directory))
+        except SetupError as error:
+            raise SetupError(f"sequence {name}, after {'; '.join(kept_commands(steps))}: {error}") from None
         tally(f"sequence {name}", steps, counts, options.verbose)
         if options.save and isinstance(source, Drawn):
             recording.save(source.answers, RECORDINGS / f"{name}.jsonl")

@@ -19,7 +19,10 @@ from .state import ACTIONS, INFINITY, META, NODES, Actions, Fact, Placement, Sta
 EMPTY: str = (
     "<configuration><crm_config/><nodes>"
     + "".join(f'<node id="{number}" uname="{node}"/>' for number, node in enumerate(NODES, 1))
-    + "</nodes><resources/><constraints/></configuration>"
+    + "</nodes><resources/><constraints/>"
+    # Haven's default, which stored clusters rely on.
+    + '<rsc_defaults><meta_attributes id="defaults"><nvpair id="interleave" name="interleave" value="true"/>'
+    + "</meta_attributes></rsc_defaults></configuration>"
 )
 ROOT: str = (
     '<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" epoch="1" num_updates="0" admin_epoch="0" '
@@ -190,7 +193,9 @@ def _simulate(cib: Element, directory: Path) -> Outcome:
     ElementTree.ElementTree(cib).write(file)
     options: list[str] = ["--simulate", "--xml-file", str(file), "--output-as=xml"]
     result: Result = execute("env", f"CIB_shadow_dir={directory}", "/usr/sbin/crm_simulate", *options)
-    must(result)
+    # Actions that wait for each other are left undone, and the result shows that.
+    if "An invalid transition was produced" not in result.stdout:
+        must(result)
     root: Element = ElementTree.fromstring(result.stdout)
     placement: Placement = frozenset(
         (
