@@ -81,6 +81,13 @@ struct StandingOrderTests {
         #expect(
             try notes(.addLocation(resource: "shop", node: "ctl1", score: Score(5), id: "near")) == [banned("shop")]
         )
+        #expect(try notes(.cloneResource(ResourceClone(of: "shop"))) == [])
+        #expect(
+            try notes(.addLocation(resource: "shop-clone", node: "ctl1", score: Score(9), id: "near")) == [
+                banned("shop")
+            ]
+        )
+        #expect(try notes(.uncloneResource("shop-clone")).first == banned("shop"))
         #expect(try notes(.removeFromGroup(group: "shop", resources: ["app"])) == [banned("app")])
         #expect(try notes(.cloneResource(ResourceClone(of: "app"))) == [])
         #expect(try notes(.setEnabled(resources: ["app"], enabled: false)) == [])
