@@ -3,7 +3,7 @@
 A cause explains a difference only if crm_simulate then arrives at Haven's result.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from xml.etree import ElementTree
 from xml.etree.ElementTree import Element, SubElement
 
@@ -56,6 +56,20 @@ def disabled_dependent(step: Step) -> Iterator[str]:
     return _rewritten(step, removed, [])
 
 
+def disabled_member(step: Step) -> Iterator[str]:
+    """Removes the anti-colocations with a disabled group member."""
+    state: State = step.after
+    removed: set[str] = {
+        name
+        for name, fact in state.constraints.items()
+        if fact[0] == "colocation"
+        and int(fact[-1]) < 0
+        and state.group_of(fact[3])
+        and ("disabled", fact[3]) in state.settings
+    }
+    return _rewritten(step, removed, [])
+
+
 def anti_colocation_with_clone(step: Step) -> Iterator[str]:
     """Counts the score once on each node with an instance."""
     state: State = step.after
@@ -98,16 +112,32 @@ def colocation_implies_order(step: Step) -> Iterator[str]:
         yield ElementTree.tostring(root, encoding="unicode")
 
 
-def shuffled_instances(step: Step) -> Iterator[str]:
-    """Keeps the instances in place that Pacemaker would swap between nodes."""
+def _with_clone_attribute(step: Step, resources: Iterable[str], name: str, value: str) -> Iterator[str]:
+    """Sets it on the clones of these resources; nothing if there are none."""
     root: Element = ElementTree.fromstring(step.configuration)
-    names: set[str | None] = {step.after.clone_of(name) for name in step.shuffled}
-    clones: list[Element] = [clone for clone in root.findall("resources/clone") if clone.attrib["id"] in names]
+    ids: set[str | None] = set(map(step.after.clone_of, resources))
+    clones: list[Element] = [clone for clone in root.findall("resources/clone") if clone.attrib["id"] in ids]
     for number, clone in enumerate(clones):
         attributes: Element = SubElement(clone, "meta_attributes", id=f"cause-{number}", score="1")
-        SubElement(attributes, "nvpair", id=f"cause-{number}-0", name="resource-stickiness", value=str(STICKINESS))
+        SubElement(attributes, "nvpair", id=f"cause-{number}-0", name=name, value=value)
     if clones:
         yield ElementTree.tostring(root, encoding="unicode")
+
+
+def shuffled_instances(step: Step) -> Iterator[str]:
+    """Keeps the instances in place that Pacemaker would swap between nodes."""
+    return _with_clone_attribute(step, step.shuffled, "resource-stickiness", str(STICKINESS))
+
+
+def interleave_ignored(step: Step) -> Iterator[str]:
+    """Restores Pacemaker's default for a clone that is kept from another one, or ordered after a promotion."""
+    dependents: list[str] = []
+    for fact in step.after.constraints.values():
+        if fact[0] == "colocation" and fact[-1] == str(-INFINITY) and step.after.clone_of(fact[3]):
+            dependents.append(fact[1])
+        elif fact[:2] == ("order", "promote"):
+            dependents.append(fact[4])
+    return _with_clone_attribute(step, dependents, "interleave", "false")
 
 
 def several_primaries(step: Step) -> Iterator[str]:

@@ -108,6 +108,16 @@ def _merges_with_group(step: Step) -> bool:
     return not step.only_haven and step.only_pcs <= kept
 
 
+def _replaces_location_of_member(step: Step) -> bool:
+    words: list[str] = step.command.split()
+    if words[:2] != ["constraint", "location"] or step.only_haven:
+        return False
+    first: str = step.before.members(words[2])[0]
+    return first != words[2] and {fact[:3] for fact in step.only_pcs} == {
+        ("location", first, words[4].partition("=")[0])
+    }
+
+
 def _keeps_ban(step: Step) -> bool:
     words: list[str] = step.command.split()
     return (
@@ -144,23 +154,40 @@ def _leaves_clone(step: Step) -> bool:
     )
 
 
-def _restarts_for_clone(step: Step) -> bool:
-    """Whether only the actions differ of resources that have entered or left a clone, and of what depends on them."""
-    state: State = step.after
-    affected: set[str] = {
-        name
-        for name in state.primitives
-        if name in step.before.primitives and bool(step.before.clone_of(name)) != bool(state.clone_of(name))
-    }
+def _with_dependents(names: set[str], state: State) -> set[str]:
+    """These resources, and all that must start after one of them."""
     edges: list[tuple[str, str]] = [pair for members in state.groups.values() for pair in pairwise(members)]
     for fact in state.constraints.values():
         if fact[0] == "order" and fact[-1] == "Mandatory":
             edges.append((fact[2], fact[4]))
         elif fact[0] == "colocation" and fact[-1] == str(INFINITY):
             edges.append((fact[3], fact[1]))
-    while further := {then for first, then in edges if first in affected} - affected:
-        affected |= further
-    return all(name in affected for _, name, _ in step.pcs_actions ^ step.haven_actions)
+    while further := {then for first, then in edges if first in names} - names:
+        names = names | further
+    return names
+
+
+def _restarts_for_clone(step: Step) -> bool:
+    """Whether only the actions differ of resources that have entered or left a clone, and of what depends on them."""
+    state: State = step.after
+    changed: set[str] = {
+        name
+        for name in state.primitives
+        if name in step.before.primitives and bool(step.before.clone_of(name)) != bool(state.clone_of(name))
+    }
+    return {name for _, name, _ in step.pcs_actions ^ step.haven_actions} <= _with_dependents(changed, state)
+
+
+def _restarts_after_promotion(step: Step) -> bool:
+    """Whether only Haven restarts what is ordered after a promoted role that both sides move."""
+    demoted: set[str] = {name for action, name, _ in step.pcs_actions if action == "demote"}
+    waiting: set[str] = {
+        fact[4]
+        for fact in step.after.constraints.values()
+        if fact[:2] == ("order", "promote") and fact[2] in demoted and fact[-1] == "Mandatory"
+    }
+    extra: set[str] = {name for _, name, _ in step.haven_actions - step.pcs_actions}
+    return step.pcs_actions <= step.haven_actions and extra <= _with_dependents(waiting, step.after)
 
 
 def _shuffles_instances(step: Step) -> bool:
@@ -210,6 +237,7 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "location on a banned node": _keeps_ban,
         "clear by the first member": _clears_group,
         "group's constraint after a member's": _merges_with_group,
+        "group's location after a member's": _replaces_location_of_member,
         "clear of a clone": _clears_clone,
         "constraint with its own group": _pins_order,
     },
@@ -218,7 +246,9 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "equal scores": lambda step: step.is_tie,
         "equal scores after stops": lambda step: step.is_tie_after_stops,
         "disabled dependent": explains(causes.disabled_dependent),
+        "disabled member": explains(causes.disabled_member),
         "anti-colocation with a clone": explains(causes.anti_colocation_with_clone),
+        "interleave ignored": explains(causes.interleave_ignored),
         "order after a stopped clone": explains(causes.order_after_stopped_clone),
         "leaving a clone": _leaves_clone,
         "several primaries": explains(causes.several_primaries),
@@ -229,6 +259,7 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
     "actions": {
         "entering or leaving a clone": _restarts_for_clone,
         "shuffled instances": _shuffles_instances,
+        "promoted role moves": _restarts_after_promotion,
         "colocation implies an order": explains(causes.colocation_implies_order),
     },
 }
@@ -242,11 +273,13 @@ STARTS_MORE: set[str] = {
     "enabled member",
     "value of all members",
     "clear by the first member",
+    "group's location after a member's",
     "clear of a clone",
     "shuffled instances",
 }
 # Pacemaker runs a resource against a mandatory constraint, so only here may Haven stop what Pacemaker leaves running.
 KEEPS_CONSTRAINT: set[str] = {
+    "interleave ignored",
     "order after a stopped clone",
     "colocation cycle",
     "constraint within a group",
