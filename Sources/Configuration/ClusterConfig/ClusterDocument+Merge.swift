@@ -57,7 +57,7 @@ extension ClusterDocument {
             result.overlay(section, of: file)
         }
         if !file.listeners.isEmpty { result.listeners = result.listeners.poolsLast }
-        file.resolveMembers(in: result)
+        file.resolveMembersOfFile(in: result)
         result.resolveMembers()
         for new in file.locations where new.group != nil {
             let replaced: Int? = result.index(repeatedBy: new, in: result.locations) { [$0.resource, $0.node] }

@@ -51,7 +51,7 @@ struct Lowering {
         namedMeta.keepsState = format > 1
         configuration = namedMeta.resolving(configuration, current: ClusterConfiguration(name: "", nodes: []))
         if let entry = reader.take("constraints") { constraints(entry, &configuration) }
-        configuration.resolveMembers()
+        configuration.resolveMembersOfFile()
         configuration.checks.orEmpty = each("node-checks", .checks, &reader) { $0.attachment($1, $2) }
         configuration.notifyScripts.orEmpty = each("notify-scripts", .notifyScripts, &reader) { $0.attachment($1, $2) }
         configuration.fenceDevices = each("stonith", .fenceDevices, &reader) { $0.fenceDevice($1, $2) }

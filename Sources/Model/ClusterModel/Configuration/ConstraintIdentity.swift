@@ -50,6 +50,17 @@ extension ClusterConfiguration {
         return result
     }
 
+    /// Resolves the constraints of a cluster file.
+    ///
+    /// Releases before protocol level 6 accepted a colocation of a group with itself, as one of its first member with
+    /// its last.
+    public mutating func resolveMembersOfFile(in definitions: ClusterConfiguration? = nil) {
+        resolveMembers(in: definitions)
+        guard colocations.contains(where: { $0.resource == $0.with }) else { return }
+        let identity: ConstraintIdentity = ConstraintIdentity(in: definitions ?? self)
+        colocations = colocations.map { $0.resource == $0.with ? identity.level5Form(of: $0) : $0 }
+    }
+
     /// The configuration whose constraints are on the members that releases before protocol level 6 chose.
     public var withLevel5Constraints: ClusterConfiguration {
         var result: ClusterConfiguration = self

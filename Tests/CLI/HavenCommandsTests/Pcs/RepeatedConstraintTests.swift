@@ -43,6 +43,16 @@ struct RepeatedConstraintTests {
         #expect(cluster.configuration.colocations.map(\.id) == ["colocation-disk-db-200"])
     }
 
+    @Test(arguments: ["store", "disk"], ["", "groups: [{name: store, resources: [disk, db]}]\n"])
+    func `A file may colocate a group with itself, as with older releases`(dependent: String, groups: String) {
+        let constraint = "{resource: \(dependent), with: store, score: -200}"
+        cluster.files["own"] = "merge: true\n\(groups)constraints: {colocation: [\(constraint)]}"
+        let result = cluster.run("apply -f own")
+        #expect(result.code == 0, "\(result.errors)")
+        #expect(cluster.configuration.colocations.map { [$0.resource, $0.with] } == [["disk", "db"]])
+        #expect(cluster.run("plan --detailed-exitcode -f own").code == 0)
+    }
+
     @Test
     func `A member's constraint becomes the group's, and keeps the ID that pcs gives it`() {
         cluster.run("resource clone shop")
