@@ -53,7 +53,9 @@ def _follows_group(difference: Difference) -> bool:
             return may_differ and _is_about_members(_changed(difference), CONSTRAINTS, difference)
         case "name":
             # The release has made a second constraint for the new member, which the tree does not need.
-            return has_differed and difference.lost_names.isdisjoint(difference.old_before.names)
+            is_duplicate: bool = difference.old.view.facts == difference.old_before.facts
+            is_needless: bool = has_differed or is_duplicate and "already in force" in difference.new.message
+            return is_needless and difference.lost_names.isdisjoint(difference.old_before.names)
         case "fails":
             added: frozenset[Fact] = difference.old.view.facts - difference.old_before.facts
             is_repeated: bool = bool(added) and added <= difference.new_before.facts
@@ -77,11 +79,14 @@ def _inherits(difference: Difference) -> bool:
     return False
 
 
-def _syncs(options: set[str]) -> Callable[[Difference], bool]:
-    return lambda difference: (
+def _carries_over(difference: Difference) -> bool:
+    """Whether a sync has set these options, or an edit has changed one that a sync had made differ."""
+    changed: frozenset[Fact] = _changed(difference)
+    has_differed: bool = {fact[:3] for fact in changed} <= {fact[:3] for fact in difference.earlier}
+    return (
         difference.symptom == "configuration"
-        and "lb sync" in difference.step.title
-        and all(fact[0] == "option" and fact[2] in options for fact in _changed(difference))
+        and ("lb sync" in difference.step.title or has_differed)
+        and all(fact[0] == "option" and fact[2] in CARRIED_OVER for fact in changed)
     )
 
 
@@ -121,7 +126,7 @@ def _restores_guard(difference: Difference) -> bool:
 
 CORRECTIONS: tuple[Correction, ...] = (
     Correction(LEVEL_5, "Constraints and bans [follow their group]", _follows_group),
-    Correction(LEVEL_5, "`lb sync` carries over `set-src` and more log targets", _syncs(CARRIED_OVER)),
+    Correction(LEVEL_5, "`lb sync` carries over `set-src` and more log targets", _carries_over),
     Correction(LEVEL_5, "A move that would be undone [leaves a constraint]", _keeps_moved),
     Correction(LEVEL_5, "`resource update NAME=` never stores an empty parameter", _drops_empty_parameter),
     Correction(LEVEL_6, "With `chroot`, a new server whose socket exists only at the path as written", _finds_socket),

@@ -12,6 +12,7 @@ from .site import Site
 Symptom = Literal["fails", "configuration", "name", "down"]
 CONSTRAINTS: frozenset[str] = frozenset({"location", "colocation", "order", "ban"})
 ATTRIBUTES: frozenset[str] = frozenset({"meta", "disabled"})
+UNSETTLED: str = "has not settled"
 
 
 @dataclass(frozen=True)
@@ -48,6 +49,12 @@ class Difference:
     def lost_services(self) -> frozenset[str]:
         known: frozenset[str] = self.old_before.services - self.new_before.services
         return self.old.view.services - self.new.view.services - known
+
+    @property
+    def follows_from_tie(self) -> bool:
+        """Whether resources that cannot move were on different nodes, so that the step has met another situation."""
+        needs_nodes: bool = self.symptom == "down" or self.symptom == "fails" and UNSETTLED in self.new.message
+        return needs_nodes and self.old_before.held != self.new_before.held
 
     def _chosen(self, facts: frozenset[Fact]) -> frozenset[Fact]:
         return frozenset(fact for fact in facts - self.earlier if not self.kinds or fact[0] in self.kinds)

@@ -14,7 +14,7 @@ from sequences.state import NODES
 from . import script as scripts
 from .author import Author
 from .corrections import CORRECTIONS, correction
-from .judge import replay
+from .judge import Difference, replay
 from .script import Script
 from .site import Site
 
@@ -24,6 +24,8 @@ BUILDS: Path = ROOT / ".build-upgrade"
 RELEASES: tuple[str, ...] = ("f804b3f4", "ae9454c6")
 # Every so many seeds, the script also runs on a half-upgraded cluster.
 MIXED_INTERVAL: int = 4
+# The modules that decide what a script's file contains.
+SCRIPT_SOURCES: tuple[str, ...] = ("author", "balancer", "script", "site")
 BREAK: str = "break"
 # Whether these appear depends on the moment and the load, and not on the script.
 MOMENTARY_KEYS: tuple[str, ...] = (
@@ -54,6 +56,14 @@ def running(site: Site) -> Iterator[Site]:
         yield site
     finally:
         site.control("down")
+
+
+def verdict(release: str, difference: Difference) -> str:
+    if cause := correction(release, difference):
+        return f"correction: {cause}"
+    if difference.follows_from_tie:
+        return "not comparable: maintenance holds resources on different nodes"
+    return f"{BREAK}: {difference.symptom}"
 
 
 class Run:
@@ -92,7 +102,7 @@ class Run:
     def _write(self, release: str, seeds: list[int]) -> dict[int, Script]:
         """Keeps each script beside the release's programs, so that a second run only replays it."""
         files: dict[int, Path] = {seed: BUILDS / f"{release}-scripts/{seed}.jsonl" for seed in seeds}
-        sources: float = max((Path(__file__).parent / f"{name}.py").stat().st_mtime for name in ("author", "balancer"))
+        sources: float = max(Path(__file__).with_name(f"{name}.py").stat().st_mtime for name in SCRIPT_SOURCES)
         if missing := [seed for seed, file in files.items() if not file.exists() or file.stat().st_mtime < sources]:
             with running(Site(f"old{release[0]}", self._built(release), self._directory)) as site:
                 for seed in missing:
@@ -109,11 +119,13 @@ class Run:
             for differences in replay(script, site):
                 self.steps += 1
                 for difference in differences:
-                    cause: str | None = correction(release, difference)
-                    self.counts[f"correction: {cause}" if cause else f"{BREAK}: {difference.symptom}"] += 1
-                    if cause is None or self._options.verbose:
-                        print(f"{release}, script {seed}{variant}, {cause or BREAK}: {difference.step.title}")
+                    outcome: str = verdict(release, difference)
+                    self.counts[outcome] += 1
+                    if outcome.startswith(BREAK) or self._options.verbose:
+                        print(f"{release}, script {seed}{variant}, {outcome}: {difference.step.title}")
                         print(f"  {difference.describe()}", flush=True)
+            # The proxy's counters reach the status a moment after the last step.
+            site.look()
             seen |= site.keys
         for key in sorted({key for script in written.values() for key in script.keys} - seen):
             if key.startswith(MOMENTARY_KEYS):

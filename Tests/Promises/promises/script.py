@@ -33,6 +33,8 @@ class View:
     names: frozenset[str] = frozenset()
     # The resources that run, the promoted ones, and the listeners that answer.
     services: frozenset[str] = frozenset()
+    # The resources and promoted roles that are unmanaged or in maintenance, each with its node.
+    held: frozenset[Fact] = frozenset()
 
 
 @dataclass(frozen=True)
@@ -77,6 +79,7 @@ def load(file: Path) -> Script:
             view.facts ^ frozenset(map(tuple, toggled["facts"])),
             view.names ^ frozenset(toggled["names"]),
             view.services ^ frozenset(toggled["services"]),
+            view.held ^ frozenset(map(tuple, toggled["held"])),
         )
         script.steps.append((Step(**line["step"]), Outcome(line["code"], view)))
     return script

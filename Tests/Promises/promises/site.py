@@ -86,6 +86,10 @@ class Site(Lab):
     def reset(self) -> View:
         """Only the latest versions are kept, so each script returns to the start of the previous one."""
         self.end_maintenance()
+        # Otherwise stickiness would carry the previous script's placement into this one.
+        if self.state.primitives:
+            must(self.shell(f"haven resource disable {' '.join(self.state.primitives)}"))
+            self.look()
         must(self.shell(f"haven config rollback {self._start_version} --with-state --force --yes"))
         self.keys = set()
         view: View = self.look()
@@ -107,12 +111,20 @@ class Site(Lab):
         self.state.settings.update(("unmanaged", each["name"]) for each in resources if not each["managed"])
         self.listeners = {each["name"]: list(each["serverLines"]) for each in listeners}
         facts: set[Fact] = {_by_group(fact, self.state) for fact in self.state.facts()}
-        services: set[str] = {name for name, _, _ in placement}
-        services |= {f"{name} promoted" for name, _, role in placement if role == "Promoted"}
+        services: dict[Fact, str] = {(name, node): name for name, node, _ in placement}
+        services |= {(f"{name} promoted", node): name for name, node, role in placement if role == "Promoted"}
         return View(
             frozenset(facts | set(_listener_facts(listeners))),
             frozenset(self.state.constraints),
-            frozenset(services | self._answering()),
+            frozenset({service for service, _ in services} | self._answering()),
+            frozenset((service, node) for (service, node), name in services.items() if self._is_held(name, node)),
+        )
+
+    def _is_held(self, resource: str, node: str) -> bool:
+        return (
+            self._status.get("maintenanceMode", False)
+            or any(each["maintenance"] for each in self._status["nodes"] if each["name"] == node)
+            or ("unmanaged", resource) in self.state.settings
         )
 
     def _answering(self) -> set[str]:
