@@ -32,11 +32,14 @@ extension Scheduler {
         return Precedence.sorted(pairs.filter { $0.0 != $0.1 }, count: items.count) == nil
     }
 
+    func isOptionalAntiColocation(_ edge: Int) -> Bool {
+        edges[edge].score.value < 0 && edges[edge].score != .minusInfinity
+    }
+
     /// Whether a colocation is mere advice to be apart from one other resource, whatever their roles.
     func isAdviceToPart(_ edge: Int) -> Bool {
         let colocation = edges[edge]
-        return colocation.score.value < 0 && colocation.score != .minusInfinity
-            && colocation.followerRole == nil && colocation.primaryRole == nil
+        return isOptionalAntiColocation(edge) && colocation.followerRole == nil && colocation.primaryRole == nil
             && items[colocation.primary].kind == .primitive
     }
 

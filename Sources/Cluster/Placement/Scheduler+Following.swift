@@ -21,10 +21,6 @@ extension Scheduler {
         if !apart.isEmpty { part(item, by: apart) }
     }
 
-    private func isOptionalAntiColocation(_ edge: Int) -> Bool {
-        edges[edge].score.value < 0 && edges[edge].score != .minusInfinity
-    }
-
     private mutating func apply(_ edge: Int, to item: Int) {
         let mayYield: Bool = isOptionalAntiColocation(edge) || edges[edge].followerRole == .promoted
         let memory = mayYield ? rows.memory(of: item) : nil

@@ -12,14 +12,16 @@ struct HeldInstance: Hashable {
 extension Scheduler {
     /// Places everything once more without these instances as primaries, and keeps that result if more runs in it.
     mutating func avoidHeldInstances() {
-        var other: Scheduler = Scheduler(input)
+        var held: Set<HeldInstance> = []
         for edge in edges where edge.score == .infinity && items[edge.primary].kind == .clone && !isUp(edge.follower) {
             for instance in items[edge.primary].members where !isUp(instance) {
                 guard let node: Int = items[instance].node else { continue }
-                other.heldInstances.insert(HeldInstance(clone: edge.primary, node: node))
+                held.insert(HeldInstance(clone: edge.primary, node: node))
             }
         }
-        if other.heldInstances.isEmpty { return }
+        if held.isEmpty { return }
+        var other: Scheduler = Scheduler(input)
+        other.heldInstances = held
         other.run()
         if other.runsMore(than: self) { self = other }
     }
