@@ -7,12 +7,11 @@ from typing import Literal
 from sequences.state import Fact
 
 from .script import Outcome, Script, Step, View
-from .site import Site
+from .site import UNSETTLED, Site
 
 Symptom = Literal["fails", "configuration", "name", "down"]
 CONSTRAINTS: frozenset[str] = frozenset({"location", "colocation", "order", "ban"})
 ATTRIBUTES: frozenset[str] = frozenset({"meta", "disabled"})
-UNSETTLED: str = "has not settled"
 
 
 @dataclass(frozen=True)

@@ -18,6 +18,8 @@ STEP_SECONDS: int = 150
 SETTLE_SECONDS: int = 60
 # Once a cluster has failed to settle, as with a clone that was made in maintenance, the next steps seldom change that.
 STUCK_SECONDS: int = 10
+# Part of the message of a wait that times out.
+UNSETTLED: str = "has not settled"
 QUERIES: tuple[str, ...] = (
     "status",
     "resource config",
@@ -102,7 +104,7 @@ class Site(Lab):
         result: Result = self.shell("; ".join(lines + [f"haven {query} --json" for query in QUERIES]))
         if result.returncode:
             raise SetupError(f"cannot read the cluster: {result.stderr.strip()}")
-        self._is_stuck = "has not settled" in result.stderr
+        self._is_stuck = UNSETTLED in result.stderr
         answers: list[Any] = documents(result.stdout)
         for query, answer in zip(QUERIES, answers, strict=True):
             self.keys.update(_keys(answer, query))

@@ -124,13 +124,14 @@ def compare(
             snapshot = cluster.restore(snapshot)
         else:
             step.configuration = configuration = answer.configuration
-            _compare_placement(step, snapshot.placement, Outcome(settled.placement, cluster.take_actions()), directory)
+            _compare_placement(step, Outcome(settled.placement, cluster.take_actions()), directory)
             snapshot = settled
         yield step
 
 
-def _compare_placement(step: Step, current: Placement, actual: Outcome, directory: Path) -> None:
+def _compare_placement(step: Step, actual: Outcome, directory: Path) -> None:
     """Pacemaker starts from where Haven ran things before the command, so an earlier difference does not carry on."""
+    current: Placement = step.former_placement
     expected: list[Outcome] = pacemaker.outcomes(step.configuration, current, directory)
     match: Outcome = next((each for each in expected if each.placement == actual.placement), expected[-1])
     step.haven_placement, step.pcs_placement = actual.placement, match.placement
