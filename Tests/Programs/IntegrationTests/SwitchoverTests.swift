@@ -42,6 +42,7 @@ extension IntegrationTests {
             try cluster.shell(first, "rm /run/resource-agents/hold")
             #expect(try primary(in: cluster, on: first, besides: first) == second)
             try cluster.haven(first, "node", "unstandby", first)
+            try waitUntilReplicaIsRecorded(on: first, cluster)
 
             try cluster.waitUntil("the device has named both nodes", on: first) {
                 $0.fenceDevices.map(\.targets) == [["ctl1", "ctl2"], []] && $0.fenceDevices[1].failure != nil
@@ -86,6 +87,15 @@ extension IntegrationTests {
                 haven constraint order demote db-clone then stop ip symmetrical=false kind=Mandatory
                 """
             )
+        }
+
+        /// A replica that has not run beside the primary is stale, and is not promoted when the primary is lost.
+        private func waitUntilReplicaIsRecorded(on node: String, _ cluster: TestCluster) throws {
+            for host in cluster.lab.hosts {
+                try cluster.waitUntil("the replica runs", on: host.name) { $0.place(of: "db:\(node)") == node }
+            }
+            // The leader proposes the record when it sees the replica, so a later change commits after it.
+            try cluster.haven(node, "node", "attribute", node, "replica=running")
         }
 
         /// Waits until an instance is promoted and has the address.
