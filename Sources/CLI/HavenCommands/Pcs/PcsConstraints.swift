@@ -24,16 +24,13 @@ struct PcsConstraints {
         return true
     }
 
-    /// The two sides of a colocation.
-    ///
-    /// Releases before protocol level 6 accepted an optional one of a group with itself or its first member, by taking
-    /// the last member as the primary.
+    /// The two sides of a colocation; an optional one may name the same group twice.
     func colocated(_ dependent: String, with primary: String, score: Score) -> (String, String) {
-        let members: [ResourceName] = configuration.members(of: primary)
-        guard score != .infinity, members.count > 1, configuration.firstMember(of: dependent) == members[0] else {
+        let wanted: ColocationConstraint = .init(id: "", resource: dependent, with: primary, score: score)
+        guard score != .infinity, let own = configuration.level5SelfColocation(wanted) else {
             return (dependent, primary)
         }
-        return (members[0], members[members.count - 1])
+        return (own.resource, own.with)
     }
 
     /// Adds a location rule; one that turns probes off for a node becomes a constraint on that node.

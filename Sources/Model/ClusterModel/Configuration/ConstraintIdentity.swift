@@ -51,14 +51,18 @@ extension ClusterConfiguration {
     }
 
     /// Resolves the constraints of a cluster file.
-    ///
-    /// Releases before protocol level 6 accepted a colocation of a group with itself, as one of its first member with
-    /// its last.
     public mutating func resolveMembersOfFile(in definitions: ClusterConfiguration? = nil) {
         resolveMembers(in: definitions)
-        guard colocations.contains(where: { $0.resource == $0.with }) else { return }
-        let identity: ConstraintIdentity = ConstraintIdentity(in: definitions ?? self)
-        colocations = colocations.map { $0.resource == $0.with ? identity.level5Form(of: $0) : $0 }
+        let known: ClusterConfiguration = definitions ?? self
+        colocations = colocations.map { $0.resource == $0.with ? known.level5SelfColocation($0) ?? $0 : $0 }
+    }
+
+    /// A colocation of a group with itself as releases before protocol level 6 accepted it: of its first member with
+    /// its last. Nil for any other colocation.
+    public func level5SelfColocation(_ wanted: ColocationConstraint) -> ColocationConstraint? {
+        let resolved: ColocationConstraint = resolving(wanted)
+        guard resolved.resource == resolved.with, resolved.withGroup != nil else { return nil }
+        return ConstraintIdentity(in: self).level5Form(of: resolved)
     }
 
     /// The configuration whose constraints are on the members that releases before protocol level 6 chose.
