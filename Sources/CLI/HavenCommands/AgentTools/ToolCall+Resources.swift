@@ -20,7 +20,7 @@ extension ToolCall {
     func utilization(_ options: ToolOptions) throws(ToolFailure) {
         let name = try named(options)
         let (configuration, _): (ClusterConfiguration, ConfigurationVersion) = try query(.configuration)
-        let known = configuration.clones?.first { $0.name == name }?.resource ?? name
+        let known: ResourceName = configuration.uncloned(name)
         guard let resource = configuration.resource(named: known) else {
             throw ToolFailure(.missing, "Resource '\(name)' not found")
         }

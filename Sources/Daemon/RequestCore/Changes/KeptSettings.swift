@@ -15,7 +15,7 @@ struct KeptSettings {
         case .addLocation(let name, let node, let score, _, _) where score.value > 0:
             let subjects: Set<ResourceName> = names(of: name)
             return banNotes { subjects.contains($0.resource) && $0.node == changed.node(named: node)?.id }
-        case .uncloneResource(let name): return uncloneNotes(for: uncloned(name))
+        case .uncloneResource(let name): return uncloneNotes(for: former.uncloned(name))
         case .addToGroup, .removeFromGroup:
             return banNotes { former.group(named: $0.resource) != nil && changed.group(named: $0.resource) == nil }
         default: return []
@@ -24,13 +24,10 @@ struct KeptSettings {
 
     private var former: ClusterConfiguration { state.configuration }
 
-    /// The resource or group of a clone, or the name itself.
-    private func uncloned(_ name: ResourceName) -> ResourceName {
-        former.clones?.first { $0.name == name }?.resource ?? name
-    }
-
     /// A resource, or a group and its members.
-    private func names(of name: ResourceName) -> Set<ResourceName> { Set([uncloned(name)] + former.members(of: name)) }
+    private func names(of name: ResourceName) -> Set<ResourceName> {
+        Set([former.uncloned(name)] + former.members(of: name))
+    }
 
     private func banNotes(where isKept: (StandingOrder) -> Bool) -> [String] {
         (state.standingOrders ?? []).filter { $0.kind == .ban && isKept($0) }.compactMap { ban in

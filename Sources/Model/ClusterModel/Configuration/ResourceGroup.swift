@@ -67,10 +67,13 @@ extension ClusterConfiguration {
         return group.resources
     }
 
+    /// The resource or group that a clone of that name runs; else the name itself.
+    public func uncloned(_ name: ResourceName) -> ResourceName { clones?.first { $0.name == name }?.resource ?? name }
+
     /// The group of that name, or the one that a clone of that name runs.
     public func group(named name: ResourceName) -> ResourceGroup? {
         guard let groups else { return nil }
-        let own: ResourceName = clones?.first { $0.name == name }?.resource ?? name
+        let own: ResourceName = uncloned(name)
         return groups.first { $0.name == own }
     }
 

@@ -8,7 +8,7 @@ extension ClusterConfiguration {
 
     /// Of a clone each copy needs that much.
     mutating func setUtilization(ofResource name: ResourceName, _ values: [String: Int]) throws(EditError) {
-        let resource = clones?.first { $0.name == name }?.resource ?? name
+        let resource: ResourceName = uncloned(name)
         let at = try position(of: resource, in: resources)
         resources[at].utilization = Self.changed(resources[at].utilization, by: values)
     }
